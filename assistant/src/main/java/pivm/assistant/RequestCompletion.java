@@ -1,6 +1,5 @@
 package pivm.assistant;
 
-import pivm.engine.manager.order.FreeAddresses;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -11,6 +10,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.FreeAddresses;
 import pivm.engine.manager.order.Order;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;

@@ -1,15 +1,18 @@
 package pivm.cli;
 
-import pivm.engine.workspace.SafeFile;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
+
 import java.io.IOException;
+import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.workspace.SafeFile;
 import pivm.simulator.config.Kind;
+
 /** {@code --ip next}. */
 class NextAddressTest extends CollectionsFixture {
-  private static final String TEMPLATE = " template=local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst";
+  private static final String TEMPLATE =
+      " template=local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst";
 
   private String run(String line) {
     return pivm(line.split(" "));
@@ -20,22 +23,31 @@ class NextAddressTest extends CollectionsFixture {
   }
 
   private void ranges(String ranges) throws IOException {
-    SafeFile.write(folder.resolve("variables.json"), "{\"proxmox\": {\"addressRanges\": \"" + ranges + "\"}}");
+    SafeFile.write(
+        folder.resolve("variables.json"), "{\"proxmox\": {\"addressRanges\": \"" + ranges + "\"}}");
   }
 
   @Test
   void oneCommandCreatesADeclaredVnetAndAGuestOutsideItsDhcpRange() throws IOException {
     run("sdn-zone add lab type=simple ipam=pve");
     run("sdn-vnet add shop zone=lab");
-    run("sdn-subnet add shop/10.8.0.0/24 gateway=10.8.0.1 dhcp-range=start-address=10.8.0.2,end-address=10.8.0.99");
-    applied(here().confirmed(("guest add web --bridge shop --ip next --yes state=stopped" + TEMPLATE).split(" ")));
+    run(
+        "sdn-subnet add shop/10.8.0.0/24 gateway=10.8.0.1 dhcp-range=start-address=10.8.0.2,end-address=10.8.0.99");
+    applied(
+        here()
+            .confirmed(
+                ("guest add web --bridge shop --ip next --yes state=stopped" + TEMPLATE)
+                    .split(" ")));
     assertThat(manifest()).contains("ip=10.8.0.100/24", "gw=10.8.0.1");
   }
 
   @Test
   void undeclaredDeclaredAndReservedAddressesAreSkipped() throws IOException {
     ranges("vmbr0.7 10.7.0.0-10.7.0.4/24 via 10.7.0.1");
-    simulation.cluster().addGuest(Kind.LXC, 103, "pve-2", "net0: name=eth0,bridge=vmbr0,tag=7,ip=10.7.0.2/24\n", false);
+    simulation
+        .cluster()
+        .addGuest(
+            Kind.LXC, 103, "pve-2", "net0: name=eth0,bridge=vmbr0,tag=7,ip=10.7.0.2/24\n", false);
     String add = " type=lxc hostname=web net0=name=eth0,bridge=vmbr0,tag=7 --ip next" + TEMPLATE;
     assertThat(run("guest add 300" + add)).contains("10.7.0.3");
     assertThat(run("guest set 300 --ip next")).contains("10.7.0.3");
@@ -48,13 +60,18 @@ class NextAddressTest extends CollectionsFixture {
   @Test
   void aVmGetsItsAddressesThroughCloudInit() throws IOException {
     ranges("vmbr0 10.7.0.9-10.7.0.20/24; vmbr0 fd00::10-fd00::ffff:ffff/64 via fd00::1");
-    String said = run("guest add 300 type=vm hostname=db template=local:import/a.qcow2 net0=virtio,bridge=vmbr0 cloud_init.enable=true --ip next net0.ip6=next");
-    assertThat(manifest()).as(said).contains("ipconfig0", "ip=10.7.0.9/24", "ip6=fd00::10/64", "gw6=fd00::1");
+    String said =
+        run(
+            "guest add 300 type=vm hostname=db template=local:import/a.qcow2 net0=virtio,bridge=vmbr0 cloud_init.enable=true --ip next net0.ip6=next");
+    assertThat(manifest())
+        .as(said)
+        .contains("ipconfig0", "ip=10.7.0.9/24", "ip6=fd00::10/64", "gw6=fd00::1");
   }
 
   @Test
   void withoutARangeNothingIsGuessed() throws IOException {
-    assertThat(run("guest add web --ip next" + TEMPLATE)).contains("no SDN subnet for vmbr0", "proxmox.addressRanges");
+    assertThat(run("guest add web --ip next" + TEMPLATE))
+        .contains("no SDN subnet for vmbr0", "proxmox.addressRanges");
     ranges("vmbr0 10.7.0.9-10.9.0.1/24");
     assertThat(run("guest add web --ip next" + TEMPLATE)).contains("within one network");
     assertThat(manifest()).doesNotContain("web");

@@ -98,6 +98,20 @@ final class DemoCluster {
       smbios1: uuid=6f11ac5d-d703-4742-8260-%1$012x
       """;
 
+  private static final String DATACENTER =
+      """
+      create /cluster/metrics/server/influx --type influxdb --server 192.0.2.7 --port 8089
+      create /cluster/ha/rules --rule database --type node-affinity --resources vm:100 --nodes pve-1,pve-2,pve-3
+      create /cluster/mapping/usb --id zigbee --map node=pve-1,id=10c4:ea60
+      set /cluster/options --keyboard en-us --migration type=secure
+      create /cluster/notifications/endpoints/sendmail --name admins --mailto admins@example.org
+      create /cluster/notifications/matchers --name errors --match-severity error --target admins
+      create /cluster/sdn/zones --zone lab --type simple --ipam pve
+      create /cluster/sdn/vnets --vnet sandbox --zone lab
+      create /cluster/sdn/vnets/sandbox/subnets --subnet 203.0.113.0/24 --type subnet --gateway 203.0.113.1
+      set /cluster/sdn
+      """;
+
   private DemoCluster() {}
 
   static Simulation start() throws IOException {
@@ -122,10 +136,7 @@ final class DemoCluster {
           age(cluster);
         });
     simulation.cluster().runBackupJobs();
-    asRoot(
-        simulation,
-        "pve-1",
-        "pvesh create /cluster/metrics/server/influx --type influxdb --server 192.0.2.7 --port 8089");
+    DATACENTER.lines().forEach(command -> asRoot(simulation, "pve-1", "pvesh " + command));
     return simulation;
   }
 

@@ -1,6 +1,5 @@
 package pivm.cli.guests;
 
-import pivm.engine.manager.order.FreeAddresses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +25,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.FreeAddresses;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.CurrentValues;
@@ -188,12 +188,17 @@ public final class GuestAddCommand implements Command {
     return fields;
   }
 
-  private List<ManifestChange> changes(CommandCall call, Workspace workspace, List<String> fields, SortedSet<Integer> vmids) throws IOException {
- List<ManifestChange> changes = withCurrentValues(call, workspace, fields, vmids);
- return FreeAddresses.areAskedFor(fields) ? NewGuest.withAddresses(call, workspace, changes, followed.repository(call) != null) : changes; }
+  private List<ManifestChange> changes(
+      CommandCall call, Workspace workspace, List<String> fields, SortedSet<Integer> vmids)
+      throws IOException {
+    List<ManifestChange> changes = withCurrentValues(call, workspace, fields, vmids);
+    return FreeAddresses.areAskedFor(fields)
+        ? NewGuest.withAddresses(call, workspace, changes, followed.repository(call) != null)
+        : changes;
+  }
 
- /** Returns the edit, after those that declare the {@link CurrentValues} that it needs. */
- private List<ManifestChange> withCurrentValues(
+  /** Returns the edit, after those that declare the {@link CurrentValues} that it needs. */
+  private List<ManifestChange> withCurrentValues(
       CommandCall call, Workspace workspace, List<String> fields, SortedSet<Integer> vmids) {
     List<ManifestChange> changes = new ArrayList<>(List.of(change(fields, vmids)));
     if (add || fields.stream().noneMatch(CurrentValues::isPartial)) {

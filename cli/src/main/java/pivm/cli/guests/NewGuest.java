@@ -1,11 +1,5 @@
 package pivm.cli.guests;
 
-import pivm.engine.model.manifest.Setting;
-import pivm.engine.manager.order.FreeAddresses;
-import pivm.engine.workers.collection.CollectionReading;
-import pivm.engine.model.manifest.NetworkCard;
-import pivm.engine.kinds.datacenter.sdn.SdnRows;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +13,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.ProposalPrinter;
@@ -30,10 +25,12 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.assistant.AssistantEdits;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.order.FreeAddresses;
 import pivm.engine.manager.order.ReservedVmids;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.manager.request.Request;
@@ -41,7 +38,9 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.NewGuestNotes;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.CurrentValues;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -52,6 +51,7 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.rule.AutoName;
+import pivm.engine.workers.collection.CollectionReading;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
@@ -250,13 +250,20 @@ final class NewGuest {
         .send(
             repository,
             repository.draft(
-                changes(repository.newest(), vmid, found, false), "Add " + name, Actors.of(call.shell())));
+                changes(repository.newest(), vmid, found, false),
+                "Add " + name,
+                Actors.of(call.shell())));
   }
 
   /**
    * If no storage has the image yet, the image is declared too, so that the same run downloads it.
    */
-  private List<ManifestChange> changes(Workspace workspace, int vmid, FoundImage image, boolean again) throws IOException { List<ManifestChange> changes = new ArrayList<>(); if (again) { changes.add(new ManifestChange.RemoveGuests(vmid)); }
+  private List<ManifestChange> changes(
+      Workspace workspace, int vmid, FoundImage image, boolean again) throws IOException {
+    List<ManifestChange> changes = new ArrayList<>();
+    if (again) {
+      changes.add(new ManifestChange.RemoveGuests(vmid));
+    }
     if (image.declaration() != null) {
       changes.add(ManifestChange.AddImage.of(image.declaration()));
     }
@@ -284,7 +291,10 @@ final class NewGuest {
     if (byAssistant) {
       changes.add(new ManifestChange.SetFields(vmid, List.of("options.tags=+" + AutoName.TAG)));
     }
-    return FreeAddresses.areAskedFor(fields) ? withAddresses(call, workspace, changes, git != null) : changes; }
+    return FreeAddresses.areAskedFor(fields)
+        ? withAddresses(call, workspace, changes, git != null)
+        : changes;
+  }
 
   private void takeBack(FileEdits written, int vmid) throws IOException {
     if (!written.undo().isEmpty() && GuestManifests.of(call.workspace()).declaring(vmid) != null) {
@@ -360,8 +370,11 @@ final class NewGuest {
     if (image.declaration() != null) {
       resources.add(ResourceKinds.IMAGES);
     }
-    if (isOnNewVnet(vmid)) { SdnRows.FAMILY.rows().forEach(row -> resources.add(ResourceKinds.of(row))); }
- var request = new Request.Reconcile(
+    if (isOnNewVnet(vmid)) {
+      SdnRows.FAMILY.rows().forEach(row -> resources.add(ResourceKinds.of(row)));
+    }
+    var request =
+        new Request.Reconcile(
             resources, new TreeSet<>(List.of(vmid)), SelectedResources.network(call, false));
     try (ClusterManager manager = call.manager()) {
       DesiredGuest guest = manager.declared().guests().guest(vmid);
@@ -435,22 +448,33 @@ final class NewGuest {
     }
   }
 
+  /** Chooses the addresses for {@code --ip next}. */
+  static List<ManifestChange> withAddresses(
+      CommandCall call, Workspace workspace, List<ManifestChange> changes, boolean proposed)
+      throws IOException {
+    try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
+      return new FreeAddresses(
+              manager, changes, proposed ? ReservedVmids.MERGING : ReservedVmids.USUAL_TIME)
+          .in(changes);
+    }
+  }
 
- /** Chooses the addresses for {@code --ip next}. */
- static List<ManifestChange> withAddresses(CommandCall call, Workspace workspace, List<ManifestChange> changes, boolean proposed) throws IOException {
-   try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
-     return new FreeAddresses(manager, changes, proposed ? ReservedVmids.MERGING : ReservedVmids.USUAL_TIME).in(changes);
-   }
- }
-
-
- /** True if the guest's network is declared, but doesn't exist yet. */
- private boolean isOnNewVnet(int vmid) {
-   try (ClusterManager manager = call.manager()) {
-     DesiredGuest guest = manager.declared().guests().guest(vmid);
-     var reader = new CollectionReading(manager.connection().proxmox(), manager.connection().observer());
-     return guest != null && NetworkCard.of(type, Setting.values(guest.settings())).stream().flatMap(card -> Stream.ofNullable(card.bridge()))
-        .anyMatch(bridge -> manager.declared().of(ResourceKinds.of(SdnRows.VNETS)).objects().containsKey(bridge) && reader.object(SdnRows.VNETS, bridge) == null);
-   }
- }
+  /** True if the guest's network is declared, but doesn't exist yet. */
+  private boolean isOnNewVnet(int vmid) {
+    try (ClusterManager manager = call.manager()) {
+      DesiredGuest guest = manager.declared().guests().guest(vmid);
+      var reader =
+          new CollectionReading(manager.connection().proxmox(), manager.connection().observer());
+      return guest != null
+          && NetworkCard.of(type, Setting.values(guest.settings())).stream()
+              .flatMap(card -> Stream.ofNullable(card.bridge()))
+              .anyMatch(bridge ->
+                  manager
+                          .declared()
+                          .of(ResourceKinds.of(SdnRows.VNETS))
+                          .objects()
+                          .containsKey(bridge)
+                      && reader.object(SdnRows.VNETS, bridge) == null);
+    }
+  }
 }

@@ -224,7 +224,8 @@ final class SetupParts {
       }
     }
     var privileges = new ArrayList<>(PivmRole.PRIVILEGES);
-    privileges.addAll(PivmRole.FOR_READING); privileges.addAll(more);
+    privileges.addAll(PivmRole.FOR_READING);
+    privileges.addAll(more);
     return privileges;
   }
 

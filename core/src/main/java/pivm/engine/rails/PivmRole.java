@@ -45,10 +45,12 @@ public final class PivmRole {
           "VM.Snapshot",
           "VM.Snapshot.Rollback");
 
-  /** The role also has these, which are only needed to compare and import the datacenter's objects. */
- public static final List<String> FOR_READING = List.of("Mapping.Audit", "SDN.Audit");
+  /**
+   * The role also has these, which are only needed to compare and import the datacenter's objects.
+   */
+  public static final List<String> FOR_READING = List.of("Mapping.Audit", "SDN.Audit");
 
- /** The optional privileges, each listed with the feature that needs it. */
+  /** The optional privileges, each listed with the feature that needs it. */
   public static final SequencedMap<String, String> OPTIONAL = optional();
 
   private static SequencedMap<String, String> optional() {
@@ -58,7 +60,9 @@ public final class PivmRole {
     uses.put("Sys.PowerMgmt", "rebooting a host, or powering it off");
     uses.put("Sys.AccessNetwork", "images that the node downloads");
     uses.put("Datastore.Allocate", "listing other users' leftover volumes, deleting images");
-    uses.put("VM.Replicate", "replication jobs, renewing a replica after a rollback or restore"); uses.put("SDN.Allocate", "changing SDN"); uses.put("Mapping.Modify", "changing mappings and notifications");
+    uses.put("VM.Replicate", "replication jobs, renewing a replica after a rollback or restore");
+    uses.put("SDN.Allocate", "changing SDN");
+    uses.put("Mapping.Modify", "changing mappings and notifications");
     uses.put("Mapping.Use", "mapped PCI and USB devices");
     uses.put("VM.GuestAgent.Unrestricted", "services and updates inside VMs");
     uses.put(

@@ -1,14 +1,13 @@
 package pivm.engine.model.manifest;
 
-import java.util.Collection;
-import pivm.proxmox.config.Subnet;
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.Comparator;
-import java.net.InetAddress;
 import java.math.BigInteger;
-import java.net.UnknownHostException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.proxmox.config.Subnet;
 
 /** The IP addresses from the first to the last, as numbers. */
 public record AddressRange(BigInteger first, BigInteger last, boolean v6) {
@@ -16,15 +15,22 @@ public record AddressRange(BigInteger first, BigInteger last, boolean v6) {
   public static @Nullable AddressRange of(String from, String to) {
     String first = Subnet.address(from);
     String last = Subnet.address(to);
-    return first == null || last == null || first.contains(":") != last.contains(":") || number(first).compareTo(number(last)) > 0
-        ? null : new AddressRange(number(first), number(last), first.contains(":"));
+    return first == null
+            || last == null
+            || first.contains(":") != last.contains(":")
+            || number(first).compareTo(number(last)) > 0
+        ? null
+        : new AddressRange(number(first), number(last), first.contains(":"));
   }
 
   /** Returns a network's addresses, without its own and the broadcast address. */
   public static AddressRange hosts(Subnet network) {
     int bits = (network.isV6() ? 128 : 32) - network.prefix();
     BigInteger base = number(network.address()).shiftRight(bits).shiftLeft(bits);
-    return new AddressRange(base.add(BigInteger.ONE), base.add(BigInteger.ONE.shiftLeft(bits)).subtract(BigInteger.TWO), network.isV6());
+    return new AddressRange(
+        base.add(BigInteger.ONE),
+        base.add(BigInteger.ONE.shiftLeft(bits)).subtract(BigInteger.TWO),
+        network.isV6());
   }
 
   /** Returns the addresses that are also in another range. */
@@ -35,7 +41,11 @@ public record AddressRange(BigInteger first, BigInteger last, boolean v6) {
   /** Returns the lowest address that isn't taken; null if there is none. */
   public @Nullable String lowest(Collection<AddressRange> taken) {
     BigInteger next = first;
-    for (AddressRange one : taken.stream().filter(any -> any.v6 == v6).sorted(Comparator.comparing(AddressRange::first)).toList()) {
+    for (AddressRange one :
+        taken.stream()
+            .filter(any -> any.v6 == v6)
+            .sorted(Comparator.comparing(AddressRange::first))
+            .toList()) {
       if (one.first.compareTo(next) <= 0) {
         next = next.max(one.last.add(BigInteger.ONE));
       }

@@ -46,9 +46,15 @@ public final class SettingKeys {
           "100",
           "the lowest VMID that next-id returns");
 
-  public static final SettingKey ADDRESS_RANGES = key("proxmox", "addressRanges", new SettingType.Text(), null, "the addresses that --ip next takes: vmbr0 10.0.0.100-10.0.0.199/24 via 10.0.0.1, vmbr0.20 …");
+  public static final SettingKey ADDRESS_RANGES =
+      key(
+          "proxmox",
+          "addressRanges",
+          new SettingType.Text(),
+          null,
+          "the addresses that --ip next takes: vmbr0 10.0.0.100-10.0.0.199/24 via 10.0.0.1, vmbr0.20 …");
 
- public static final SettingKey RAM_HEADROOM =
+  public static final SettingKey RAM_HEADROOM =
       key(
           "rails",
           "ramHeadroomPercent",
@@ -306,7 +312,9 @@ public final class SettingKeys {
                   FINGERPRINT,
                   PMXCFS,
                   VIA,
-                  FIRST_VMID, ADDRESS_RANGES, RAM_HEADROOM,
+                  FIRST_VMID,
+                  ADDRESS_RANGES,
+                  RAM_HEADROOM,
                   RAM_BASIS,
                   FOREIGN,
                   REQUIRE_BACKUP,

@@ -338,9 +338,11 @@ public final class ManifestTexts {
   }
 
   /** Returns the guests' entries with the edits so far. */
- public DesiredState guests() throws IOException { return entries.desired(); }
+  public DesiredState guests() throws IOException {
+    return entries.desired();
+  }
 
- /** Returns the updated entries by VMID. */
+  /** Returns the updated entries by VMID. */
   public SortedMap<Integer, EntryUpdate.Result> updates() {
     return updates;
   }

@@ -1,30 +1,31 @@
 package pivm.engine.manager.order;
 
-import pivm.engine.model.inventory.Inventory;
-import pivm.engine.workers.collection.CollectionReading;
-import pivm.engine.model.manifest.NetworkCard;
-import pivm.proxmox.config.Subnet;
-import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.model.manifest.AddressRange;
-import pivm.engine.kinds.collection.ClusterCollection;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import java.util.ArrayList;
-import pivm.engine.kinds.collection.ObjectReader;
-import pivm.engine.PivmException;
-import pivm.engine.kinds.datacenter.sdn.SdnRows;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
-import pivm.proxmox.ApiCall;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
-import java.util.SortedMap;
-import pivm.engine.model.settings.SettingKeys;
-import java.util.List;
-import java.util.TreeMap;
-import java.util.Objects;
-import pivm.engine.model.manifest.Setting;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.AddressRange;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.workers.collection.CollectionReading;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.Subnet;
+
 /**
  * Addresses that guests on one network may be given.
  *
@@ -32,19 +33,23 @@ import pivm.engine.manager.ClusterManager;
  * @param excluded what Proxmox has handed out itself, or may hand out
  */
 record AddressPool(AddressRange range, int prefix, String gateway, List<AddressRange> excluded) {
-  private static final Pattern SETTING = Pattern.compile("(\\S+)\\s+([^\\s-]+)\\s*-\\s*([^\\s/]+)(/\\d+)(?:\\s+via\\s+(\\S+))?");
+  private static final Pattern SETTING =
+      Pattern.compile("(\\S+)\\s+([^\\s-]+)\\s*-\\s*([^\\s/]+)(/\\d+)(?:\\s+via\\s+(\\S+))?");
   private static final String EXAMPLE = " 10.0.0.100-10.0.0.199/24 via 10.0.0.1";
 
   /**
-   * Returns the ranges that the settings have for a card's bridge and VLAN, or else its vnet's subnets.
+   * Returns the ranges that the settings have for a card's bridge and VLAN, or else its vnet's
+   * subnets.
    *
    * @throws PivmException if there are neither
    */
   static List<AddressPool> of(ClusterManager manager, Inventory seen, NetworkCard card) {
     String network = card.bridge() + (card.vlan() == null ? "" : "." + card.vlan());
-    List<AddressPool> pools = configured(manager.workspace().settings().text(SettingKeys.ADDRESS_RANGES), network);
+    List<AddressPool> pools =
+        configured(manager.workspace().settings().text(SettingKeys.ADDRESS_RANGES), network);
     if (pools.isEmpty()) {
-      pools = subnets(manager, new CollectionReading(manager.connection().proxmox(), seen), network);
+      pools =
+          subnets(manager, new CollectionReading(manager.connection().proxmox(), seen), network);
     }
     if (pools.isEmpty()) {
       throw needsRange("PIVM sees no SDN subnet for " + network, network);
@@ -53,8 +58,17 @@ record AddressPool(AddressRange range, int prefix, String gateway, List<AddressR
   }
 
   private static PivmException needsRange(String reason, String network) {
-    return new PivmException(ExitCode.FAILED, List.of(reason + ", so it can't choose an address. Nothing was changed.",
-        "Set " + SettingKeys.ADDRESS_RANGES.path() + " in variables.json: \"" + network + EXAMPLE + "\""), null);
+    return new PivmException(
+        ExitCode.FAILED,
+        List.of(
+            reason + ", so it can't choose an address. Nothing was changed.",
+            "Set "
+                + SettingKeys.ADDRESS_RANGES.path()
+                + " in variables.json: \""
+                + network
+                + EXAMPLE
+                + "\""),
+        null);
   }
 
   private static List<AddressPool> configured(@Nullable String setting, String network) {
@@ -63,7 +77,13 @@ record AddressPool(AddressRange range, int prefix, String gateway, List<AddressR
       Matcher found = SETTING.matcher(text.strip());
       AddressPool pool = found.matches() ? parsed(found) : null;
       if (pool == null && !text.isBlank()) {
-        throw new PivmException(ExitCode.BAD_MANIFEST, SettingKeys.ADDRESS_RANGES.path() + " has '" + text.strip() + "'; write a range within one network, such as vmbr0" + EXAMPLE);
+        throw new PivmException(
+            ExitCode.BAD_MANIFEST,
+            SettingKeys.ADDRESS_RANGES.path()
+                + " has '"
+                + text.strip()
+                + "'; write a range within one network, such as vmbr0"
+                + EXAMPLE);
       }
       if (pool != null && found.group(1).equals(network)) {
         pools.add(pool);
@@ -76,45 +96,77 @@ record AddressPool(AddressRange range, int prefix, String gateway, List<AddressR
     AddressRange range = AddressRange.of(found.group(2), found.group(3));
     Subnet subnet = Subnet.parse(found.group(2) + found.group(4));
     String gateway = Objects.requireNonNullElse(found.group(5), "");
-    return range == null || subnet == null || !subnet.holds(found.group(3)) || (!gateway.isEmpty() && Subnet.address(gateway) == null)
-        ? null : new AddressPool(range.within(AddressRange.hosts(subnet)), subnet.prefix(), gateway, List.of());
+    return range == null
+            || subnet == null
+            || !subnet.holds(found.group(3))
+            || (!gateway.isEmpty() && Subnet.address(gateway) == null)
+        ? null
+        : new AddressPool(
+            range.within(AddressRange.hosts(subnet)), subnet.prefix(), gateway, List.of());
   }
 
-  private static List<AddressPool> subnets(ClusterManager manager, ObjectReader reader, String vnet) {
-    String zone = planned(manager, reader, SdnRows.VNETS).getOrDefault(vnet, new TreeMap<>()).get("zone");
+  private static List<AddressPool> subnets(
+      ClusterManager manager, ObjectReader reader, String vnet) {
+    String zone =
+        planned(manager, reader, SdnRows.VNETS).getOrDefault(vnet, new TreeMap<>()).get("zone");
     if (zone == null) {
       return List.of();
     }
-    String ipam = planned(manager, reader, SdnRows.ZONES).getOrDefault(zone, new TreeMap<>()).getOrDefault("ipam", "pve");
+    String ipam =
+        planned(manager, reader, SdnRows.ZONES)
+            .getOrDefault(zone, new TreeMap<>())
+            .getOrDefault("ipam", "pve");
     if (!ipam.equals("pve")) {
       throw needsRange("PIVM can't read the addresses in the IPAM " + ipam, vnet);
     }
-    List<AddressRange> leased = reader.call(ApiCall.get("/cluster/sdn/ipams/pve/status")).objects().stream()
-        .filter(one -> vnet.equals(one.text("vnet")))
-        .flatMap(one -> Stream.ofNullable(AddressRange.of(one.text("ip", ""), one.text("ip", "")))).toList();
+    List<AddressRange> leased =
+        reader.call(ApiCall.get("/cluster/sdn/ipams/pve/status")).objects().stream()
+            .filter(one -> vnet.equals(one.text("vnet")))
+            .flatMap(
+                one -> Stream.ofNullable(AddressRange.of(one.text("ip", ""), one.text("ip", ""))))
+            .toList();
     List<AddressPool> pools = new ArrayList<>();
-    planned(manager, reader, SdnRows.SUBNETS).forEach((id, fields) -> {
-      Subnet subnet = Subnet.parse(SdnRows.SUBNETS.key(id));
-      if (subnet != null && SdnRows.SUBNETS.owner(id).equals(vnet)) {
-        Stream<AddressRange> dhcp = fields.getOrDefault("dhcp-range", "").lines().map(CollectionField::parts)
-            .flatMap(one -> Stream.ofNullable(AddressRange.of(one.getOrDefault("start-address", ""), one.getOrDefault("end-address", ""))));
-        pools.add(new AddressPool(AddressRange.hosts(subnet), subnet.prefix(), fields.getOrDefault("gateway", ""), Stream.concat(dhcp, leased.stream()).toList()));
-      }
-    });
+    planned(manager, reader, SdnRows.SUBNETS)
+        .forEach((id, fields) -> {
+          Subnet subnet = Subnet.parse(SdnRows.SUBNETS.key(id));
+          if (subnet != null && SdnRows.SUBNETS.owner(id).equals(vnet)) {
+            Stream<AddressRange> dhcp =
+                fields
+                    .getOrDefault("dhcp-range", "")
+                    .lines()
+                    .map(CollectionField::parts)
+                    .flatMap(one ->
+                        Stream.ofNullable(
+                            AddressRange.of(
+                                one.getOrDefault("start-address", ""),
+                                one.getOrDefault("end-address", ""))));
+            pools.add(
+                new AddressPool(
+                    AddressRange.hosts(subnet),
+                    subnet.prefix(),
+                    fields.getOrDefault("gateway", ""),
+                    Stream.concat(dhcp, leased.stream()).toList()));
+          }
+        });
     return pools;
   }
 
   /** Returns a collection's objects as they are once the manifest is applied. */
-  private static SortedMap<String, SortedMap<String, String>> planned(ClusterManager manager, ObjectReader reader, ClusterCollection row) {
+  private static SortedMap<String, SortedMap<String, String>> planned(
+      ClusterManager manager, ObjectReader reader, ClusterCollection row) {
     SortedMap<String, SortedMap<String, String>> objects = reader.objects(row).values(row);
-    manager.declared().of(ResourceKinds.of(row)).objects().forEach((id, entry) -> {
-      SortedMap<String, String> fields = objects.computeIfAbsent(id, _ -> new TreeMap<>());
-      fields.keySet().removeAll(entry.settings().keySet());
-      fields.putAll(Setting.values(entry.settings()));
-      if (entry.absent()) {
-        objects.remove(id);
-      }
-    });
+    manager
+        .declared()
+        .of(ResourceKinds.of(row))
+        .objects()
+        .forEach((id, entry) -> {
+          SortedMap<String, String> fields = objects.computeIfAbsent(id, _ -> new TreeMap<>());
+          fields.keySet().removeAll(entry.settings().keySet());
+          fields.putAll(Setting.values(entry.settings()));
+          if (entry.absent()) {
+            objects.remove(id);
+          }
+        });
     return objects;
   }
 }

@@ -13,9 +13,10 @@ import pivm.proxmox.json.Json;
 /** The VMIDs that no guest has, but that a command has handed out or a stored plan uses. */
 public record ReservedVmids(Store store) {
   public static final Duration USUAL_TIME = Duration.ofMinutes(15);
+
   /**
-   * How long a VMID stays reserved for a proposal. A commit can't be applied if two merged proposals use the same
-   * VMID.
+   * How long a VMID stays reserved for a proposal. A commit can't be applied if two merged
+   * proposals use the same VMID.
    */
   public static final Duration MERGING = Duration.ofDays(14);
 
