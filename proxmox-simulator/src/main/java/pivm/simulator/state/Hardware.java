@@ -70,7 +70,18 @@ public final class Hardware {
               new Pci("0000:00:03.0", "1af4:1041", "Virtio 1.0 network device")));
 
   private final Set<String> deviceFiles =
-      new TreeSet<>(List.of("/dev/fuse", "/dev/kvm", "/dev/net/tun", "/dev/null"));
+      new TreeSet<>(
+          List.of(
+              "/dev/full",
+              "/dev/fuse",
+              "/dev/kmsg",
+              "/dev/kvm",
+              "/dev/loop-control",
+              "/dev/net/tun",
+              "/dev/null",
+              "/dev/random",
+              "/dev/urandom",
+              "/dev/zero"));
 
   /** The files in /dev that a container can be given; mutable. */
   public Set<String> deviceFiles() {
@@ -114,8 +125,20 @@ public final class Hardware {
         .toList();
   }
 
+  /**
+   * Checks the value of a container's {@code devN} (pve-container, src/PVE/LXC/Tools.pm).
+   *
+   * @throws ApiError if the node lacks the device
+   */
+  public void checkDevice(String value) {
+    String path = devicePath(value);
+    if (!deviceFiles.contains(path)) {
+      throw ApiError.die("Device " + path + " does not exist");
+    }
+  }
+
   /** Returns the path in the value of {@code devN}. */
-  public static String devicePath(String value) {
+  private static String devicePath(String value) {
     return value.replaceFirst("^.*?(/dev/[^,]*).*$", "$1");
   }
 

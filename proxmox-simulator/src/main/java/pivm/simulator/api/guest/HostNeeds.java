@@ -53,10 +53,7 @@ record HostNeeds(Cluster cluster, Guest guest, Node node) {
         }
       }
     } else if (key.matches("dev\\d+")) {
-      String path = Hardware.devicePath(value);
-      if (!node.hardware().deviceFiles().contains(path)) {
-        throw ApiError.die("Device " + path + " does not exist");
-      }
+      node.hardware().checkDevice(value);
     }
   }
 

@@ -224,6 +224,8 @@ final class LxcConfig {
         throw ApiError.die(
             key + ": SLAAC is not supported for host-managed network configuration.");
       }
+    } else if (key.matches("dev\\d+")) {
+      cluster.node(node).hardware().checkDevice(value);
     } else if (key.equals("hookscript") && cluster.storages().find(node, value) == null) {
       throw ApiError.die("script '" + value + "' does not exist");
     }
