@@ -41,4 +41,10 @@ class ContainerDevicesTest {
         .isEqualTo(missing);
     assertThat(lab.read(CONTAINERS + "/200/config").text("dev0")).isEqualTo("/dev/null");
   }
+
+  @Test
+  void aDeviceNeedsAPath() {
+    assertThat(create("mode=0660").reason())
+        .startsWith("Path is not defined for passthrough device dev0");
+  }
 }

@@ -124,4 +124,13 @@ class ShapeTest {
         .isEqualTo(lab.read("/storage/pbs").text("encryption-key"));
     assertThat(backups(lab, Shape.CEPH, 106).getLast().get("size")).isEqualTo(1L);
   }
+
+  @Test
+  void cephHasTheSameIdOnEveryNode() {
+    var lab = new Lab(Shape.CEPH.builder().token(Lab.TOKEN, Lab.SECRET).build());
+
+    assertThat(lab.read("/cluster/ceph/status").text("fsid"))
+        .matches("[0-9a-f-]{36}")
+        .isEqualTo(lab.read("/nodes/pve-2/ceph/status").text("fsid"));
+  }
 }

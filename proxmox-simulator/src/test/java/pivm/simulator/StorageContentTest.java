@@ -37,4 +37,19 @@ class StorageContentTest {
     assertThat(deleted.isOk()).isTrue();
     assertThat(deleted.data()).isNull();
   }
+
+  @Test
+  void theSizeOfAnArchiveDependsOnItsImage() {
+    assertThat(pulledSize("app:1", "first"))
+        .isEqualTo(pulledSize("app:1", "again"))
+        .isNotEqualTo(pulledSize("app:2", "newer"));
+  }
+
+  private String pulledSize(String image, String file) {
+    lab.run(
+        "POST",
+        STORAGE + "/oci-registry-pull",
+        Map.of("reference", "registry.example.org/" + image, "filename", file));
+    return String.valueOf(lab.read(STORAGE + "/content/local:vztmpl/" + file + ".tar").get("size"));
+  }
 }

@@ -3,6 +3,7 @@ package pivm.simulator.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** External downloads that are available by name: Proxmox's container templates and OCI images. */
@@ -36,5 +37,11 @@ public final class Catalogue {
   /** Returns each repository's tags, in the order in which the registry lists them. */
   public Map<String, List<String>> repositories() {
     return repositories;
+  }
+
+  /** Returns an invented size in bytes. Clients tell by the size that an archive was replaced. */
+  public long imageSize(String reference) {
+    return (48L << 20)
+        + 512L * Math.floorMod(Objects.hash(reference, images.get(reference)), 1 << 15);
   }
 }

@@ -1,5 +1,6 @@
 package pivm.simulator.state;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
 
@@ -109,6 +111,9 @@ public final class Ceph {
       checks.put("OSDMAP_FLAGS", warning(String.join(",", flags) + " flag(s) set"));
     }
     return Doc.of("pgmap", groups.put("pgs_by_state", states))
+        .put(
+            "fsid",
+            UUID.nameUUIDFromBytes(cluster.name().getBytes(StandardCharsets.UTF_8)).toString())
         .put("quorum_names", up.stream().filter(node -> !absentFrom.contains(node)).toList())
         .put(
             "health",

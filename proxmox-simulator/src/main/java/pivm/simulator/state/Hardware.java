@@ -128,9 +128,12 @@ public final class Hardware {
   /**
    * Checks the value of a container's {@code devN} (pve-container, src/PVE/LXC/Tools.pm).
    *
-   * @throws ApiError if the node lacks the device
+   * @throws ApiError if it names no device, or the node lacks it
    */
-  public void checkDevice(String value) {
+  public void checkDevice(String key, String value) {
+    if (!value.contains("/dev/")) {
+      throw ApiError.die("Path is not defined for passthrough device " + key);
+    }
     String path = devicePath(value);
     if (!deviceFiles.contains(path)) {
       throw ApiError.die("Device " + path + " does not exist");

@@ -119,6 +119,7 @@ final class WholeKeysPropertyTest {
     String text = Objects.requireNonNull(config.value(part.name()));
     String less = PropertyString.parseLeniently(part.key(), text).with(part.part(), null).print();
     if ((part.name().equals("machine") && !RandomGuestConfigs.isAllowedMachine(less))
+        || (part.key().base().equals("dev") && !less.contains("/dev/"))
         || (found.type() == GuestType.LXC && part.part().equals("bridge"))) {
       return false;
     }

@@ -53,7 +53,7 @@ record HostNeeds(Cluster cluster, Guest guest, Node node) {
         }
       }
     } else if (key.matches("dev\\d+")) {
-      node.hardware().checkDevice(value);
+      node.hardware().checkDevice(key, value);
     }
   }
 

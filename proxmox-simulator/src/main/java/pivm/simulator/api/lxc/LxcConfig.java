@@ -225,7 +225,7 @@ final class LxcConfig {
             key + ": SLAAC is not supported for host-managed network configuration.");
       }
     } else if (key.matches("dev\\d+")) {
-      cluster.node(node).hardware().checkDevice(value);
+      cluster.node(node).hardware().checkDevice(key, value);
     } else if (key.equals("hookscript") && cluster.storages().find(node, value) == null) {
       throw ApiError.die("script '" + value + "' does not exist");
     }

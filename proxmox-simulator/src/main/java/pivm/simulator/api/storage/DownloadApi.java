@@ -248,7 +248,13 @@ final class DownloadApi {
           task.after(
               Duration.ofSeconds(5),
               later -> {
-                put(call, storage, "vztmpl", file, null, 64L << 20);
+                put(
+                    call,
+                    storage,
+                    "vztmpl",
+                    file,
+                    null,
+                    call.cluster().catalogue().imageSize(reference));
                 String settings = call.cluster().catalogue().images().get(reference);
                 if (settings != null) {
                   Volumes.need(call.cluster(), call.node(), storage.id() + ":vztmpl/" + file)
