@@ -3,7 +3,6 @@ package pivm.engine.kinds.datacenter.options;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.SecretForm;
-import pivm.engine.model.manifest.Shown;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
