@@ -79,7 +79,7 @@ public final class GuestApi {
     var ha = call.cluster().haOf(guest);
     doc.put(
         "ha",
-        ha == null
+        ha == null || ha.requestedState().equals("ignored")
             ? Doc.of("managed", 0)
             : new Doc()
                 .put("managed", 1)
