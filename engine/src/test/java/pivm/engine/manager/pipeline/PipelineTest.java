@@ -268,20 +268,20 @@ class PipelineTest {
     manager.proxmox.call(ApiCall.post("/cluster/ha/resources").with("sid", "ct:211"));
     manager.proxmox.call(
         ApiCall.post("/cluster/ha/rules")
-            .with("rule", "apart")
-            .with("type", "resource-affinity")
-            .with("affinity", "negative")
+            .with("rule", "home")
+            .with("type", "node-affinity")
+            .with("nodes", "pve-01")
             .with("resources", "ct:211"));
     String joined =
         container(1024, 12)
             .replace(
-                "\"state\"", "\"ha\": {\"state\": \"started\", \"rules\": [\"apart\"]}, \"state\"");
+                "\"state\"", "\"ha\": {\"state\": \"started\", \"rules\": [\"home\"]}, \"state\"");
 
     applied(all(joined, half(211, "running")));
-    assertThat(resources("apart")).isEqualTo("ct:210,ct:211");
+    assertThat(resources("home")).isEqualTo("ct:210,ct:211");
 
     applied(all(container(1024, 12).replace("running", "absent"), half(211, "running")));
-    assertThat(resources("apart")).isEqualTo("ct:211");
+    assertThat(resources("home")).isEqualTo("ct:211");
   }
 
   private @Nullable String resources(String rule) {
