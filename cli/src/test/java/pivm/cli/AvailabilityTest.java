@@ -229,4 +229,33 @@ final class AvailabilityTest extends CollectionsFixture {
             "not the name of a node",
             "replicate_schedule");
   }
+
+  @Test
+  void aRuleThatAvoidsNodesIsNotTakenForItsOpposite() throws IOException {
+    String rule =
+        "{'id': 'away', 'type': 'node-affinity', 'resources': 'vm:102', 'nodes': '%s', 'affinity': '%s'}";
+    declare("ha-rules", rule.formatted("pve-2:1", "negative"));
+    assertThat(pivm("validate")).contains("has priorities");
+    declare("ha-rules", rule.formatted("pve-2", "negative"));
+    assertThat(pivm("plan")).contains("needs approval");
+    declare("ha-rules", rule.formatted("pve-1", "negative"));
+    assertThat(pivm("plan", "--commands")).contains("--affinity negative");
+    assertThat(pivm("plan")).doesNotContain("needs approval");
+    declare("ha-rules", rule.formatted("pve-2", "positive"));
+    applied(here().run("apply", "--yes"));
+    // The simulator's schema predates such rules.
+    simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .haRules()
+                .getOrDefault("away", new Doc())
+                .put("nodes", "pve-1")
+                .put("affinity", "negative"));
+    declare("ha-rules", "");
+    applied(here().run("import", "ha-rules"));
+    assertThat(folder.resolve("cluster/ha.json")).content().contains("negative");
+    declare("ha-rules", rule.formatted("pve-2", "positive"));
+    applied(here().run("apply", "--yes"));
+  }
 }

@@ -6,15 +6,18 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.kinds.datacenter.notification.NotificationRows;
 import pivm.engine.kinds.datacenter.options.OptionRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.rails.Actor;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
 
 /** The datacenter's options, and Proxmox's notifications. */
 class ClusterOptionsTest extends CollectionsFixture {
@@ -141,6 +144,7 @@ class ClusterOptionsTest extends CollectionsFixture {
               ApiCall.post("/cluster/notifications/endpoints/webhook")
                   .with("name", "chat")
                   .with("method", "post")
+                  .with("body", SecretForm.base64("{\"token\": \"hunter1\"}"))
                   .with("url", "https://chat.invalid/api/webhooks/1/hunter1")
                   .with("header", "name=Authorization,value=aHVudGVyMQ=="));
     }
@@ -150,7 +154,56 @@ class ClusterOptionsTest extends CollectionsFixture {
     notifications(CHAT, "");
 
     assertThat(imported.err() + manifest + pivm("plan", "--json"))
-        .contains("its url, which", "its header, which")
+        .contains(
+            "its url, which",
+            "its header, which",
+            "its body, which",
+            "delete the credentials in its url, header, body")
         .doesNotContain("hunter", "aHVu");
+    notifications("{'id': 'chat', 'url': 'https://other.invalid/'}", "");
+    assertThat(pivm("plan")).contains("header, body to another URL");
+  }
+
+  @Test
+  void rootOnANodeSetsListsAndUnsetsSeveralFields() throws IOException {
+    InProcess root = here().with(InProcess.onNode(simulation, folder));
+    notifications(
+        "{'id': 'mail', 'type': 'smtp', 'server': 'a.invalid', 'from-address': 'a@b.org', 'mailto': 'a@b.org,c@b.org', 'mode': 'starttls', 'port': 25, 'author': '-me'}",
+        "");
+    applied(root.run("apply", "--yes"));
+    notifications(
+        "{'id': 'mail', 'mailto': 'a@b.org', 'mode': null, 'port': null, 'author': null}", "");
+    applied(root.run("apply", "--yes"));
+  }
+
+  @Test
+  void theRoleOfAnEarlierReleaseStillImportsAll() {
+    String secret;
+    try (ClusterManager manager = manager(new Actor.Human("test"))) {
+      Proxmox proxmox = manager.connection().proxmox();
+      proxmox.call(
+          ApiCall.post("/access/roles")
+              .with("roleid", "Earlier")
+              .with("privs", "Datastore.Audit,Pool.Audit,SDN.Use,Sys.Audit,VM.Audit"));
+      proxmox.call(ApiCall.post("/access/users").with("userid", "old@pve"));
+      proxmox.call(
+          ApiCall.put("/access/acl")
+              .with("path", "/")
+              .with("roles", "Earlier")
+              .with("users", "old@pve"));
+      secret =
+          proxmox
+              .call(ApiCall.post("/access/users/old@pve/token/pivm").with("privsep", false))
+              .asObject()
+              .text("value", "");
+    }
+    var environment = new HashMap<>(here().environment());
+    environment.put("PIVM_TOKEN", "old@pve!pivm=" + secret);
+    InProcess old = here().with(environment);
+    InProcess.Result imported = old.run("import", "--all");
+    applied(imported);
+    assertThat(imported.err()).contains("notification targets", "Mapping.Audit");
+    assertThat(old.run("plan", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(old.run("import", "notifications").exit()).isEqualTo(ExitCode.PARTLY_DONE);
   }
 }

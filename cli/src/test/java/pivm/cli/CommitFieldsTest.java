@@ -181,4 +181,27 @@ class CommitFieldsTest extends FollowedScene {
     assertThat(running).isTrue();
     assertThat(value(100, "tty") + " " + memoryOf(100)).isEqualTo("3 900");
   }
+
+  @Test
+  void anOfflineNodeDoesNotKeepTheRestOfACommitOpen() throws Exception {
+    commit("Begin");
+    follow();
+    look(ExitCode.DONE);
+    simulation.cluster().change(all -> all.node("pve-2").online(false));
+    git.write("cluster/nodes.json", "{\"dns\": [{\"id\": \"*\", \"search\": \"all.example\"}]}");
+    git.write("cluster/datacenter-options.json", "{\"options\": {\"keyboard\": \"de\"}}");
+    git.commit("Settings");
+    look(ExitCode.PARTLY_DONE);
+    String applied =
+        simulation.cluster().with(all -> String.valueOf(all.options().put("keyboard", "fr")));
+    assertThat(applied).isEqualTo("de");
+    simulation.cluster().change(all -> all.node("pve-2").online(true));
+    look(ExitCode.DONE);
+    String now =
+        simulation
+            .cluster()
+            .with(
+                all -> all.options().get("keyboard") + " " + all.node("pve-2").dns().get("search"));
+    assertThat(now).isEqualTo("fr all.example");
+  }
 }

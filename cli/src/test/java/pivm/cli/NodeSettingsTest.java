@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionReader;
@@ -15,9 +17,13 @@ import pivm.engine.kinds.datacenter.node.NodeRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.rails.Actor;
 import pivm.engine.workspace.SafeFile;
+import pivm.simulator.fault.Fault;
+import pivm.simulator.fault.Faults;
 
 /** The nodes' options, name servers, hosts files and package sources. */
 class NodeSettingsTest extends CollectionsFixture {
@@ -201,5 +207,78 @@ class NodeSettingsTest extends CollectionsFixture {
 
     declare("node-dns", "{'id': '*', 'search': '" + searchDomains().getFirst() + "'}");
     assertThat(pivm("plan")).contains("pve-2", "offline").doesNotContain("in sync");
+  }
+
+  @Test
+  void aLineWithoutAnAddressDoesNotBreakTheImport() throws IOException {
+    addToHosts("pve-1", "10.9.0.256 typo\n10.9.0.5 nas\n");
+    applied(here().run("import", "hosts-entries"));
+    assertThat(declared(NodeRows.HOSTS).objects()).containsOnlyKeys("pve-1/10.9.0.5");
+    declare("hosts-entries", "{'id': 'pve-1/10.9.0.6', 'names': 'new'}");
+    assertThat(pivm("plan")).contains("while it has the line '10.9.0.256 typo'");
+  }
+
+  @Test
+  void takingAwayAnotherNodesNameNeedsApproval() throws IOException {
+    addToHosts("pve-1", "10.9.0.2 pve-2\n");
+    declare("hosts-entries", "{'id': 'pve-1/10.9.0.2', 'names': 'other'}");
+    assertThat(pivm("plan")).contains("needs approval", "by which pve-1 finds pve-2");
+  }
+
+  @Test
+  void notesAreComparedWithoutTheSpacesThatProxmoxDrops() throws IOException {
+    declare("node-options", "{'id': 'pve-1', 'description': 'a\\nb'}");
+    applied(here().run("apply", "--yes"));
+    declare("node-options", "{'id': 'pve-1', 'description': 'a  \\nb'}");
+    assertThat(here().run("plan", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DONE);
+  }
+
+  @Test
+  void rootOnANodeKeepsTheTextOfAnotherNode() throws IOException {
+    addToHosts("pve-2", "# Büro\n");
+    declare("hosts-entries", "{'id': 'pve-2/10.9.0.5', 'names': 'nas'}");
+    applied(here().with(InProcess.onNode(simulation, folder)).run("apply", "--yes"));
+    assertThat(hosts("pve-2")).endsWith("# Büro\n10.9.0.5 nas\n");
+  }
+
+  @Test
+  void aCommitStaysOpenOnlyForWhatAnOfflineNodeLacks() throws Exception {
+    addToHosts("pve-1", "10.9.0.5 done\n");
+    simulation.cluster().change(all -> all.node("pve-2").online(false));
+    declare(
+        "hosts-entries",
+        "{'id': 'pve-1/10.9.0.5', 'names': 'done'}, {'id': 'pve-2/10.9.0.6', 'names': 'own'}, {'id': '*/10.9.0.7', 'names': 'all'}");
+    ClusterCollection row = NodeRows.HOSTS;
+    RequestedFields fields = RequestedObjects.between(row, DesiredObjects.NONE, declared(row));
+    try (ClusterManager manager = manager(new Actor.Human("test"))) {
+      Plan plan = manager.plan(Request.Reconcile.usual().only(fields)).planned().plan();
+      assertThat(new RequestedObjects(row, fields).open(plan).objects(row.kind()))
+          .containsOnlyKeys("pve-2/10.9.0.6", "*/10.9.0.7", "pve-1/10.9.0.7");
+    }
+    RequestedFields rest =
+        RequestedFields.of(row.kind(), Map.of("pve-1/10.9.0.7", FieldSelection.ALL));
+    assertThat(
+            rest.withCommitsOf(fields.from(List.of(new RequestedFields.CommitPart("abc", fields))))
+                .commits())
+        .hasSize(1);
+  }
+
+  @Test
+  void aLostAnswerNeitherRepeatsNorAbandonsAChange() throws IOException {
+    Faults faults = Faults.in(simulation.cluster());
+    for (String path : List.of("/repositories", "/hosts", "/time")) {
+      faults.once(
+          request -> request.isWrite() && request.path().endsWith(path), new Fault.LoseAnswer());
+    }
+    declare(
+        "package-sources",
+        "'hosts': [{'id': 'pve-1/10.9.0.5', 'names': 'nas'}], 'options': [{'id': 'pve-1', 'timezone': 'Asia/Tokyo', 'description': 'a'}], ",
+        "{'id': 'pve-1/no-subscription', 'enabled': true}");
+    assertThat(pivm("apply", "--yes")).contains("unclear");
+    applied(here().run("apply", "--yes"));
+    assertThat(faults.history()).hasSize(3);
+    String files =
+        simulation.cluster().with(all -> all.node("pve-1").packageSources().all().toString());
+    assertThat(files).containsOnlyOnce("pve-no-subscription");
   }
 }

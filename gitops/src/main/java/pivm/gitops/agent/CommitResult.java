@@ -149,7 +149,9 @@ record CommitResult(
 
   private RequestedFields objects(RequestedFields wanted, ResourceKind<?> kind) {
     Plan plan = now.plan();
-    if (plan.coverage().unseen().stream().anyMatch(one -> !one.about().address().isGuest())) {
+    if (plan.coverage().unseen().stream()
+        .map(one -> one.about().address())
+        .anyMatch(one -> !one.isGuest() && ClusterCollections.find(one.kind()) == null)) {
       return wanted.ofKind(kind.object());
     }
     ClusterCollection row = ClusterCollections.find(kind.word());

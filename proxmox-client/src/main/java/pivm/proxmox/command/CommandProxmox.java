@@ -151,7 +151,9 @@ public final class CommandProxmox implements Proxmox {
         return runner.runHiding(words, command.hidden(), lines);
       }
       String node = node(call);
-      if (node.equals(localNode) || command.input() == null) {
+      if (!node.equals(localNode) && isDamagedByForwarding(call) && others.reaches(node)) {
+        words.addAll(0, List.of("env", "LC_ALL=C.UTF-8"));
+      } else if (node.equals(localNode) || command.input() == null) {
         return runner.run(words, command.input(), lines);
       }
       NodeShell.Result remote =
@@ -174,6 +176,15 @@ public final class CommandProxmox implements Proxmox {
     } finally {
       written.forEach(CommandProxmox::delete);
     }
+  }
+
+  /**
+   * When {@code pvesh} forwards a call, it drops empty values, and the other node decodes the rest
+   * as ASCII (pve-manager, PVE/CLI/pvesh.pm {@code proxy_handler}).
+   */
+  private static boolean isDamagedByForwarding(ApiCall call) {
+    return call.parameters().values().stream()
+        .anyMatch(value -> value.isEmpty() || value.chars().anyMatch(one -> one > 0x7F));
   }
 
   private static void delete(Path file) {

@@ -46,6 +46,10 @@ public final class NodeShell {
     if (command.equals("pvesh")) {
       return pvesh.run(rest, terminal);
     }
+    if (command.equals("env")) {
+      List<String> inner = rest.stream().dropWhile(word -> word.contains("=")).toList();
+      return inner.isEmpty() ? 0 : run(inner, terminal);
+    }
     if (command.equals("true")) {
       return 0;
     }

@@ -1,5 +1,6 @@
 package pivm.simulator.command;
 
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -53,6 +54,11 @@ final class Pvesh {
       }
       parameters = NodeShell.booleans(call, parameters);
     }
+    if (path.startsWith("/nodes/")
+        && !path.startsWith("/nodes/localhost/")
+        && !path.startsWith("/nodes/" + caller.node() + "/")) {
+      parameters = forwarded(parameters);
+    }
     Map<String, Object> sent = new LinkedHashMap<>(parameters);
     given
         .lists()
@@ -101,5 +107,14 @@ final class Pvesh {
             default -> String.format(Locale.ROOT, "%s", data);
           };
     };
+  }
+
+  /** Another node gets no empty values, and reads the others in the C locale. */
+  private static Map<String, String> forwarded(Map<String, String> parameters) {
+    var arrived = new LinkedHashMap<>(parameters);
+    arrived.values().removeIf(String::isEmpty);
+    arrived.replaceAll((_, value) ->
+        new String(value.getBytes(StandardCharsets.UTF_8), StandardCharsets.US_ASCII));
+    return arrived;
   }
 }

@@ -137,4 +137,9 @@ public record ObjectDifference(
     return new ObjectDifference(
         operation.id(), operation.action(), write.before(), operation.values());
   }
+
+  /** Returns the same change with its fields in the form that Proxmox takes. */
+  public ObjectDifference writing(SortedMap<String, Setting> fields) {
+    return new ObjectDifference(id, action, before, fields);
+  }
 }

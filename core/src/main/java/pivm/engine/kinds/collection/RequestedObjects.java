@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
@@ -261,7 +262,11 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
   /** Returns the requested fields that the changes of a plan have yet to set. */
   public RequestedFields open(Plan plan) {
     List<Subject> stuck =
-        plan.obstacles().stream().map(Obstacle::about).filter(this::isOurs).toList();
+        Stream.concat(
+                plan.obstacles().stream().map(Obstacle::about),
+                plan.coverage().unseen().stream().map(UnreadPart::about))
+            .filter(this::isOurs)
+            .toList();
     if (!stuck.isEmpty() && fields.hasAll(row.kind())) {
       return fields.ofKind(row.kind());
     }
@@ -274,6 +279,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
                     id.equals(UNDECLARED)
                         || subject.address().id().isEmpty()
                         || subject.address().id().equals(id)
+                        || owns(subject.address().id(), id)
                         || key(general(subject.address().id())).equals(id)));
     for (Step step : plan.steps()) {
       if (step.operation() instanceof ObjectOperation write && write.kind().equals(row.kind())) {
@@ -286,6 +292,11 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
       }
     }
     return RequestedFields.of(row.kind(), open);
+  }
+
+  /** True if a name is that of the node or parent whose objects an id requests. */
+  private boolean owns(String name, String id) {
+    return row.isForEveryNode(id) ? !name.contains("/") : row.owner(id).equals(name);
   }
 
   private boolean isOurs(Subject subject) {

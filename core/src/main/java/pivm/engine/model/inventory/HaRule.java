@@ -20,8 +20,8 @@ import pivm.proxmox.config.WordList;
  * @param type {@code node-affinity} or {@code resource-affinity}
  * @param services the rule's service IDs ({@code vm:100})
  * @param nodes the priority of each node, for node affinity
- * @param strict true if the services may run only on these nodes
- * @param apart true if the services must run on different nodes; false if on the same one
+ * @param strict true if the services may run only on the nodes that the rule prefers
+ * @param negative true if the services avoid these nodes, or each other
  * @param enabled false if HA ignores the rule
  */
 public record HaRule(
@@ -29,7 +29,7 @@ public record HaRule(
     SortedSet<String> services,
     SortedMap<String, Integer> nodes,
     boolean strict,
-    boolean apart,
+    boolean negative,
     boolean enabled) {
   public static final String NODE_AFFINITY = "node-affinity";
   public static final String RESOURCE_AFFINITY = "resource-affinity";
@@ -72,7 +72,7 @@ public record HaRule(
         "strict",
         strict ? "1" : "0",
         "affinity",
-        apart ? "negative" : "positive",
+        negative ? "negative" : "positive",
         "disable",
         enabled ? "0" : "1");
   }
@@ -92,6 +92,16 @@ public record HaRule(
   }
 
   public HaRule withServices(SortedSet<String> others) {
-    return new HaRule(type, others, nodes, strict, apart, enabled);
+    return new HaRule(type, others, nodes, strict, negative, enabled);
+  }
+
+  /** True if the services must run on different nodes. */
+  public boolean apart() {
+    return negative && !ofNodes();
+  }
+
+  /** True if a rule for nodes wants its services on this node. */
+  public boolean prefers(String node) {
+    return nodes.containsKey(node) != negative;
   }
 }

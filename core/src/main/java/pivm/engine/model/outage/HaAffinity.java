@@ -19,7 +19,7 @@ import pivm.engine.model.inventory.Inventory;
  * rules (pve-ha-manager, src/PVE/HA/Rules.pm and Rules/ResourceAffinity.pm).
  */
 public final class HaAffinity {
-  /** The priority of nodes that a non-strict rule doesn't list. */
+  /** The priority of nodes that a non-strict rule doesn't prefer. */
   private static final int UNNAMED = -1;
 
   private final Map<String, Set<String>> together = new HashMap<>();
@@ -110,12 +110,12 @@ public final class HaAffinity {
       return nodes;
     }
     List<String> allowed =
-        nodes.stream().filter(node -> !rule.strict() || rule.nodes().containsKey(node)).toList();
+        nodes.stream().filter(node -> !rule.strict() || rule.prefers(node)).toList();
     int best = allowed.stream().mapToInt(node -> priority(rule, node)).max().orElse(UNNAMED);
     return allowed.stream().filter(node -> priority(rule, node) == best).toList();
   }
 
   private static int priority(HaRule rule, String node) {
-    return rule.nodes().getOrDefault(node, UNNAMED);
+    return rule.prefers(node) ? rule.nodes().getOrDefault(node, 0) : UNNAMED;
   }
 }

@@ -83,7 +83,8 @@ public final class HaConflicts {
               .filter(rule.services()::contains)
               .distinct()
               .count();
-      if (nodes < guests) {
+      // How many nodes a negative rule leaves is unknown here.
+      if (nodes < guests && placing.values().stream().noneMatch(HaRule::negative)) {
         conflict(id, placing.keySet(), "guests that are kept apart need a node each");
       }
     } else {

@@ -50,7 +50,10 @@ public record RequestedFields(
     return new RequestedFields(kinds, parts);
   }
 
-  /** Returns a copy that names those commits of a larger request that concern its objects. */
+  /**
+   * Returns a copy that names those commits of a larger request that concern its objects. An id
+   * with a star stands for several objects, so it may concern any.
+   */
   public RequestedFields withCommitsOf(RequestedFields whole) {
     List<CommitPart> parts = new ArrayList<>();
     for (CommitPart part : whole.commits) {
@@ -62,7 +65,8 @@ public record RequestedFields(
             Map<String, FieldSelection> wanted =
                 kinds.getOrDefault(kind, Collections.emptySortedMap());
             own.keySet()
-                .removeIf(id -> wanted.isEmpty() || !(id.equals(OTHERS) || wanted.containsKey(id)));
+                .removeIf(
+                    id -> wanted.isEmpty() || !(id.contains(OTHERS) || wanted.containsKey(id)));
             if (!own.isEmpty()) {
               rest.put(kind, own);
             }

@@ -3,7 +3,6 @@ package pivm.engine.rails.move;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -200,6 +199,8 @@ public record EvacuationPlanner(
     String service = OperationCalls.serviceId(guest.type(), guest.vmid());
     return inventory.cluster().haRules().values().stream()
         .filter(rule -> rule.enabled() && rule.strict() && rule.services().contains(service))
-        .anyMatch(rule -> rule.nodes().keySet().equals(Set.of(guest.node())));
+        .anyMatch(rule ->
+            inventory.nodes().keySet().stream()
+                .allMatch(node -> rule.prefers(node) == node.equals(guest.node())));
   }
 }

@@ -14,6 +14,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.UnreadPart;
@@ -66,10 +67,12 @@ public record ObjectAdoption(
       }
       RequiredPrivileges toSee = row.toSee();
       if (!toSee.holds(rights)) {
-        // No read-only token can list what takes a privilege to write.
-        boolean expected =
-            !updated.contains(row) && toSee.privileges().equals(row.toChange().privileges());
-        (expected ? leftOut : unread).add(row.hidden());
+        if (!updated.contains(row) && !ClusterCollections.BASIC.contains(row)) {
+          // Neither PIVM's role from an earlier release nor a read-only one can list every kind.
+          leftOut.add(row.hidden());
+          continue;
+        }
+        unread.add(row.hidden());
       }
       SortedMap<String, Json.Obj> seen = new TreeMap<>();
       try {

@@ -129,7 +129,7 @@ final class NotificationApi {
     for (String name : NotificationValues.items(call.values().get("delete"))) {
       if (!creation().knows(name)
           || name.matches("name|server|token|url|method")
-          || (type.equals("smtp") && name.equals("from-address"))) {
+          || (type.equals("smtp") && name.matches("from-address|mode"))) {
         throw ApiError.die("error: unknown variant `" + name + "`");
       }
       section.remove(name);

@@ -127,6 +127,9 @@ record HaChoice(Cluster cluster, Set<String> moved) {
   }
 
   private static int priority(Doc rule, String node) {
+    if ("negative".equals(rule.text("affinity"))) {
+      return Call.list(rule.text("nodes")).contains(node) ? -1 : 0;
+    }
     for (String entry : Call.list(rule.text("nodes"))) {
       String[] parts = entry.split(":", 2);
       if (parts[0].equals(node)) {

@@ -119,7 +119,8 @@ final class HaRuleApi {
     checkMembers(call, errorPrefix);
     for (String key : Call.list(call.get("delete"))) {
       boolean ofNodes = "node-affinity".equals(rule.text("type"));
-      if (!key.matches("comment|disable|resources|" + (ofNodes ? "strict|nodes" : "affinity"))) {
+      if (!key.matches(
+          "comment|disable|resources|" + (ofNodes ? "strict|nodes|affinity" : "affinity"))) {
         throw ApiError.die(errorPrefix + "no such option '" + key + "'");
       }
       if (key.equals("nodes") || key.equals("resources")) {

@@ -68,7 +68,7 @@ record HaRuleCheck(Collection<Doc> rules, int nodes) {
   }
 
   private static String kind(Doc rule) {
-    return Objects.requireNonNullElse(rule.text("affinity"), "node");
+    return rule.has("nodes") ? "node" : Objects.requireNonNullElse(rule.text("affinity"), "node");
   }
 
   private static Set<String> members(Doc rule) {

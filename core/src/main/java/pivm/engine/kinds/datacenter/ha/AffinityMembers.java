@@ -105,7 +105,10 @@ final class AffinityMembers {
         members.add(service);
       }
     }
-    if (seen.isEmpty() && lost && members.size() < (entry.value("affinity") == null ? 1 : 2)) {
+    if (seen.isEmpty()
+        && lost
+        && members.size()
+            < (entry.value("affinity") == null || entry.value("nodes") != null ? 1 : 2)) {
       return null;
     }
     return entry.with(

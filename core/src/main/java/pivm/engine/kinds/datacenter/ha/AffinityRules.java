@@ -39,6 +39,14 @@ import pivm.engine.model.plan.FieldSelection;
  */
 final class AffinityRules implements CollectionRules {
   @Override
+  public Map<String, String> problems(String id, Map<String, String> values) {
+    return rule(values).negative() && values.getOrDefault("nodes", "").contains(":")
+        ? Map.of(
+            "nodes", "has priorities, but the guests avoid these nodes; write only their names")
+        : Map.of();
+  }
+
+  @Override
   public boolean isNamed(String id, DesiredState guests) {
     return guests.guests().stream().anyMatch(guest -> AffinityMembers.rulesOf(guest).contains(id));
   }

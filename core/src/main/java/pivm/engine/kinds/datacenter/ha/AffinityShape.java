@@ -8,6 +8,7 @@ import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.proxmox.ApiCall;
@@ -25,8 +26,13 @@ final class AffinityShape extends KeyedShape {
     if (change.changes("disable")) {
       written.replace("disable", Setting.of("0"), new Setting.Unset());
     }
-    return super.calls(
-        row, new ObjectDifference(change.id(), change.action(), change.before(), written), facts);
+    if (HaRule.NODE_AFFINITY.equals(change.after().get("type"))
+        && written.remove("affinity", Setting.of("positive"))
+        && change.changes("affinity")) {
+      // Older releases don't know this field for nodes, so its default is never sent.
+      written.put("affinity", new Setting.Unset());
+    }
+    return super.calls(row, change.writing(written), facts);
   }
 
   /**

@@ -25,12 +25,14 @@ public final class HaRows {
           .field("strict", "For node-affinity; true: the guests never run on other nodes")
           .field(
               "affinity",
-              "For resource-affinity: positive keeps the guests together, negative apart")
+              "positive keeps the guests together or on the nodes; negative keeps them apart or off the nodes")
+          .unsetMeans("affinity", "positive")
           .field("disable", "true: HA ignores the rule")
           .field("comment", "Description")
           .types(
               List.of(
-                  ObjectType.of(HaRule.NODE_AFFINITY, "resources nodes* strict disable comment"),
+                  ObjectType.of(
+                      HaRule.NODE_AFFINITY, "resources nodes* affinity strict disable comment"),
                   ObjectType.of(HaRule.RESOURCE_AFFINITY, "resources affinity* disable comment")))
           .format("resources", AffinityFormats.RESOURCES)
           .format("nodes", AffinityFormats.NODES)

@@ -69,6 +69,13 @@ final class HostsRules implements CollectionRules {
       }
       review.risk("change the address by which {} finds itself", node);
     }
+    // Corosync's links may be given by name.
+    for (String peer : facts.inventory().nodes().keySet()) {
+      List<String> known = now.addresses(peer);
+      if (!peer.equals(node) && !known.isEmpty() && !known.equals(next.addresses(peer))) {
+        review.risk("change the address by which " + node + " finds {}", peer);
+      }
+    }
   }
 
   @Override

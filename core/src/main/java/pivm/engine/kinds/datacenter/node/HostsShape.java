@@ -30,6 +30,8 @@ final class HostsShape extends ObjectShape {
             entries.put(
                 Subnet.shortened(address),
                 Json.object().put("names", String.join("\n", names)).build()));
+    // The resolver skips a line that doesn't begin with an address.
+    entries.keySet().removeIf(address -> Subnet.address(address) == null);
     return entries;
   }
 
@@ -52,7 +54,9 @@ final class HostsShape extends ObjectShape {
       return file;
     }
     var entries = new TreeMap<String, List<String>>();
-    file.byAddress().keySet().forEach(address -> entries.put(Subnet.shortened(address), List.of()));
+    file.byAddress().keySet().stream()
+        .filter(address -> Subnet.address(address) != null)
+        .forEach(address -> entries.put(Subnet.shortened(address), List.of()));
     facts
         .objects()
         .forEach((id, values) -> {

@@ -18,6 +18,10 @@ final class NodeOptionsRules implements CollectionRules {
               zone -> zones().anyMatch(zone::equals), "a time zone such as Europe/Vienna or UTC")
           .normalized(zone -> zones().filter(zone::equalsIgnoreCase).findFirst().orElse(zone));
 
+  /** Proxmox drops the spaces at the end of each line when it reads the file. */
+  static final FieldFormat NOTES =
+      FieldFormat.COMMENT.normalized(text -> text.replaceAll(" +\n", "\n"));
+
   static final FieldFormat WAKE_ON_LAN =
       FieldFormat.of(
               value ->

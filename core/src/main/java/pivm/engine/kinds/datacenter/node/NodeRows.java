@@ -35,7 +35,7 @@ public final class NodeRows {
           .format("wakeonlan", NodeOptionsRules.WAKE_ON_LAN)
           .field("location", "Where the node stands: latitude=48.2,longitude=16.4,name=Vienna")
           .field("description", "Notes on the node")
-          .prose("description", FieldFormat.COMMENT)
+          .prose("description", NodeOptionsRules.NOTES)
           .computed(
               "acme",
               "acmedomain0",

@@ -1,7 +1,6 @@
 package pivm.engine.kinds.datacenter.notification;
 
 import java.util.List;
-import pivm.engine.kinds.collection.Base64Text;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
@@ -66,7 +65,7 @@ public final class NotificationRows {
                   "a port from 1 to 65535"))
           .format("url", WebhookText.URL)
           .format("header", WebhookText.HEADERS)
-          .prose("body", Base64Text.FORMAT)
+          .prose("body", WebhookText.BODY)
           .types(
               List.of(
                   ObjectType.of("sendmail", MAIL + "from-address"),

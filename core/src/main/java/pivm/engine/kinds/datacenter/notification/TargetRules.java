@@ -68,6 +68,7 @@ final class TargetRules extends NotificationRules {
         && !after.containsKey("mailto-user")) {
       review.block(NO_RECIPIENT);
     }
+    tokens(change, review);
     if (change.changes("disable") && !ErrorRoutes.isEnabled(after)) {
       review
           .after()
@@ -80,6 +81,22 @@ final class TargetRules extends NotificationRules {
       left.remove(change.id());
       new ErrorRoutes(matchers, Set.of(change.id()))
           .review(new ErrorRoutes(matchers, left), facts, review);
+    }
+  }
+
+  /**
+   * Credentials outside {@code secret} are in no manifest and no history, so only Proxmox has them.
+   */
+  private static void tokens(ObjectDifference change, ObjectReview review) {
+    for (String field : List.of("url", "header", "body")) {
+      if (!WebhookText.hasToken(change.before().getOrDefault(field, ""))) {
+        continue;
+      }
+      if (change.changes(field)) {
+        review.risk("delete the credentials in its {}, which can't be undone", field);
+      } else if (change.changes("url")) {
+        review.risk("send the credentials in its {} to another URL", field);
+      }
     }
   }
 }

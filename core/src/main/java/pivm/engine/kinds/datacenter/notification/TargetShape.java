@@ -11,6 +11,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectShape;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
@@ -38,15 +39,18 @@ final class TargetShape extends ObjectShape {
   }
 
   private static Json.Obj readable(Json.Obj listed) {
-    String url = listed.text("url");
-    Json.Obj target =
-        url == null ? listed : listed.with("url", Json.of(WebhookText.withoutTokens(url)));
+    Json.Obj target = Base64Text.decoded(listed, "body");
+    if (target.text("url") instanceof String url) {
+      target = target.with("url", Json.of(WebhookText.withoutTokens(url)));
+    }
+    if (target.text("body") instanceof String body) {
+      target = target.with("body", Json.of(WebhookText.bodyWithoutTokens(body)));
+    }
     List<Json> headers =
         target.list("header").stream()
             .map(one -> Json.of(WebhookText.plain(String.valueOf(one.asText()))))
             .toList();
-    return Base64Text.decoded(
-        headers.isEmpty() ? target : target.with("header", Json.array(headers)), "body");
+    return headers.isEmpty() ? target : target.with("header", Json.array(headers));
   }
 
   /**
@@ -73,6 +77,9 @@ final class TargetShape extends ObjectShape {
       return List.of(call(ApiCall.Method.DELETE, path, change.id()));
     }
     var method = change.action() == ChangeAction.CREATE ? ApiCall.Method.POST : ApiCall.Method.PUT;
-    return List.of(withFields(call(method, path, change.id()), row, change));
+    // Proxmox can't delete the mode of an smtp target.
+    var written = new TreeMap<>(change.written());
+    written.replace("mode", new Setting.Unset(), Setting.of(row.field("mode").unset()));
+    return List.of(withFields(call(method, path, change.id()), row, change.writing(written)));
   }
 }

@@ -12,19 +12,25 @@ import pivm.engine.kinds.collection.SecretForm;
 final class WebhookText {
   private static final String HIDDEN = "(hidden)";
 
-  /** What comes before a token in the URLs of Slack, Discord and Telegram, or in a query. */
+  /** What comes before a token in the URLs of well-known services, or in a query. */
   private static final String BEFORE_TOKEN =
-      "hooks\\.slack\\.com/services/\\w+/\\w+/|/api/webhooks/\\d+/|api\\.telegram\\.org/bot\\d+:|[?&](?:\\w*token|api_?key|auth|sig|secret|password)=";
+      "hooks\\.slack\\.com/services/\\w+/\\w+/|/api/webhooks/\\d+/|api\\.telegram\\.org/bot\\d+:"
+          + "|/IncomingWebhook/|hc-ping\\.com/|/api/(?:push|webhook)/|/hooks/(?=[a-z0-9]{26}$)"
+          + "|[?&](?:\\w*token|(?:api_?)?key|auth|sig|secret|password)=";
+
+  /** What comes before a token in JSON or in a form. */
+  private static final String BODY_TOKEN =
+      "(?<!\\w)(?:\\w*token|(?:api|routing|service)_?key|secret|password)(?:\"\\s*:\\s*\"|=)";
 
   private static final String CREDENTIALS =
-      "(?i)(.*-)?(authorization|token|api-?key|gotify-key|secret|password|cookie): (?!.*\\{\\{).*";
+      "(?i)(.*-)?(auth(orization|entication)?|token|(api|auth|access|gotify)-?key|secret|password|cookie): (?!.*\\{\\{).*";
 
   /** The problem doesn't repeat the URL, which may contain a password. */
   static final FieldFormat URL =
       new FieldFormat(
               "a URL such as https://HOST/PATH",
               url ->
-                  url.contains(HIDDEN)
+                  hasToken(url)
                       ? "has a token that must not be stored in a manifest; write \""
                           + url.replace(HIDDEN, "{{ secrets.NAME }}")
                           + "\", and declare NAME in secret"
@@ -38,7 +44,26 @@ final class WebhookText {
           .normalizedLines(WebhookText::plain)
           .sentAs(text -> text.lines().map(WebhookText::stored).collect(Collectors.joining("\n")));
 
+  static final FieldFormat BODY =
+      new FieldFormat(
+          "text",
+          body ->
+              hasToken(body)
+                  ? "has a token that must not be stored in a manifest; write {{ secrets.NAME }} in its place, and declare NAME in secret"
+                  : Base64Text.FORMAT.check().apply(body),
+          WebhookText::bodyWithoutTokens,
+          Base64Text.FORMAT.sent());
+
   private WebhookText() {}
+
+  static String bodyWithoutTokens(String body) {
+    return body.replaceAll("(?i)(" + BODY_TOKEN + ")[^\"&{\\s]+", "$1" + HIDDEN);
+  }
+
+  /** True if something was hidden in a normalized value. */
+  static boolean hasToken(String value) {
+    return value.contains(HIDDEN);
+  }
 
   static String withoutTokens(String url) {
     return url.replaceAll("(?i)(" + BEFORE_TOKEN + ")[^/?&{]+", "$1" + HIDDEN);
