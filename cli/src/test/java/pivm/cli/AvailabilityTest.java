@@ -214,7 +214,7 @@ final class AvailabilityTest extends CollectionsFixture {
   void wrongValuesAreRefusedWithTheRightForm() throws IOException {
     declare(
         "ha-rules",
-        "{'id': 'r1', 'type': 'node-affinity', 'resources': [100], 'nodes': 'pve-1:1,pve-1:2', 'affinity': 'positive'}");
+        "{'id': 'r1', 'type': 'node-affinity', 'resources': [100], 'nodes': 'pve-1:1,pve-1:2', 'affinity': 'positive'}, {'id': 'r9', 'type': 'resource-affinity', 'strict': true}");
     declare(
         "directory-mappings",
         "{'id': 'd1', 'map': ['node=a,path=/a', 'node=a,path=/b']}, {'id': 'd2', 'map': 'node=a,path=b'}");
@@ -223,7 +223,7 @@ final class AvailabilityTest extends CollectionsFixture {
         .contains(
             "vm:VMID",
             "two priorities for pve-1",
-            "only of resource-affinity",
+            "only of node-affinity",
             "several directories for a",
             "absolute path",
             "not the name of a node",
