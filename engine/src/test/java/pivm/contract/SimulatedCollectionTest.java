@@ -22,6 +22,8 @@ class SimulatedCollectionTest extends CollectionContract {
   static void start() throws IOException {
     simulation = Simulation.start(Simulation.Options.standard().withSpeed(500), Shape.ZFS);
     simulation.cluster().change(cluster -> cluster.ceph().install(Duration.ZERO));
+    // A backup of one sample's guest would put the next guest with its VMID on hold.
+    simulation.cluster().change(cluster -> cluster.backupJobs().clear());
   }
 
   @AfterAll
