@@ -272,9 +272,13 @@ class ArchitectureTest {
                     call.getTargetOwner().getSimpleName().equals("ApiCall")
                         && Set.of("post", "put", "delete").contains(call.getName()),
                 "pivm.engine.procedures.",
+                "pivm.engine.workers.oci",
                 "pivm.engine.workers.script",
                 "pivm.engine.workers.firstboot"))
         .containsExactlyInAnyOrder(
+            // These start replication jobs, and delete archives.
+            "ImageContainer",
+            "PulledArchives",
             // These switch nodes, HA and Ceph, or keep the record of a maintenance.
             "NodeRestart",
             "NodesPowerOff",

@@ -98,4 +98,30 @@ class OciContainerTest {
         .doesNotContain("entrypoint");
     done(pivm.run("drift"));
   }
+
+  @Test
+  void aContainerIsAddedByItsImage() {
+    done(pivm.confirmed("guest", "add", "wiki", "--image", "oci:" + registry.image("1"), "--yes"));
+    assertThat(manifest).content().containsPattern("(?s)oci:.*wiki.*oci:");
+    done(pivm.run("drift"));
+  }
+
+  @Test
+  void anEntryTakesOverTheImageThatRuns() throws IOException {
+    registry.push(simulation.cluster(), "2", "2", "/two", "");
+    Files.writeString(
+        manifest, Files.readString(manifest).replace("web:1", "web:2").replace("CET", "EST"));
+    done(pivm.run("import", "210"));
+    assertThat(manifest).content().contains("web:1", "TZ=CET").doesNotContain("PIVM_IMAGE");
+    done(pivm.run("drift"));
+  }
+
+  @Test
+  void anUpdatedContainerIsRecreatedWithoutItsPreviousRootDisk() {
+    registry.push(simulation.cluster(), "1", "2", "/two", "");
+    done(pivm.confirmed("apply", "--yes"));
+    done(pivm.confirmed("guest", "recreate", "210", "--yes"));
+    assertThat(value("unused255")).isEmpty();
+    done(pivm.run("drift"));
+  }
 }

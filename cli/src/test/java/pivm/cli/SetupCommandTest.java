@@ -266,6 +266,13 @@ class SetupCommandTest {
           .contains("sufficient to change guests", "Sys.PowerMgmt for rebooting a host")
           .contains("is allowed", "the same on pve-1 and this machine");
 
+      Path guests = machine.resolve("etc/pivm").resolve(ResourceKinds.GUESTS.path());
+      SafeFile.write(
+          guests,
+          "[{\"type\": \"lxc\", \"vmid\": 900, \"hostname\": \"web\", \"storage\": \"local-lvm:2\", \"template\": \"oci:h.invalid/web:1\"}]");
+      assertThat(root.run("setup", "--dry-run", "--root", "machine").toString())
+          .contains("Sys.AccessNetwork");
+      SafeFile.write(guests, "[]");
       SafeFile.write(
           machine.resolve("etc/pivm").resolve(ResourceKinds.IMAGES.path()),
           "[{\"os\": \"x\", \"url\": \"https://h.invalid/x.iso\"}]\n");

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.workers.oci.LocalRegistry;
 import pivm.simulator.state.Access;
 
 /** What people want git to declare otherwise, from the page. */
@@ -101,6 +102,35 @@ class ProposalPageTest {
     assertThat(root.get("/proposals").body()).contains("to change");
     site.await(() -> root.get("/guests?q=more+for").body().contains("<strong>Proposal</strong>"));
     assertThat(site.value(100, "memory")).isEqualTo("512");
+  }
+
+  @Test
+  void anotherTagIsProposedButNoOtherRegistry() throws Exception {
+    try (var registry = new LocalRegistry();
+        var other = new LocalRegistry()) {
+      registry.push(site.simulation.cluster(), "2", "2", "/two", "");
+      String entry =
+          RUNNING.replace(
+              "\"EXISTING\"",
+              "\"oci:"
+                  + registry.image("1")
+                  + "\", \"hostname\": \"ct100\", \"storage\": \"local-lvm\"");
+      site.close();
+      site = new Site(Files.createDirectories(folder.resolve("following")), entry);
+      Files.writeString(repository.resolve(MANIFEST), "[" + entry + "]\n");
+      git("commit", "-q", "-am", "Follow an image");
+      follow();
+      Visitor root = site.root();
+      String page = "/guests/100/edit";
+      assertThat(root.get(page).body()).contains("name=\"f.template\" value=\"oci:");
+      String form = root.form(page) + "&what=set&of=100&was.template=&f.template=oci:";
+      assertThat(root.post(page, form + other.image("2")).body()).contains("Another registry");
+      assertThat(other.requests()).isEmpty();
+      assertThat(root.post(page, form + registry.image("2")).body())
+          .contains("root disk is replaced");
+      assertProposes(root.post("/propose", form + registry.image("2")));
+      assertThat(proposed()).contains(registry.image("2"));
+    }
   }
 
   @Test

@@ -27,10 +27,8 @@ import pivm.engine.install.TimerPart;
 import pivm.engine.install.TokenPart;
 import pivm.engine.install.UnitFiles;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.connection.NodeAccess;
-import pivm.engine.model.manifest.DesiredImages;
-import pivm.engine.model.manifest.read.ImageReader;
-import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.PivmRole;
 import pivm.proxmox.ApiCall;
@@ -230,14 +228,13 @@ final class SetupParts {
   }
 
   /** Errors in the manifest are reported elsewhere. */
-  private List<String> forImages() throws IOException {
-    Path manifest = layout.at(layout.install() + "/" + ResourceKinds.IMAGES.path());
-    if (!Files.isRegularFile(manifest)) {
-      return List.of();
-    }
-    ReadManifest<DesiredImages> read =
-        ImageReader.read(manifest.toString(), Files.readString(call.workspace().trusted(manifest)));
-    return PivmRole.forImages(read.value());
+  private List<String> forImages() {
+    Path tree = layout.at(layout.install());
+    var declared = new DeclaredResources(call.workspace().reading(tree));
+    return Files.isDirectory(tree)
+        ? PivmRole.forImages(
+            declared.ifValid(ResourceKinds.IMAGES), declared.ifValid(ResourceKinds.GUESTS))
+        : List.of();
   }
 
   private void settings(Proxmox root, NodeAccess node, List<InstallPart> parts) {

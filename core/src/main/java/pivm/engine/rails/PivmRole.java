@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
 import pivm.engine.model.manifest.DesiredImages;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Origin;
 
 /**
  * The Proxmox role for PIVM's user. The role has the minimum privileges that PIVM needs, plus
@@ -76,8 +78,11 @@ public final class PivmRole {
    * to delete images is not included. It is granted on individual storages, because granting it for
    * the whole cluster would also allow changing storage definitions.
    */
-  public static List<String> forImages(DesiredImages declared) {
-    return declared.images().isEmpty() ? List.of() : List.of("Sys.AccessNetwork");
+  public static List<String> forImages(DesiredImages declared, DesiredState guests) {
+    return declared.images().isEmpty()
+            && guests.guests().stream().noneMatch(guest -> guest.origin() instanceof Origin.Image)
+        ? List.of()
+        : List.of("Sys.AccessNetwork");
   }
 
   private PivmRole() {}

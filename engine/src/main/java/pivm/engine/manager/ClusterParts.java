@@ -165,7 +165,8 @@ final class ClusterParts {
             shell,
             new GuestRoles(null, machine)::runsPivm);
     this.containerImages =
-        images.ofContainers(seen -> RecoveryRequests.unusedVmids(workspace, declared, seen));
+        images.ofContainers(
+            seen -> RecoveryRequests.unusedVmids(workspace, declared, seen), declared::guests);
     workers.put(ContainerImageOperation.KIND, containerImages);
     workers.put(VolumeDeletion.KIND, new VolumeWorker());
     workers.put(ReplicationRun.KIND, new ReplicationWorker());

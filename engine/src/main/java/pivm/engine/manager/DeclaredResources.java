@@ -57,6 +57,15 @@ public final class DeclaredResources {
     }
   }
 
+  /** Returns what a kind's manifests declare; nothing if they have errors. */
+  public <T> T ifValid(ResourceKind<T> kind) {
+    try {
+      return of(kind);
+    } catch (PivmException unreadable) {
+      return kind.format().none().get();
+    }
+  }
+
   /** Reads the manifests again at their next use, because another run may have edited them. */
   synchronized void forget() {
     earlier = read();

@@ -2,6 +2,7 @@ package pivm.engine.manager;
 
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
@@ -9,6 +10,7 @@ import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredImages;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.KindObserver;
@@ -78,10 +80,11 @@ final class ImageParts {
     return new ImageWorker(new ImageRecords(store), new ImageTransfer(fetcher, addresses, nodes));
   }
 
-  ContainerImages ofContainers(Function<Inventory, IntStream> unusedVmids) {
+  ContainerImages ofContainers(
+      Function<Inventory, IntStream> unusedVmids, Supplier<DesiredState> declared) {
     var digests =
         new TagDigests(new RegistryClient(workspace.environment()), store, TimeSource.system());
-    return new ContainerImages(digests, store, nodes, storage(), unusedVmids);
+    return new ContainerImages(digests, store, nodes, storage(), unusedVmids, declared);
   }
 
   private String storage() {

@@ -34,6 +34,7 @@ public final class NodeStore implements Store {
           "given-addresses",
           "images/failed",
           "images/previous-roots",
+          "images/pulled",
           "images/unconfirmed",
           "maintenance",
           "network",

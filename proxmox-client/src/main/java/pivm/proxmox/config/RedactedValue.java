@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * which may include passwords: {@code args: -object secret,id=disk,data=…}.
  */
 public final class RedactedValue {
-  private static final Set<String> HANDED_ON = Set.of("args", "env", "entrypoint", "lxc");
+  private static final Set<String> HANDED_ON = Set.of("args", "entrypoint", "lxc");
 
   /**
    * Matches passwords in QEMU options and environment variables. In QEMU options, a double comma is
@@ -18,6 +18,11 @@ public final class RedactedValue {
       Pattern.compile(
           "(?i)((?:[\\w.:-]*(?:pass|secret|token|credential|api_?key)[\\w.:-]*|\\b(?:data|value|string|key))"
               + "\\s*=\\s*)(?:[^,\\s\\x00]|,,)+");
+
+  /** Only a null character ends the value of a container's variable. */
+  private static final Pattern VARIABLE =
+      Pattern.compile(
+          "(?i)((?:^|\\x00)\\w*(?:(?:pass|secret|token|credential|api_?key)\\w*|_key|_pwd)=)[^\\x00]+");
 
   private static final Pattern LOGIN = Pattern.compile("(//[^/@\\s:]+:)[^/@\\s]+(?=@)");
 
@@ -29,6 +34,9 @@ public final class RedactedValue {
    * @param key a guest's config key
    */
   public static String of(String key, String value) {
+    if (key.equals("env")) {
+      return ofText(VARIABLE.matcher(value).replaceAll("$1(hidden)"));
+    }
     return HANDED_ON.contains(key) ? ofText(value) : value;
   }
 

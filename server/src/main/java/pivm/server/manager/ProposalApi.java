@@ -15,7 +15,9 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.ImageReference;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;
@@ -233,6 +235,7 @@ public final class ProposalApi implements ProposalService {
   private static ManifestChange change(
       GuestOverview overview, AccessRights rights, EntryEditRequest request) {
     var one = new TreeSet<>(List.of(request.vmid()));
+    checkImage(overview.view().planned().desired(), rights, request);
     return switch (request.kind()) {
       case SET -> new ManifestChange.SetFields(one, known(request.fields(), false));
       case JOIN_JOB ->
@@ -257,6 +260,38 @@ public final class ProposalApi implements ProposalService {
       case IGNORE -> new ManifestChange.Ignore(one, differing(overview, request.vmid()));
       case IMPORT -> new ManifestChange.AsItRuns(undeclared(overview, rights));
     };
+  }
+
+  /**
+   * A preview asks the image's registry before anybody has reviewed it, so a form can't introduce
+   * one.
+   */
+  private static void checkImage(
+      DesiredState declared, AccessRights rights, EntryEditRequest request) {
+    for (String field : request.fields()) {
+      if (field.startsWith("template=")
+          && field.contains(ImageReference.PREFIX)
+          && !field.matches("template=[\\w.-]+:(vztmpl|iso|import)/.+")) {
+        ImageReference named =
+            ImageReference.parse(field.replaceFirst("^template=" + ImageReference.PREFIX, ""));
+        if (named == null) {
+          throw new AccessRefused(
+              false, "Write the image as oci:REGISTRY/NAME:TAG, with NAME in lower case.");
+        }
+        if (declared.guests().stream()
+            .filter(entry ->
+                request.kind() == Kind.ADD
+                    ? new Visibility(rights).seesGuest(entry.vmid())
+                    : request.kind() == Kind.SET && entry.vmid() == request.vmid())
+            .noneMatch(entry ->
+                entry.origin() instanceof Origin.Image image
+                    && image.reference().registry().equals(named.registry()))) {
+          throw new AccessRefused(
+              false,
+              "Another registry can't be chosen here. Edit the manifest. Nothing was proposed.");
+        }
+      }
+    }
   }
 
   private static SortedSet<Integer> several(EntryEditRequest request) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.Setting;
@@ -36,7 +37,7 @@ public record ImageMark(@Nullable ImageReference image, SortedMap<String, String
 
   /** The keys for a container's next and previous root disk. Proxmox uses the low numbers first. */
   public static final List<String> SLOTS =
-      List.of("unused255", "unused254", "unused253", "unused252", "unused251", "unused250");
+      IntStream.range(0, 32).mapToObj(number -> "unused" + (255 - number)).toList();
 
   private static final String VARIABLE = ENV + ".";
   private static final String IMAGE = VARIABLE + "PIVM_IMAGE";
@@ -65,6 +66,23 @@ public record ImageMark(@Nullable ImageReference image, SortedMap<String, String
     } catch (IllegalArgumentException damaged) {
       return null;
     }
+  }
+
+  /** Returns the key for a further root disk; null if all are taken. */
+  public static @Nullable String freeSlot(GuestConfig config) {
+    return SLOTS.stream().filter(key -> config.value(key) == null).findFirst().orElse(null);
+  }
+
+  /**
+   * Returns the names of the variables that an image may have, but that the API refuses
+   * (pve-container, src/PVE/LXC/Config.pm {@code env}).
+   */
+  public static List<String> unwritable(Map<String, String> settings) {
+    return settings.keySet().stream()
+        .filter(key -> key.startsWith(VARIABLE))
+        .map(key -> key.substring(VARIABLE.length()))
+        .filter(name -> !name.matches("\\w+"))
+        .toList();
   }
 
   /** Returns the image that a container runs; null if it is unknown. */

@@ -23,7 +23,8 @@ public record ImageOffers(String storage, Map<Integer, Offer> offers) {
 
   /**
    * @param image with the digest for the container's architecture
-   * @param failures how often the container has failed with it
+   * @param failures how often the container has had it; if it has another one now, each was taken
+   *     back
    */
   public record Current(ImageReference image, String architecture, int failures) implements Offer {}
 

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
@@ -159,6 +160,15 @@ final class ConfigDraft {
     } else if (old instanceof DiskSetting.CdRom drive
         && drive.medium() instanceof DiskSetting.CdRom.CloudInit) {
       values.put(key, storage + ":cloudinit");
+    }
+  }
+
+  /** The new root disk has the size and storage of the old one, which stays as an unused volume. */
+  void replaceRoot() {
+    String slot = ImageMark.freeSlot(config());
+    if (slot != null && disk("rootfs") instanceof DiskSetting.Attach old) {
+      values.put(slot, old.volume());
+      values.put("rootfs", allocated(String.valueOf(old.storage()), slot, old.bytes(), old).text());
     }
   }
 

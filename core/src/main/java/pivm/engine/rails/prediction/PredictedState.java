@@ -195,8 +195,18 @@ public final class PredictedState {
               : configure(deletion.vmid(), config -> config.remove(deletion.key()));
       case ImageOperation image -> filesChanged(image.storage());
       case ContainerImageOperation.PullImage pull -> filesChanged(pull.storage());
-      // The new root disk has the size and storage of the old one.
-      case ContainerImageOperation _ -> Set.of();
+      case ContainerImageOperation.MarkImage mark ->
+          configure(mark.vmid(), config -> mark.declared().forEach(config::set));
+      // A container that is stopped gets a step of its own for its start.
+      case ContainerImageOperation.ReplaceRoot replace ->
+          change(
+              replace.vmid(),
+              guest -> {
+                if (replace.runs()) {
+                  guest.configure(ConfigDraft::applyPending);
+                }
+                guest.configure(ConfigDraft::replaceRoot);
+              });
       case SetupHandOver setup -> filesChanged(setup.storage());
       // The step that opens a drain stands for its parts.
       case DrainOperation _, MaintenanceOperation _ -> Set.of();

@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.operation.Work;
@@ -16,9 +18,11 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.MemoryEffect;
 import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.ProjectedGuest;
 import pivm.engine.rails.backup.BackupName;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -81,6 +85,10 @@ final class OperationPrivileges {
       case Work work ->
           all.addAll(
               work.privileges(step.node(), before.request().actor() instanceof Actor.Commit));
+    }
+    if (step.operation() instanceof ContainerImageOperation.ReplaceRoot work
+        && before.guest(work.vmid()) instanceof ProjectedGuest container) {
+      replaceRoot(work, container.state(), all);
     }
     if (!step.onGuest()) {
       return all;
@@ -157,6 +165,29 @@ final class OperationPrivileges {
     if (parameters.containsKey("storage")) {
       all.add(
           RequiredPrivileges.on("/storage/" + parameters.get("storage"), "put disks there", SPACE));
+    }
+  }
+
+  /** Adds what the temporary container and the way back need. */
+  private static void replaceRoot(
+      ContainerImageOperation.ReplaceRoot work, ObservedGuest guest, List<RequiredPrivileges> all) {
+    if (guest.byHa() && work.runs()) {
+      all.add(
+          RequiredPrivileges.on("/", "keep HA from restarting an image that fails", "Sys.Console"));
+    }
+    GuestConfig config = guest.config();
+    if (work.source() == null || config == null) {
+      return;
+    }
+    if (!BooleanText.isOn(config.value("unprivileged"))) {
+      all.add(
+          RequiredPrivileges.on("/", "unpack an image for a privileged container", "Sys.Modify"));
+    }
+    String storage =
+        GuestDisk.read(GuestType.LXC, "rootfs", config.values().getOrDefault("rootfs", ""))
+            .storage();
+    if (storage != null) {
+      all.add(RequiredPrivileges.on("/storage/" + storage, "put a disk there", SPACE));
     }
   }
 

@@ -112,6 +112,7 @@ public final class WindowRail implements RailRule {
     return switch (step.operation()) {
       case Operation.Reboot reboot -> Duration.ofSeconds(reboot.timeoutSeconds());
       case Operation.Shutdown shutdown -> Duration.ofSeconds(shutdown.timeoutSeconds());
+      case ContainerImageOperation.ReplaceRoot work -> Duration.ofSeconds(work.shutdownSeconds());
       default -> Duration.ZERO;
     };
   }

@@ -34,7 +34,7 @@ public final class ManifestDifference {
    * @throws PivmException if the later manifests have errors
    */
   public static RequestedFields between(Workspace earlier, Workspace later) {
-    DesiredState was = before(new DeclaredResources(earlier), ResourceKinds.GUESTS);
+    DesiredState was = new DeclaredResources(earlier).ifValid(ResourceKinds.GUESTS);
     return between(earlier, was, later, new DeclaredResources(later).guests());
   }
 
@@ -48,25 +48,17 @@ public final class ManifestDifference {
       ResourceKind<DesiredObjects> kind = ResourceKinds.of(row);
       fields =
           fields
-              .and(RequestedObjects.between(row, before(before, kind), after.of(kind)))
+              .and(RequestedObjects.between(row, before.ifValid(kind), after.of(kind)))
               .and(byGuests(row, was, now, after.of(kind)));
     }
     return fields
         .and(
             RequestedNetwork.between(
-                before(before, ResourceKinds.NETWORK), after.of(ResourceKinds.NETWORK)))
+                before.ifValid(ResourceKinds.NETWORK), after.of(ResourceKinds.NETWORK)))
         .and(
-            before(before, ResourceKinds.IMAGES).declaresAs(after.of(ResourceKinds.IMAGES))
+            before.ifValid(ResourceKinds.IMAGES).declaresAs(after.of(ResourceKinds.IMAGES))
                 ? RequestedFields.NONE
                 : RequestedFields.allOf(ImageOperation.KIND));
-  }
-
-  private static <T> T before(DeclaredResources before, ResourceKind<T> kind) {
-    try {
-      return before.of(kind);
-    } catch (PivmException unreadable) {
-      return kind.format().none().get();
-    }
   }
 
   /** Returns what the edits of the guests' entries ask of a collection. */

@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.StepCommand;
 import pivm.engine.model.plan.FieldChange;
@@ -141,8 +143,20 @@ public final class RunRecorder {
 
   /** Records a call that a step's worker is about to send. */
   public void call(Step step, Operation.Call call, String node, @Nullable String digest) {
+    Operation.Call kept =
+        call instanceof Operation.Configure change ? withoutPasswords(change) : call;
     write(
         new JournalRecord.CallSent(
-            now(), step.id(), call, node, digest, StepCommand.of(call, node)));
+            now(), step.id(), kept, node, digest, StepCommand.of(kept, node)));
+  }
+
+  /**
+   * Workers write back a container's variables and command, which no manifest may have declared.
+   */
+  private static Operation.Configure withoutPasswords(Operation.Configure change) {
+    var set = new TreeMap<>(change.set());
+    set.keySet().removeAll(List.of(ImageMark.ENV, "entrypoint"));
+    return new Operation.Configure(
+        change.type(), change.vmid(), set, change.delete(), change.revert());
   }
 }

@@ -8,7 +8,6 @@ import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.engine.store.Store;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
@@ -17,13 +16,16 @@ import pivm.proxmox.json.Json;
  * afterwards. Until then, the archive counts as unconfirmed and isn't used.
  */
 final class ArchivePull {
+  /** By archive: true, or the node on which it may hold another image. */
   private static final String UNCONFIRMED = "images/unconfirmed";
 
   private final TagDigests digests;
   private final Store store;
+  private final PulledArchives archives;
   private final Map<String, Object> locks = new ConcurrentHashMap<>();
 
-  ArchivePull(TagDigests digests, Store store) {
+  ArchivePull(TagDigests digests, Store store, PulledArchives archives) {
+    this.archives = archives;
     this.digests = digests;
     this.store = store;
   }
@@ -39,12 +41,14 @@ final class ArchivePull {
   }
 
   private @Nullable String problem(PullImage pull, String node, WorkContext context) {
-    ApiCall list =
-        ApiCall.get("/nodes/" + node + "/storage/" + pull.storage() + "/content")
-            .with("content", "vztmpl");
-    if (context.proxmox().call(list).objects().stream()
-        .noneMatch(one -> pull.archive().equals(one.text("volid")))) {
-      String moved = moved(pull);
+    String spoiled = discardSpoiled(pull, context);
+    if (spoiled != null) {
+      return spoiled;
+    }
+    boolean missing = !PulledArchives.exists(pull, node, context);
+    archives.wanted(pull, node, missing, context.now());
+    if (missing) {
+      String moved = moved(pull, lookUp(pull));
       if (moved != null) {
         return moved;
       }
@@ -57,15 +61,46 @@ final class ArchivePull {
     } else if (!store.read(UNCONFIRMED).asObject().has(pull.archive())) {
       return null;
     }
-    String moved = moved(pull);
+    TagDigests.Lookup now = lookUp(pull);
+    String moved = moved(pull, now);
     if (moved == null) {
       store.change(UNCONFIRMED, all -> all.asObject().without(pull.archive()));
+    } else if (now.problem() == null) {
+      store.change(
+          UNCONFIRMED,
+          all -> all.asObject().with(pull.archive(), Json.object().put("node", node).build()));
+      if (discardSpoiled(pull, context) instanceof String left) {
+        context.remark(left);
+      }
     }
     return moved;
   }
 
-  private @Nullable String moved(PullImage pull) {
-    TagDigests.Lookup now = digests.of(pull.image().at(""), pull.architecture(), false);
+  /**
+   * The tag may come back, but the archive would still hold the other image. Returns why it stays.
+   */
+  private @Nullable String discardSpoiled(PullImage pull, WorkContext context) {
+    String node = store.read(UNCONFIRMED).asObject().get(pull.archive()).asObject().text("node");
+    if (node == null) {
+      return null;
+    }
+    String problem = PulledArchives.delete(pull, node, context);
+    if (problem != null) {
+      return pull.archive()
+          + " on "
+          + node
+          + " may hold another image; delete it, since PIVM can't: "
+          + problem;
+    }
+    store.change(UNCONFIRMED, all -> all.asObject().without(pull.archive()));
+    return null;
+  }
+
+  private TagDigests.Lookup lookUp(PullImage pull) {
+    return digests.of(pull.image().at(""), pull.architecture(), _ -> false);
+  }
+
+  private static @Nullable String moved(PullImage pull, TagDigests.Lookup now) {
     return now.problem() != null || now.digest().equals(pull.image().digest())
         ? now.problem()
         : "its tag points to another image now, and Proxmox only pulls by tag; plan again, or name a tag of the pinned image";

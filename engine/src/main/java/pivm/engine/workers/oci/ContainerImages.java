@@ -3,6 +3,7 @@ package pivm.engine.workers.oci;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,11 +11,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
@@ -22,6 +25,7 @@ import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.ContainerImageOperation.MarkImage;
 import pivm.engine.model.operation.ContainerImageOperation.PullImage;
 import pivm.engine.model.operation.ContainerImageOperation.ReplaceRoot;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
@@ -50,6 +54,7 @@ public final class ContainerImages implements OperationWorker {
 
   private final TagDigests digests;
   private final RootRecords records;
+  private final PulledArchives archives;
   private final ArchivePull pulls;
   private final NodeShell nodes;
   private final String storage;
@@ -67,10 +72,12 @@ public final class ContainerImages implements OperationWorker {
       Store store,
       NodeShell nodes,
       String storage,
-      Function<Inventory, IntStream> unused) {
+      Function<Inventory, IntStream> unused,
+      Supplier<DesiredState> declared) {
     this.digests = digests;
     this.records = new RootRecords(store);
-    this.pulls = new ArchivePull(digests, store);
+    this.archives = new PulledArchives(store, records, declared);
+    this.pulls = new ArchivePull(digests, store, archives);
     this.nodes = nodes;
     this.storage = storage;
     this.unused = unused;
@@ -82,12 +89,14 @@ public final class ContainerImages implements OperationWorker {
    * Asks the registries, once for each image. A container that runs its pinned image needs no
    * answer.
    *
-   * @param recent true if answers from the last minutes are good enough
+   * @param recent true if answers from the last minutes are good enough, as long as they ask for no
+   *     change
    */
   public ImageOffers offers(List<DesiredGuest> entries, Inventory inventory, boolean recent)
       throws InterruptedException {
     Map<Integer, ImageOffers.Offer> offers = new TreeMap<>();
     Map<Integer, Wanted> open = new TreeMap<>();
+    Map<Wanted, Set<String>> present = new HashMap<>();
     for (DesiredGuest entry : entries) {
       if (entry.origin() instanceof Origin.Image(ImageReference image, _)
           && entry.power() != DesiredGuest.Power.ABSENT) {
@@ -99,7 +108,11 @@ public final class ContainerImages implements OperationWorker {
         if (image.equals(ImageMark.imageOf(config))) {
           offers.put(entry.vmid(), new ImageOffers.Current(image, architecture, 0));
         } else {
-          open.put(entry.vmid(), new Wanted(image, architecture));
+          var wanted = new Wanted(image, architecture);
+          open.put(entry.vmid(), wanted);
+          present
+              .computeIfAbsent(wanted, _ -> new TreeSet<>())
+              .add(ImageMark.imageOf(config) instanceof ImageReference has ? has.digest() : "");
         }
       }
     }
@@ -108,7 +121,15 @@ public final class ContainerImages implements OperationWorker {
         BoundedParallel.map(
             questions,
             LOOKUP_LIMIT,
-            one -> digests.of(one.image(), one.architecture(), recent),
+            // Another machine may have installed a newer image since the last answer.
+            one ->
+                digests.of(
+                    one.image(),
+                    one.architecture(),
+                    last ->
+                        recent
+                            && (last.problem() != null
+                                || Set.of(last.digest()).equals(present.get(one)))),
             one ->
                 new TagDigests.Lookup(
                     Instant.EPOCH, "", "", one.image().registry() + " did not respond in time"));
@@ -144,8 +165,17 @@ public final class ContainerImages implements OperationWorker {
     return switch ((ContainerImageOperation) step.operation()) {
       case PullImage pull -> pulls.run(pull, step.node(), context);
       case MarkImage mark -> mark(mark, container);
-      case ReplaceRoot work -> replacement(work, container, List.of()).run(() -> spare(context));
+      case ReplaceRoot work -> replace(work, container, step.effect() == ChangeEffect.RESTART);
     };
+  }
+
+  private WorkEnd replace(ReplaceRoot work, ImageContainer container, boolean restarts) {
+    WorkContext context = container.context();
+    WorkEnd end = replacement(work, container, List.of()).run(() -> spare(context), restarts);
+    if (end.status() == StepStatus.DONE) {
+      archives.prune(container.node(), context);
+    }
+    return end;
   }
 
   @Override

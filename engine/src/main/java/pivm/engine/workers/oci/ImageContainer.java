@@ -1,15 +1,21 @@
 package pivm.engine.workers.oci;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import pivm.engine.kinds.guest.GuestBasis;
+import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.ImageMark;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.CallOptions;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -43,7 +49,11 @@ record ImageContainer(int vmid, String node, WorkContext context) {
    * @throws ProxmoxException if the call fails
    */
   void run(Operation.Call call) {
-    TaskEnd end = context.run(call, node);
+    run(call, CallOptions.USUAL);
+  }
+
+  private void run(Operation.Call call, CallOptions options) {
+    TaskEnd end = context.run(call, node, options);
     if (!end.ok()) {
       throw failure(end.exitStatus());
     }
@@ -51,27 +61,61 @@ record ImageContainer(int vmid, String node, WorkContext context) {
 
   /**
    * Writes an image's settings and further keys in one call, unless the config has changed since it
-   * was read. The call stays out of the journal, because the user's variables often hold passwords.
+   * was read.
    */
   void write(
       GuestConfig read, ImageMark mark, Map<String, String> settings, Map<String, String> further) {
     var values = new TreeMap<>(further);
     ImageMark.KEYS.forEach(key -> values.put(key, settings.getOrDefault(key, "")));
     values.put(ImageMark.ENV, mark.env(settings));
-    ApiCall call =
-        ApiCall.put(path() + "/config")
-            .with("digest", Objects.requireNonNullElse(read.digest(), ""));
-    List<String> deleted = new ArrayList<>();
-    for (var value : values.entrySet()) {
-      if (!value.getValue().isEmpty()) {
-        call = call.with(value.getKey(), value.getValue());
-      } else if (read.value(value.getKey()) != null) {
-        deleted.add(value.getKey());
+    checkVariables(settings);
+    var set = new TreeMap<String, Setting>();
+    var deleted = new TreeSet<String>();
+    values.forEach((key, value) -> {
+      if (!value.isEmpty()) {
+        set.put(key, Setting.of(value));
+      } else if (read.value(key) != null && !key.equals("ostype")) {
+        deleted.add(key);
+      }
+    });
+    ObservedGuest guest = context.observer().guest(vmid);
+    if (!ConfigFingerprint.of(config()).equals(ConfigFingerprint.of(read))) {
+      throw failure("somebody changed it in the meantime");
+    }
+    run(
+        new Operation.Configure(GuestType.LXC, vmid, set, deleted),
+        CallOptions.ifUnchanged(GuestBasis.of(vmid, guest)));
+  }
+
+  /**
+   * @throws ProxmoxException if Proxmox would refuse to write the variables
+   */
+  static void checkVariables(Map<String, String> settings) {
+    List<String> names = ImageMark.unwritable(settings);
+    if (!names.isEmpty()) {
+      throw failure(
+          "the API refuses the names of these variables: "
+              + String.join(", ", names)
+              + "; such an image only works as a template of the form STORAGE:vztmpl/FILE");
+    }
+  }
+
+  /** Returns the volumes that its snapshots need. */
+  Set<String> volumesInSnapshots() {
+    Set<String> volumes = new TreeSet<>();
+    for (Json.Obj snapshot : context.proxmox().call(ApiCall.get(path() + "/snapshot")).objects()) {
+      String name = snapshot.text("name", "");
+      if (!name.equals("current")) {
+        Json.Obj saved =
+            context
+                .proxmox()
+                .call(ApiCall.get(path() + "/snapshot/" + name + "/config"))
+                .asObject();
+        GuestDisk.of(GuestConfig.ofConfig(GuestType.LXC, saved))
+            .forEach(disk -> volumes.add(String.valueOf(disk.volume())));
       }
     }
-    context
-        .proxmox()
-        .call(deleted.isEmpty() ? call : call.with("delete", String.join(",", deleted)));
+    return volumes;
   }
 
   /**

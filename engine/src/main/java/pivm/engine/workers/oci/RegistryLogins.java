@@ -18,10 +18,7 @@ final class RegistryLogins {
    */
   static @Nullable String of(ImageReference image, Map<String, String> environment)
       throws IOException {
-    String home = environment.get("HOME");
-    String file =
-        environment.getOrDefault(
-            "REGISTRY_AUTH_FILE", home == null ? "" : home + "/.config/containers/auth.json");
+    String file = file(environment);
     if (!Files.isRegularFile(Path.of(file))) {
       return null;
     }
@@ -41,5 +38,15 @@ final class RegistryLogins {
       }
     }
     return null;
+  }
+
+  static String file(Map<String, String> environment) {
+    String home = environment.get("HOME");
+    if (home == null && environment.containsKey("INVOCATION_ID")) {
+      // systemd sets no HOME for the services of root.
+      home = System.getProperty("user.home");
+    }
+    return environment.getOrDefault(
+        "REGISTRY_AUTH_FILE", home == null ? "" : home + "/.config/containers/auth.json");
   }
 }

@@ -1,5 +1,7 @@
 package pivm.engine.workers.oci;
 
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.manifest.ImageReference;
@@ -10,9 +12,10 @@ import pivm.engine.store.Store;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
-/** Remembers each container's previous root disk, and the last image that it failed with. */
+/** Remembers each container's earlier root disks, and the last image that it was given. */
 record RootRecords(Store store) {
   private static final String PREVIOUS = "images/previous-roots";
+  private static final String OLDER = "older";
   private static final String FAILED = "images/failed";
 
   /**
@@ -36,15 +39,38 @@ record RootRecords(Store store) {
     return root != null && root.isIn(config) ? root : null;
   }
 
-  void replaced(int vmid, SpareRoot previous) {
-    write(PREVIOUS, vmid, RecordCodec.COMMON.write(previous));
+  /** Returns the volumes that were root disks before the previous one, by slot. */
+  Map<String, String> older(int vmid, GuestConfig config) {
+    var older = new TreeMap<String, String>();
+    read(PREVIOUS, vmid)
+        .asObject()
+        .get(OLDER)
+        .asObject()
+        .members()
+        .forEach((slot, kept) -> {
+          if (config.value(slot) instanceof String volume && volume.equals(kept.asText())) {
+            older.put(slot, volume);
+          }
+        });
+    return older;
+  }
+
+  void replaced(int vmid, SpareRoot previous, GuestConfig config) {
+    var older = new TreeMap<String, Json>();
+    older(vmid, config).forEach((slot, volume) -> older.put(slot, Json.of(volume)));
+    if (previous(vmid, config) instanceof SpareRoot last) {
+      older.put(last.slot(), Json.of(last.volume()));
+    }
+    older.remove(previous.slot());
+    write(PREVIOUS, vmid, RecordCodec.COMMON.write(previous).with(OLDER, new Json.Obj(older)));
   }
 
   int failures(int vmid, ImageReference image) {
     return (int) read(FAILED, vmid).asObject().integer(image.digest(), 0);
   }
 
-  void failed(ReplaceRoot work) {
+  /** A success counts too, so that no timer repeats an update that somebody has rolled back. */
+  void tried(ReplaceRoot work) {
     PullImage source = work.source();
     if (source != null) {
       write(

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -82,8 +83,9 @@ final class RootReplacement {
 
   /**
    * @param spare provides an unused VMID
+   * @param restarts true if the plan expects the container to be running
    */
-  WorkEnd run(IntSupplier spare) {
+  WorkEnd run(IntSupplier spare, boolean restarts) {
     GuestConfig config = container.config();
     if (!Objects.equals(ImageMark.imageOf(config), work.from())
         || (container.running() && !work.runs())) {
@@ -97,6 +99,10 @@ final class RootReplacement {
       if (next == null) {
         return WorkEnd.refused("its previous root disk is gone");
       }
+      if (restarts && !container.running()) {
+        cleanUp(null);
+        return WorkEnd.refused("it was stopped after the plan was made; plan again");
+      }
       if (!context.stopping()) {
         exchange(next);
       }
@@ -107,7 +113,12 @@ final class RootReplacement {
       context.log(String.valueOf(error.getMessage()));
     }
     try {
-      return finish();
+      WorkEnd end = finish();
+      if (!restarts && work.runs() && progress.exchange() == null) {
+        // The plan may have shut it down, and its own start is skipped after a failure.
+        context.run(new Operation.Start(GuestType.LXC, work.vmid()), container.node());
+      }
+      return end;
     } catch (ProxmoxException error) {
       return WorkEnd.unsettled(
           error.getMessage() + "; pivm resume finishes the update or takes it back");
@@ -119,13 +130,11 @@ final class RootReplacement {
       throw ImageContainer.failure(
           "Proxmox can't unpack an image for a container with its own lxc.idmap");
     }
-    String slot =
-        ImageMark.SLOTS.stream()
-            .filter(key -> config.value(key) == null)
-            .findFirst()
-            .orElseThrow(() ->
-                ImageContainer.failure(
-                    "it has too many unused root disks; delete " + ImageMark.SLOTS.getFirst()));
+    String slot = ImageMark.freeSlot(config);
+    if (slot == null) {
+      throw ImageContainer.failure(
+          "it has too many unused root disks; delete " + ImageMark.SLOTS.getFirst());
+    }
     var unpacking = new Unpacking(spare.getAsInt(), slot);
     note(new Progress(unpacking, null, null));
     ObservedGuest guest = context.observer().guest(work.vmid());
@@ -145,8 +154,16 @@ final class RootReplacement {
     var old =
         new SpareRoot(
             next.slot(), root(config), ImageContainer.rootSize(config), mark(config, next.mark()));
-    raw.check(container, config, settings(config, old, next));
+    SortedMap<String, String> settings = settings(config, old, next);
+    raw.check(container, config, settings);
+    ImageContainer.checkVariables(settings);
+    // The way back writes the present ones.
+    ImageContainer.checkVariables(ImageMark.settings(config.values()));
+    checkNetwork(config, settings);
     boolean running = container.running();
+    if (running && !work.runs()) {
+      throw ImageContainer.failure("somebody started it in the meantime");
+    }
     GuestHealth health = work.health();
     boolean checks = health != null && (!running || trial.diagnosis(health, Duration.ZERO).works());
     note(new Progress(progress.unpacking(), new Exchange(old, next, running, checks), null));
@@ -154,6 +171,28 @@ final class RootReplacement {
       container.run(new Operation.Shutdown(GuestType.LXC, work.vmid(), work.shutdownSeconds()));
     }
     swap(old, next);
+  }
+
+  /**
+   * Without an init system, the node has to set up the network. Proxmox only arranges that for new
+   * containers (pve-container, src/PVE/LXC/Create.pm {@code restore_oci_archive}).
+   */
+  private static void checkNetwork(GuestConfig config, Map<String, String> settings) {
+    if (hasInit(config.values()) && !hasInit(settings)) {
+      config
+          .values()
+          .forEach((key, value) -> {
+            if (key.matches("net\\d+") && !value.contains("host-managed=")) {
+              throw ImageContainer.failure(
+                  "the image has no init system that sets up its network; add host-managed=1 to "
+                      + key);
+            }
+          });
+    }
+  }
+
+  private static boolean hasInit(Map<String, String> settings) {
+    return settings.getOrDefault("entrypoint", "/sbin/init").equals("/sbin/init");
   }
 
   /** Without a mark, only variables that the next image doesn't have count as the user's. */
@@ -210,7 +249,10 @@ final class RootReplacement {
         && trial.nodes().reaches(container.node())) {
       writeRaw(exchange.next(), exchange.old());
     }
-    String still = exchange != null && exchange.wasRunning() ? trial.fault(health(exchange)) : null;
+    String still =
+        exchange != null && (exchange.wasRunning() || work.runs())
+            ? trial.fault(health(exchange))
+            : null;
     cleanUp(exchange);
     if (exchange != null) {
       context.forgetLog();
@@ -291,13 +333,26 @@ final class RootReplacement {
                 name(exchange.next()),
                 ChangeEffect.NONE,
                 "")));
-    SpareRoot older = records.previous(work.vmid(), container.config());
-    if (older != null && !older.slot().equals(exchange.old().slot())) {
-      delete(older.slot());
-    }
-    records.replaced(work.vmid(), exchange.old());
+    records.tried(work);
+    records.replaced(work.vmid(), exchange.old(), container.config());
+    deleteOlder();
     container.replicate();
     return WorkEnd.done("its previous root disk stays as " + exchange.old().slot());
+  }
+
+  /**
+   * Proxmox would only forget a disk that a snapshot needs, so that one waits for a later update.
+   */
+  private void deleteOlder() {
+    Map<String, String> older = records.older(work.vmid(), container.config());
+    if (!older.isEmpty()) {
+      Set<String> needed = container.volumesInSnapshots();
+      older.forEach((slot, volume) -> {
+        if (!needed.contains(volume)) {
+          delete(slot);
+        }
+      });
+    }
   }
 
   private void cleanUp(@Nullable Exchange exchange) {
@@ -326,7 +381,7 @@ final class RootReplacement {
   }
 
   private void reject(String fault) {
-    records.failed(work);
+    records.tried(work);
     note(new Progress(progress.unpacking(), progress.exchange(), fault));
   }
 

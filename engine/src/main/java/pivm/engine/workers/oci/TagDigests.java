@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.store.RecordCodec;
@@ -37,16 +38,16 @@ public final class TagDigests {
   }
 
   /**
-   * @param recent true if an answer from the last minutes is good enough
+   * @param enough tells whether an answer from the last minutes is good enough
    */
-  Lookup of(ImageReference image, String architecture, boolean recent) {
+  Lookup of(ImageReference image, String architecture, Predicate<Lookup> enough) {
     String key = image.text() + " " + architecture;
     Instant now = time.now();
     Lookup last =
         store.local().read(DOCUMENT).asObject().get(key) instanceof Json.Obj kept
             ? read(kept)
             : new Lookup(Instant.EPOCH, "", "", null);
-    if (recent
+    if (enough.test(last)
         && Duration.between(last.at(), now)
                 .abs()
                 .compareTo(last.problem() == null ? ANSWER_LASTS : PROBLEM_LASTS)

@@ -213,4 +213,10 @@ class ContainerImagesTest {
     assertThat(world.proxmox.call(ApiCall.get(ImageWorld.PATH + "/snapshot")).toString())
         .contains("mine");
   }
+
+  @Test
+  void aTimerFindsTheLoginsWithoutHome() {
+    assertThat(RegistryLogins.file(Map.of("INVOCATION_ID", "1")))
+        .isEqualTo(System.getProperty("user.home") + "/.config/containers/auth.json");
+  }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.settings.RailPolicy;
@@ -23,6 +25,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.PivmRole;
 import pivm.engine.run.RunConnection;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.RunServices;
@@ -42,6 +45,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
 import pivm.simulator.SimulatedCluster;
+import pivm.simulator.state.Guest;
 
 /**
  * A timer, and a running container with a mount point that was created from version 1 of an image.
@@ -49,10 +53,12 @@ import pivm.simulator.SimulatedCluster;
 final class ImageWorld implements Proxmox {
   static final String PATH = "/nodes/pve-01/lxc/210";
 
-  final SimulatedCluster cluster = Manager.cluster().build();
+  final SimulatedCluster cluster =
+      Manager.cluster().user("pivm@pve", "secret").token("pivm@pve!pivm", "secret").build();
   final SimulatedProxmox proxmox = new SimulatedProxmox(cluster, Manager.TOKEN);
+  private SimulatedProxmox login = proxmox;
   private final LocalRegistry registry;
-  private final Store store;
+  Store store;
   Map<String, String> environment = Map.of();
   String template;
   Actor actor = new Actor.Timer("pivm-guests");
@@ -88,9 +94,14 @@ final class ImageWorld implements Proxmox {
             store,
             NodeShell.none(),
             "local",
-            _ -> IntStream.range(210, 220));
+            _ -> IntStream.range(210, 220),
+            this::declared);
     return new PipelineContext(
-        new RunConnection(this, Observer.over(this), "root@pam!pivm", null),
+        new RunConnection(
+            this,
+            Observer.over(this),
+            login.equals(proxmox) ? "root@pam!pivm" : "pivm@pve!pivm",
+            null),
         new RunSettings(
             actor, "test", RailPolicy.defaults(), WaitLimits.defaults().withParallelism(1, 1)),
         RunServices.none()
@@ -103,6 +114,10 @@ final class ImageWorld implements Proxmox {
   }
 
   PlanningResult plan() throws InterruptedException {
+    return new Pipeline(context()).plan(declared(), Pipeline.ReviewInput.none());
+  }
+
+  private DesiredState declared() {
     var read =
         ManifestReader.read(
             "guests.json",
@@ -113,7 +128,7 @@ final class ImageWorld implements Proxmox {
             """
                 .formatted(template, fields, env.isEmpty() ? "" : ", \"env\": \"" + env + "\""));
     assertThat(read.hasErrors()).as("%s", read.findings()).isFalse();
-    return new Pipeline(context()).plan(read.value(), Pipeline.ReviewInput.none());
+    return read.value();
   }
 
   RunResult apply() throws InterruptedException {
@@ -151,8 +166,38 @@ final class ImageWorld implements Proxmox {
         .equals(proxmox.call(ApiCall.get(PATH + "/status/current")).asObject().text("status"));
   }
 
+  /** From now on, PIVM only has the role that its setup creates. */
+  void useOwnRole() {
+    proxmox.call(
+        ApiCall.post("/access/roles")
+            .with("roleid", PivmRole.NAME)
+            .with("privs", String.join(",", PivmRole.PRIVILEGES) + ",Sys.AccessNetwork"));
+    proxmox.call(
+        ApiCall.put("/access/acl")
+            .with("path", "/")
+            .with("users", "pivm@pve")
+            .with("roles", PivmRole.NAME));
+    login = new SimulatedProxmox(cluster, "pivm@pve!pivm=secret");
+  }
+
+  void byHand(ApiCall call) {
+    proxmox.call(call);
+    later();
+  }
+
+  void edit(Consumer<Guest> change) {
+    cluster.change(all -> change.accept(Objects.requireNonNull(all.findGuest(210))));
+  }
+
   List<String> volumes() {
-    return proxmox.call(ApiCall.get("/nodes/pve-01/storage/local-lvm/content")).objects().stream()
+    return volumes("local-lvm");
+  }
+
+  List<String> volumes(String storage) {
+    return proxmox
+        .call(ApiCall.get("/nodes/pve-01/storage/" + storage + "/content"))
+        .objects()
+        .stream()
         .map(one -> one.text("volid", ""))
         .toList();
   }
@@ -160,7 +205,7 @@ final class ImageWorld implements Proxmox {
   @Override
   public Response answer(ApiCall call) {
     around.accept(call);
-    Response response = proxmox.answer(call);
+    Response response = login.answer(call);
     around.accept(call);
     return response;
   }

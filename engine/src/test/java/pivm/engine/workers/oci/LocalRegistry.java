@@ -87,7 +87,7 @@ public final class LocalRegistry implements AutoCloseable {
   }
 
   /** The methods of the authorized requests for manifests. */
-  List<String> requests() {
+  public List<String> requests() {
     return requests;
   }
 

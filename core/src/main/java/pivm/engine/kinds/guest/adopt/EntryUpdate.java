@@ -1,5 +1,9 @@
 package pivm.engine.kinds.guest.adopt;
 
+import pivm.engine.model.inventory.ImageMark;
+import pivm.engine.model.manifest.ImageReference;
+import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.plan.ChangeEffect;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,7 +61,8 @@ public final class EntryUpdate {
     this.guest = guest;
     this.inventory = afterRestart(guest, inventory);
     this.keys = keys;
-    this.present = GuestImport.entry(guest, inventory.cluster(), GuestImport.Form.COMPLETE).json();
+    this.present =
+        GuestImport.withImage(guest, inventory.cluster(), GuestImport.Form.COMPLETE).json();
   }
 
   /**
@@ -114,6 +119,13 @@ public final class EntryUpdate {
             .stream()
             .map(Change::fields)
             .forEach(fields::addAll);
+    // No registry is asked, so the image is pinned in case its tag has moved.
+    if (entry.origin() instanceof Origin.Image(ImageReference named, _)
+        && ImageMark.imageOf(guest.config()) instanceof ImageReference runs
+        && !named.equals(named.pinned() ? runs : runs.at(""))) {
+      fields.add(
+          new FieldChange(Origin.Image.FIELD, runs.brief(), named.brief(), ChangeEffect.NONE, ""));
+    }
     return fields;
   }
 
@@ -133,6 +145,7 @@ public final class EntryUpdate {
   private List<String> path(String key, String fieldPath) {
     return switch (key) {
       case "power", "state" -> List.of("state");
+      case Origin.Image.FIELD -> List.of("template");
       case "name" -> List.of("hostname");
       case "ha" -> List.of(fieldPath.split("\\."));
       case "rootfs" -> List.of("storage");

@@ -61,7 +61,7 @@ public final class GuestChangePlanner {
     this.options = options;
     this.chain = new StepChain(desired.vmid(), observed.node());
     this.steps = new ConfigSteps(desired, config, inventory, chain, notes);
-    this.image = new ImageChange(desired, config, options);
+    this.image = new ImageChange(desired, config, powerKnown(), options);
     this.running = observed.running() || !powerKnown();
   }
 
@@ -106,17 +106,29 @@ public final class GuestChangePlanner {
     placing.move(isAsked());
     handOverSetup();
     placing.keep();
-    image.pull(chain);
-    boolean restarts = configure(rest);
-    image.replace(
-        chain,
-        running,
-        running || restarts || desired.power() == Power.RUNNING,
-        fields,
-        this::note);
-    power(differences, restarts && !(running && image.replaces()));
-    setUp();
+    if (updatesImage()) {
+      image.pull(chain);
+      boolean restarts = configure(rest);
+      image.replace(chain, running, runs(restarts), fields, this::note);
+      power(differences, restarts && !running);
+      setUp();
+    } else {
+      boolean restarts = configure(rest);
+      power(differences, restarts);
+      setUp();
+      image.pull(chain);
+      image.replace(chain, runs(restarts), runs(restarts), fields, this::note);
+    }
     return result(differences);
+  }
+
+  /** True if the restart for a new image also serves the other changes. */
+  private boolean updatesImage() {
+    return image.replaces() && !image.waitsForWindow();
+  }
+
+  private boolean runs(boolean restarts) {
+    return running || restarts || desired.power() == Power.RUNNING;
   }
 
   /** Returns why the existing guest with this VMID can't be the guest that the entry declares. */
@@ -180,7 +192,7 @@ public final class GuestChangePlanner {
     boolean restart =
         running
             && powerKnown()
-            && (image.replaces() || mayRestart(differences))
+            && (updatesImage() || mayRestart(differences))
             && differences.stream().anyMatch(this::waits);
     boolean stopNeeded =
         restart && differences.stream().anyMatch(KeyDifference.NeedsStop.class::isInstance);

@@ -9,6 +9,7 @@ import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
@@ -19,7 +20,9 @@ import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
@@ -27,11 +30,13 @@ import pivm.proxmox.config.GuestConfig;
 final class ImageChange {
   private final DesiredGuest desired;
   private final GuestConfig config;
+  private final boolean powerKnown;
   private final PlanOptions options;
   private final ImageOffers.@Nullable Offer offer;
   private final @Nullable ImageReference present;
 
-  ImageChange(DesiredGuest desired, GuestConfig config, PlanOptions options) {
+  ImageChange(DesiredGuest desired, GuestConfig config, boolean powerKnown, PlanOptions options) {
+    this.powerKnown = powerKnown;
     this.desired = desired;
     this.config = config;
     this.options = options;
@@ -56,10 +61,25 @@ final class ImageChange {
     return differs() && hindrance() == null;
   }
 
+  /** True if the update must wait, and so has to follow the container's other changes. */
+  boolean waitsForWindow() {
+    return !options.windowOpen() && ManifestPermission.IMAGE_UPDATES_IN_WINDOW.equals(permission());
+  }
+
   /** Returns why the difference is only reported, so that it holds up no other change. */
   private @Nullable String hindrance() {
     if (config.template() || desired.power() == DesiredGuest.Power.TEMPLATE) {
       return "a template keeps its image";
+    }
+    if (!powerKnown) {
+      return "PIVM can't tell whether it is running";
+    }
+    // Plugin.pm and BTRFSPlugin.pm of pve-storage lack the feature "rename" for subvolumes.
+    if (!(GuestDisk.read(GuestType.LXC, "rootfs", config.values().getOrDefault("rootfs", ""))
+                .setting()
+            instanceof DiskSetting.Attach root)
+        || root.volume().endsWith(".subvol")) {
+      return "Proxmox can't exchange a root disk that is a directory; move it to another storage";
     }
     Setting protection = desired.settings().get("protection");
     if (protection == null
@@ -120,7 +140,7 @@ final class ImageChange {
             runs,
             desired.health(),
             options.shutdownTimeoutSeconds(),
-            present == null || failures > 0 ? null : permission(),
+            permission(),
             failures),
         effect);
     notes(runs, failures)
@@ -140,7 +160,9 @@ final class ImageChange {
   }
 
   private @Nullable String permission() {
-    if (!(desired.origin() instanceof Origin.Image image)) {
+    if (!(desired.origin() instanceof Origin.Image image)
+        || present == null
+        || (offer instanceof ImageOffers.Current current && current.failures() > 0)) {
       return null;
     }
     return switch (image.updates()) {
@@ -152,7 +174,9 @@ final class ImageChange {
 
   private List<String> notes(boolean runs, int failures) {
     List<String> mounts =
-        config.nextValues().keySet().stream().filter(key -> key.matches("mp\\d+")).toList();
+        config.values().keySet().stream()
+            .filter(key -> key.matches("mp\\d+") && config.next(key) != null)
+            .toList();
     List<String> notes = new ArrayList<>();
     notes.add(
         "the content of its root disk is replaced"
@@ -168,7 +192,7 @@ final class ImageChange {
           "its present image is unknown, so the new one's entrypoint and variables overwrite those that the entry doesn't declare");
     }
     if (failures > 0) {
-      notes.add("this image has failed here before, so it is only tried again after approval");
+      notes.add("this image was taken back before, so it is only tried again after approval");
     }
     return notes;
   }

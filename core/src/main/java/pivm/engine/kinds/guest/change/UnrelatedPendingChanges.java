@@ -7,6 +7,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.operation.WorkDescription;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
@@ -95,6 +97,7 @@ final class UnrelatedPendingChanges {
 
   private static boolean restarts(Operation operation) {
     return operation instanceof Operation.Reboot
+        || (operation instanceof Work work && work.has(WorkDescription.Trait.RESTARTS_GUEST))
         || (operation instanceof Operation.Migrate move
             && move.running()
             && move.type() == GuestType.LXC);
