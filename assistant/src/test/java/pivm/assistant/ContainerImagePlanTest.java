@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.workers.oci.LocalRegistry;
+import pivm.simulator.LocalRegistry;
 
 /** An image is somebody's code, so a person decides which one runs. */
 class ContainerImagePlanTest {

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
-import pivm.engine.workers.oci.LocalRegistry;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
+import pivm.simulator.LocalRegistry;
 import pivm.simulator.Simulation;
 
 /** The commands for a container that follows an image. */

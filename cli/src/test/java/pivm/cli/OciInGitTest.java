@@ -1,8 +1,8 @@
 package pivm.cli;
 
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -11,9 +11,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
-import pivm.engine.workers.oci.LocalRegistry;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.MergePreview;
+import pivm.simulator.LocalRegistry;
 
 /** Commits for a container that follows an image. */
 @Tag("long")

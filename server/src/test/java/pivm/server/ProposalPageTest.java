@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.workers.oci.LocalRegistry;
+import pivm.simulator.LocalRegistry;
 import pivm.simulator.state.Access;
 
 /** What people want git to declare otherwise, from the page. */

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.rails.Actor;
 import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.ApiCall;
+import pivm.simulator.LocalRegistry;
 
 /** Containers follow their image under a timer. */
 class ContainerImagesTest {

@@ -21,6 +21,7 @@ import pivm.engine.rails.prediction.PredictedState;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 import pivm.proxmox.ApiCall;
+import pivm.simulator.LocalRegistry;
 
 /** Updates of a container's image next to other changes, people and machines. */
 class ImageUpdateSafetyTest {

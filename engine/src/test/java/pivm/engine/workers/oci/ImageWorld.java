@@ -44,6 +44,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
+import pivm.simulator.LocalRegistry;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.state.Guest;
 

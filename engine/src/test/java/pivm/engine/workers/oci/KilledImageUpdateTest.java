@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.proxmox.ProxmoxException;
+import pivm.simulator.LocalRegistry;
 
 /** Interrupts an update before and after each call that changes something. */
 @Tag("long")

@@ -1,4 +1,4 @@
-package pivm.engine.workers.oci;
+package pivm.simulator;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -12,8 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.TextDigest;
-import pivm.simulator.SimulatedCluster;
+import pivm.simulator.config.Digests;
 
 /**
  * A registry on loopback that demands tokens, and has an index of two architectures for each tag.
@@ -35,7 +34,7 @@ public final class LocalRegistry implements AutoCloseable {
     server.start();
   }
 
-  String host() {
+  public String host() {
     return "127.0.0.1:" + server.getAddress().getPort();
   }
 
@@ -61,7 +60,7 @@ public final class LocalRegistry implements AutoCloseable {
   }
 
   /** Returns the digest of the new index. */
-  String index(String tag, String amd, String arm) {
+  public String index(String tag, String amd, String arm) {
     String index =
         """
         {"manifests": [{"digest": "%s", "platform": {"os": "linux", "architecture": "arm64"}},
@@ -75,14 +74,14 @@ public final class LocalRegistry implements AutoCloseable {
   }
 
   public static String digest(String content) {
-    return "sha256:" + TextDigest.of(content, 32);
+    return "sha256:" + Digests.sha256(content);
   }
 
   public void refuse(int status) {
     refusal = status;
   }
 
-  void demand(String authorization) {
+  public void demand(String authorization) {
     login = authorization;
   }
 
