@@ -258,4 +258,18 @@ final class AvailabilityTest extends CollectionsFixture {
     declare("ha-rules", rule.formatted("pve-2", "positive"));
     applied(here().run("apply", "--yes"));
   }
+
+  @Test
+  void aCpuModelIsCreatedBeforeItsVmUsesItAndStaysWhileItDoes() throws IOException {
+    declare("cpu-models", "{'id': 'custom-fleet', 'reported-model': 'qemu64'}");
+    assertThat(pivm("validate")).contains("without the prefix custom-");
+    declare("cpu-models", "{'id': 'fleet', 'reported-model': 'qemu64', 'flags': '+aes, -pcid'}");
+    guests(vm(104, "'options': {'cpu': 'custom-fleet', 'kvm': false}, 'restart': 'allowed'"));
+    applied(here().confirmed("apply", "--yes"));
+
+    declare("cpu-models", "{'id': 'fleet', 'state': 'absent'}");
+    assertThat(pivm("plan")).contains("104 build uses it");
+    guests(vm(104, "'options': {'cpu': 'qemu64'}, 'restart': 'allowed'"));
+    applied(here().confirmed("apply", "--yes"));
+  }
 }

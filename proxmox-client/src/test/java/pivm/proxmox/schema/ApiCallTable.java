@@ -18,6 +18,7 @@ final class ApiCallTable {
           "/version|/pools.*|/storage.*|/nodes"
               + "|/access/(ticket|permissions|users.*|roles.*|acl)"
               + "|/cluster/(resources|status|nextid|options|tasks|backup.*|ha/.*|replication.*"
+              + "|qemu/custom-cpu-models.*"
               + "|config/(nodes|join)|log|mapping/.*|metrics/server.*|sdn.*|notifications/.*|acme/.*)"
               + "|/nodes/\\{node\\}/(status|version|tasks.*|storage.*|vzdump.*|network.*|dns|hosts"
               + "|apt/(update|versions|repositories)|certificates/.*|ceph/pool.*|sdn/.*|rrddata|replication.*|time|services.*|config|lxc.*|qemu.*"

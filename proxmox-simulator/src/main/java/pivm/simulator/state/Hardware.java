@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What is built into a node or plugged into it. */
 public final class Hardware {
+  /** The table of settings that holds the custom CPU models. */
+  public static final String CPU_MODELS = "/cluster/qemu/custom-cpu-models";
+
   private final Set<String> customCpus = new TreeSet<>();
 
   /**

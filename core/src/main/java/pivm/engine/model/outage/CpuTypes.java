@@ -41,9 +41,11 @@ public final class CpuTypes {
 
   /** Returns the CPU type in a VM's configuration; empty if it has none, or its CPU is emulated. */
   public static String of(Map<String, String> values) {
-    if (Boolean.FALSE.equals(BooleanText.parse(values.get("kvm")))) {
-      return "";
-    }
+    return Boolean.FALSE.equals(BooleanText.parse(values.get("kvm"))) ? "" : configured(values);
+  }
+
+  /** Returns the CPU type whether or not it is emulated. */
+  public static String configured(Map<String, String> values) {
     for (String part : values.getOrDefault("cpu", "").split(",", -1)) {
       if (!part.contains("=") || part.startsWith("cputype=")) {
         return part.substring(part.indexOf('=') + 1);

@@ -38,12 +38,14 @@ final class MappingApi {
     String path = "/cluster/mapping/" + kind;
     List<?> all = Tables.of(path + "/{id}").list(SettingsApi.asked(call, "GET", path));
     return all.stream()
-        .filter(row ->
-            row instanceof Doc mapping
-                && Stream.of("Mapping.Audit", "Mapping.Use", "Mapping.Modify")
-                    .anyMatch(one ->
-                        call.permissions().may("/mapping/" + kind + "/" + mapping.text("id"), one)))
+        .filter(
+            row -> row instanceof Doc mapping && isVisible(call, kind + "/" + mapping.text("id")))
         .toList();
+  }
+
+  static boolean isVisible(Call call, String mapping) {
+    return Stream.of("Mapping.Audit", "Mapping.Use", "Mapping.Modify")
+        .anyMatch(one -> call.permissions().may("/mapping/" + mapping, one));
   }
 
   private static @Nullable Void write(Call call, String errorPrefix, Runnable writing) {

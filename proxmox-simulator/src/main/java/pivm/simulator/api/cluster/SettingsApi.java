@@ -19,6 +19,7 @@ public final class SettingsApi {
 
   public static void register(Router router) {
     MappingApi.register(router);
+    CpuModelApi.register(router);
     // If a path could mean either a row or the list of that row's children, the list is returned.
     Tables.all().forEach(table -> serveList(router, table));
     Tables.all().forEach(table -> serveRow(router, table));

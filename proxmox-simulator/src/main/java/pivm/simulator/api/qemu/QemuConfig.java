@@ -154,6 +154,7 @@ public final class QemuConfig {
   static void checkCpuModel(Cluster cluster, Map<String, String> keys) {
     String model = Hardware.customCpu(keys);
     if (model != null
+        && !cluster.settings().rows(Hardware.CPU_MODELS).containsKey(model)
         && cluster.nodes().stream().noneMatch(one -> one.hardware().hasCustomCpu(model))) {
       throw ApiError.parameter(
           "cpu", "invalid format - Custom cputype '" + model + "' not found\n");

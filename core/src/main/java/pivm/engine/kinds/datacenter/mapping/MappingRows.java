@@ -28,8 +28,43 @@ public final class MappingRows {
           .listedAs("directories")
           .example("media map=node=pve-1,path=/srv/media");
 
+  /**
+   * From {@code PVE/API2/Cluster/Qemu/CustomCPUModels.pm}; its privileges are those of a mapping.
+   */
+  public static final ClusterCollection CPU_MODELS =
+      new ClusterCollection("CPU model", "/cluster/qemu/custom-cpu-models", new CpuModelShape())
+          .keys(
+              "(?!custom-)[A-Za-z][A-Za-z0-9_-]{1,39}",
+              "2 to 40 letters, digits or dashes, a letter first, without the prefix custom-")
+          .seenWith("/mapping/cpu/{id}", "Mapping.Audit", "Mapping.Use", "Mapping.Modify")
+          .changedWith("/mapping/cpu/{id}", "Mapping.Modify")
+          .example("fleet reported-model=Haswell flags=+aes")
+          .field("reported-model", "The QEMU model that it is based on, and that guests see")
+          .field("flags", "Features to add or take away, such as +aes;-pcid")
+          .field("hidden", "true: guests aren't told that they run on KVM")
+          .field("hv-vendor-id", "The Hyper-V vendor that Windows sees")
+          .field("phys-bits", "The width of physical addresses: 8 to 64, or host")
+          .field("guest-phys-bits", "How many of those bits guests may use")
+          .field("level", "The highest basic CPUID leaf that guests see")
+          .format(
+              "flags",
+              FieldFormat.matching(
+                      "[+-][\\w.-]+(;[+-][\\w.-]+)*+", "flags with signs, such as +aes;-pcid")
+                  .normalized(text -> text.replaceAll("[,;\\s]+", ";")))
+          .format(
+              "phys-bits", FieldFormat.matching("host|0?[89]|[1-5]\\d|6[0-4]", "8 to 64, or host"))
+          .alwaysSet("reported-model")
+          .rules(new CpuModelRules());
+
   public static final Family FAMILY =
-      Family.of("mappings", "Resource mappings", "docs/availability.md", PCI, USB, DIRECTORIES);
+      Family.of(
+          "mappings",
+          "Resource mappings",
+          "docs/availability.md",
+          PCI,
+          USB,
+          DIRECTORIES,
+          CPU_MODELS);
 
   private MappingRows() {}
 

@@ -3,24 +3,18 @@ package pivm.engine.kinds.datacenter.mapping;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.ApiCall;
-import pivm.proxmox.GuestType;
-import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
@@ -66,27 +60,17 @@ record MappingRules(String type) implements CollectionRules {
 
   @Override
   public boolean precedes(ObjectDifference change, Operation other, Inventory inventory) {
-    return !change.removes()
-        && switch (other) {
-          case Operation.Create create ->
-              uses(GuestConfig.of(create.type(), Setting.values(create.parameters())), change);
-          case Operation.Configure configure ->
-              uses(GuestConfig.of(configure.type(), Setting.values(configure.set())), change);
-          case Operation.Migrate _, Operation.Start _, Operation.Reboot _ ->
-              inventory.guest(other.vmid()) instanceof ObservedGuest guest
-                  && uses(guest.config(), change);
-          default -> false;
-        };
+    return !change.removes() && users(change).needs(other, inventory);
   }
 
-  private boolean uses(@Nullable GuestConfig config, ObjectDifference change) {
-    return StartNeeds.mappings(config).contains(name(change));
+  private VmUsage users(ObjectDifference change) {
+    return new VmUsage(config -> StartNeeds.mappings(config).contains(name(change)));
   }
 
   @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     if (change.removes()) {
-      users(change, facts, review);
+      users(change).reviewRemoval(facts, review);
       return;
     }
     var before = MapEntries.byNode(change.before());
@@ -99,7 +83,7 @@ record MappingRules(String type) implements CollectionRules {
     before.forEach((node, entries) -> {
       List<Map<String, String>> kept = after.get(node);
       if (kept == null
-          && !(seesAllGuests(facts)
+          && !(VmUsage.seesAllGuests(facts)
               && (facts.inventory().node(node) == null || facts.inventory().online(node)))) {
         review.risk("perhaps leave guests that PIVM can't read unable to start on {}", node);
       } else if (kept != null && !places(kept).containsAll(places(entries))) {
@@ -114,10 +98,6 @@ record MappingRules(String type) implements CollectionRules {
 
   private static List<String> places(List<Map<String, String>> entries) {
     return entries.stream().map(entry -> entry.get("id") + " " + entry.get("path")).toList();
-  }
-
-  private static boolean seesAllGuests(ObjectFacts facts) {
-    return facts.inventory().rights().hasBelow("/vms", "VM.Audit");
   }
 
   private void written(
@@ -167,32 +147,5 @@ record MappingRules(String type) implements CollectionRules {
   private static String pair(Json.Obj device, String prefix) {
     return (device.text(prefix + "vendor") + ":" + device.text(prefix + "device"))
         .replace("0x", "");
-  }
-
-  private void users(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
-    if (!seesAllGuests(facts)) {
-      review.unread("the guests that may use it", "that requires VM.Audit on /vms");
-    }
-    List<ObservedGuest> vms =
-        facts.inventory().guests().values().stream()
-            .filter(guest -> guest.type() == GuestType.QEMU)
-            .toList();
-    var users =
-        new TreeSet<>(
-            facts
-                .reader()
-                .each(vms, guest -> uses(facts.reader().config(guest), change) ? guest.vmid() : 0));
-    users.forEach(vmid ->
-        review
-            .after()
-            .addAll(
-                facts.steps(
-                    vmid, one -> one instanceof Operation.Configure || one.destroysGuest())));
-    facts.steps().forEach(step -> users.add(step.vmid()));
-    for (int vmid : users) {
-      if (facts.guest(vmid) instanceof ObservedGuest guest && uses(facts.config(vmid), change)) {
-        review.block(guest.subject() + " uses it");
-      }
-    }
   }
 }

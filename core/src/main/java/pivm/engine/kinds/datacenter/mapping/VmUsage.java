@@ -1,0 +1,66 @@
+package pivm.engine.kinds.datacenter.mapping;
+
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/** Finds the VMs and steps that use an object, by a test of their configuration. */
+record VmUsage(Predicate<GuestConfig> test) {
+  static boolean seesAllGuests(ObjectFacts facts) {
+    return facts.inventory().rights().hasBelow("/vms", "VM.Audit");
+  }
+
+  private boolean uses(@Nullable GuestConfig config) {
+    return config != null && test.test(config);
+  }
+
+  /** True if a step needs the object as it is declared. */
+  boolean needs(Operation step, Inventory inventory) {
+    return switch (step) {
+      case Operation.Create create ->
+          uses(GuestConfig.of(create.type(), Setting.values(create.parameters())));
+      case Operation.Configure configure ->
+          uses(GuestConfig.of(configure.type(), Setting.values(configure.set())));
+      case Operation.Migrate _, Operation.Start _, Operation.Reboot _ ->
+          inventory.guest(step.vmid()) instanceof ObservedGuest guest && uses(guest.config());
+      default -> false;
+    };
+  }
+
+  /** Lets a removal wait for the VMs that give the object up, and blocks it if any keeps it. */
+  void reviewRemoval(ObjectFacts facts, ObjectReview review) {
+    if (!seesAllGuests(facts)) {
+      review.unread("the guests that may use it", "that requires VM.Audit on /vms");
+    }
+    List<ObservedGuest> vms =
+        facts.inventory().guests().values().stream()
+            .filter(guest -> guest.type() == GuestType.QEMU)
+            .toList();
+    var users =
+        new TreeSet<>(
+            facts
+                .reader()
+                .each(vms, guest -> uses(facts.reader().config(guest)) ? guest.vmid() : 0));
+    users.forEach(vmid ->
+        review
+            .after()
+            .addAll(
+                facts.steps(
+                    vmid, one -> one instanceof Operation.Configure || one.destroysGuest())));
+    facts.steps().forEach(step -> users.add(step.vmid()));
+    for (int vmid : users) {
+      if (facts.guest(vmid) instanceof ObservedGuest guest && uses(facts.config(vmid))) {
+        review.block(guest.subject() + " uses it");
+      }
+    }
+  }
+}
