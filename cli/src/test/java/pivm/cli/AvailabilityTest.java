@@ -264,12 +264,22 @@ final class AvailabilityTest extends CollectionsFixture {
     declare("cpu-models", "{'id': 'custom-fleet', 'reported-model': 'qemu64'}");
     assertThat(pivm("validate")).contains("without the prefix custom-");
     declare("cpu-models", "{'id': 'fleet', 'reported-model': 'qemu64', 'flags': '+aes, -pcid'}");
-    guests(vm(104, "'options': {'cpu': 'custom-fleet', 'kvm': false}, 'restart': 'allowed'"));
+    guests(vm(104, "'cpu': 'custom-fleet', 'options': {'kvm': false}, 'restart': 'allowed'"));
     applied(here().confirmed("apply", "--yes"));
 
     declare("cpu-models", "{'id': 'fleet', 'state': 'absent'}");
     assertThat(pivm("plan")).contains("104 build uses it");
-    guests(vm(104, "'options': {'cpu': 'qemu64'}, 'restart': 'allowed'"));
+    guests(vm(104, "'cpu': 'qemu64', 'restart': 'allowed'"));
     applied(here().confirmed("apply", "--yes"));
+  }
+
+  @Test
+  void importingEverythingDeclaresARulesGuestsOnlyOnce() throws IOException {
+    stop();
+    start(Shape.CEPH);
+    applied(here().run("import", "--all"));
+    pivm("guest", "set", "101", "ha.rules=dns-apart");
+    assertThat(pivm("plan")).contains("needs approval", "restarted on pve-2");
+    assertThat(folder.resolve("cluster/ha.json")).content().doesNotContain("ct:", "vm:");
   }
 }

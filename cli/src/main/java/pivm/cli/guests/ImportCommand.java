@@ -109,6 +109,9 @@ public final class ImportCommand implements Command {
       VisibilityNote.warn(call, inventory, manager.connection().user());
       named = terraform == null ? words : terraform.guests(inventory);
     }
+    if (objects.withGuests() && !found.changes().isEmpty() && !call.parsed().has("--minimal")) {
+      found = found.besides(newcomers(inventory, call.workspace(), named));
+    }
     var report = new ImportReport();
     ExitCode exit = objects.write(found, report);
     if (objects.withGuests()) {
@@ -129,6 +132,15 @@ public final class ImportCommand implements Command {
     return exit;
   }
 
+  /** Returns the guests that this import gives their first entry. */
+  private static List<ObservedGuest> newcomers(
+      Inventory inventory, Workspace workspace, SortedSet<Integer> named) throws IOException {
+    Set<Integer> declared = GuestListCommand.declared(workspace);
+    return chosen(inventory, declared, named).stream()
+        .filter(guest -> !declared.contains(guest.vmid()) && notNow(guest) == null)
+        .toList();
+  }
+
   /** If the cluster follows git, changes are possible only through the repository. */
   private static ExitCode propose(CommandCall call, GitProposals git)
       throws IOException, InterruptedException {
@@ -137,11 +149,15 @@ public final class ImportCommand implements Command {
     List<ManifestChange.DeclareObjects> others;
     try (ClusterManager manager = ClusterManager.open(newest, call.caller())) {
       ObjectsImport objects = ObjectsImport.of(call, manager);
-      others = objects.read(manager).changes();
+      ObjectAdoption found = objects.read(manager);
       SortedSet<Integer> named = manager.guests(objects.guestWords());
       Inventory inventory =
           manager.connection().observer().observe(ObservationRequest.everything());
       VisibilityNote.warn(call, inventory, manager.connection().user());
+      others =
+          found
+              .besides(objects.withGuests() ? newcomers(inventory, newest, named) : List.of())
+              .changes();
       for (ObservedGuest guest :
           objects.withGuests()
               ? chosen(inventory, GuestListCommand.declared(newest), named)

@@ -66,6 +66,7 @@ public final class ClusterCollection {
 
   final Set<String> alwaysSent = new TreeSet<>();
   final Set<String> fixed = new TreeSet<>();
+  final Set<String> details = new TreeSet<>();
   final Set<String> computed = new TreeSet<>(Set.of("type", "digest"));
   final Map<String, ApiTable.Parameter> ownFields = new TreeMap<>();
   final Map<String, CollectionField.Form> forms = new TreeMap<>();
@@ -158,6 +159,15 @@ public final class ClusterCollection {
   /** Lists fields that can't change, although the call for a change has them. */
   public ClusterCollection fixed(String... names) {
     fixed.addAll(List.of(names));
+    return this;
+  }
+
+  /**
+   * Lists all fields that {@link ObjectShape#complete} adds, if a plan should only spend that call
+   * on the objects whose entries declare one of them.
+   */
+  public ClusterCollection details(String... names) {
+    details.addAll(List.of(names));
     return this;
   }
 

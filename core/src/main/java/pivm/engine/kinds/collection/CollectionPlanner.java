@@ -68,7 +68,12 @@ public final class CollectionPlanner implements KindPlanner {
         new RequestedObjects(row, fields).onNodes(declared, reader.inventory().nodes().keySet());
     this.commit = row.family().commit();
     this.ineffective = commit.covers(row) ? commit.ineffective(row, reader) : new TreeMap<>();
-    this.found = reader.objects(row);
+    this.found =
+        reader.briefly(
+            row,
+            id ->
+                declared.entry(row, id) instanceof DesiredObject entry
+                    && row.details.stream().anyMatch(entry.settings()::containsKey));
     this.seen = found.values(row);
   }
 
@@ -382,7 +387,7 @@ public final class CollectionPlanner implements KindPlanner {
             difference.action(),
             calls.getFirst(),
             difference.written(),
-            difference.basis(),
+            difference.basis(row),
             needs,
             review.risks(),
             calls.subList(1, calls.size()));

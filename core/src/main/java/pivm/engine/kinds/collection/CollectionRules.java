@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
@@ -83,6 +84,11 @@ public interface CollectionRules {
    * that are already declared in guest entries.
    */
   default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
+
+  /** Returns an imported entry without what the guests that are imported with it will declare. */
+  default Json.Obj besides(Json.Obj entry, List<ObservedGuest> imported) {
+    return entry;
+  }
 
   /**
    * Checks that the objects will meet the requirements of a guest's entry once the plan is applied,

@@ -176,6 +176,7 @@ public record FieldFormat(
           of(FieldFormat::isNetwork, "an address with a prefix length, such as 10.0.0.0/24");
       case "pve-node" -> matching(LABEL, "the name of a node");
       case "pve-node-list" -> matching(LABEL, "the name of a node").each();
+      case "pve-storage-id-list" -> matching(STORAGE_ID, "the id of a storage").each();
       case "pve-vmid-list" -> matching("[1-9]\\d{2,8}", "a VMID").each();
       case "email-or-username-list" -> matching(MAIL, "a mail address or a user name").each();
       case "graphite-path" -> matching(DNS_NAME, "names joined by dots, such as proxmox.lab");

@@ -128,8 +128,11 @@ public record ObjectDifference(
   }
 
   /** Returns the fingerprint of the object before the change; empty if it doesn't exist. */
-  public String basis() {
-    return action == ChangeAction.CREATE ? "" : TextDigest.of(before.toString(), 6);
+  public String basis(ClusterCollection row) {
+    var compared = new TreeMap<>(before);
+    // A plan may not have read the details that it doesn't write.
+    compared.keySet().removeIf(name -> row.details.contains(name) && !written.containsKey(name));
+    return action == ChangeAction.CREATE ? "" : TextDigest.of(compared.toString(), 6);
   }
 
   public static ObjectDifference madeBy(CommitOperation.Write write) {

@@ -88,7 +88,10 @@ public final class ObjectFacts {
 
   private SortedMap<String, SortedMap<String, String>> predicted(ClusterCollection other) {
     var provided = planned == null ? null : planned.objects().of(other.word());
-    var objects = provided == null ? reader.objects(other).values(other) : new TreeMap<>(provided);
+    var objects =
+        provided == null
+            ? reader.briefly(other, _ -> false).values(other)
+            : new TreeMap<>(provided);
     for (Step step : steps) {
       if (step.operation() instanceof ObjectOperation write && write.kind().equals(other.kind())) {
         objects.compute(

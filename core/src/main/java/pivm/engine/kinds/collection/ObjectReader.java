@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -63,8 +64,23 @@ public interface ObjectReader {
     return all;
   }
 
+  /**
+   * Returns the same, but may omit the {@link ClusterCollection#details} of the objects whose ids
+   * don't match.
+   */
+  default FoundObjects briefly(ClusterCollection row, Predicate<String> inFull) {
+    return row.details.isEmpty() || !(row.scope() instanceof ObjectScope.WholeCluster)
+        ? objects(row)
+        : new FoundObjects(read(row, "", inFull), new TreeMap<>());
+  }
+
   /** Returns the objects of one owner, by id. */
   default SortedMap<String, Json.Obj> objects(ClusterCollection row, String owner) {
+    return read(row, owner, _ -> true);
+  }
+
+  private SortedMap<String, Json.Obj> read(
+      ClusterCollection row, String owner, Predicate<String> inFull) {
     String path = row.path(owner);
     var objects = new TreeMap<String, Json.Obj>();
     each(
@@ -72,7 +88,9 @@ public interface ObjectReader {
             one ->
                 Map.entry(
                     row.id(owner, one.getKey()),
-                    row.shape().complete(path, one.getKey(), one.getValue(), this)))
+                    inFull.test(one.getKey())
+                        ? row.shape().complete(path, one.getKey(), one.getValue(), this)
+                        : one.getValue()))
         .forEach(one -> objects.put(one.getKey(), one.getValue()));
     return objects;
   }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionImport;
+import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.EveryNode;
@@ -17,6 +18,7 @@ import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
@@ -105,6 +107,20 @@ public record ObjectAdoption(
       }
     }
     return new ObjectAdoption(changes, unread, leftOut);
+  }
+
+  /** Leaves to the guests that get complete new entries what those entries declare. */
+  public ObjectAdoption besides(List<ObservedGuest> imported) {
+    List<ManifestChange.DeclareObjects> rest = new ArrayList<>();
+    for (ManifestChange.DeclareObjects change : changes) {
+      CollectionRules rules = ClusterCollections.get(change.collection()).rules();
+      rest.add(
+          new ManifestChange.DeclareObjects(
+              change.collection(),
+              change.entries().stream().map(entry -> rules.besides(entry, imported)).toList(),
+              change.update()));
+    }
+    return new ObjectAdoption(rest, unread, leftOut);
   }
 
   /**

@@ -158,7 +158,7 @@ public record ObjectWorker(ClusterCollection row, SecretSender secrets) implemen
 
   private boolean isUntouched(ObjectOperation write, Json.@Nullable Obj seen) {
     return (seen == null) == (write.action() == ChangeAction.CREATE)
-        && difference(write, seen).basis().equals(write.basis());
+        && difference(write, seen).basis(row).equals(write.basis());
   }
 
   private boolean isDone(

@@ -70,6 +70,7 @@ final class PoolApi {
             .ifPresent(node -> members.add(StorageApi.resource(storage, node)));
       }
     }
+    members.removeIf(member -> call.has("type") && !call.need("type").equals(member.text("type")));
     return new Doc().putIfPresent("comment", pool.comment()).put("members", members);
   }
 
@@ -113,6 +114,9 @@ final class PoolApi {
       guest(call, name, pool, Integer.parseInt(vmid));
     }
     for (String storage : Call.list(call.get("storage"))) {
+      if (!call.permissions().may("/storage/" + storage, "Permissions.Modify")) {
+        call.permissions().check("/storage/" + storage, "Datastore.Allocate");
+      }
       storage(call, prefix, pool, storage);
     }
     call.cluster().changed();

@@ -32,6 +32,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.outage.HaConflicts;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.proxmox.json.Json;
 
 /**
  * Blocks the HA rules that Proxmox would refuse. What HA does because of a rule is among the plan's
@@ -68,6 +69,16 @@ final class AffinityRules implements CollectionRules {
     others.removeIf(
         service -> AffinityMembers.rulesOf(guests.guest(HaRule.guestOf(service))).contains(id));
     values.put(FIELD, CollectionField.set(others));
+  }
+
+  @Override
+  public Json.Obj besides(Json.Obj entry, List<ObservedGuest> imported) {
+    CollectionField field = HaRows.RULES.field(FIELD);
+    SortedSet<String> others = CollectionField.words(field.normal(entry.get(FIELD)));
+    imported.stream()
+        .filter(guest -> guest.ha() != null)
+        .forEach(guest -> others.remove(OperationCalls.serviceId(guest.type(), guest.vmid())));
+    return entry.has(FIELD) ? entry.with(FIELD, field.written(CollectionField.set(others))) : entry;
   }
 
   @Override

@@ -1,19 +1,17 @@
 package pivm.engine.kinds.datacenter.pool;
 
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
-import pivm.engine.kinds.collection.KeyedShape;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.proxmox.schema.ValueKind;
 
 /** Resource pools. */
 public final class PoolRows {
-  /**
-   * From pve-manager, {@code PVE/API2/Pool.pm}. Pool membership is declared in each guest's own
-   * entry.
-   */
+  /** From pve-manager, {@code PVE/API2/Pool.pm}. A guest's pool is declared in its own entry. */
   public static final ClusterCollection POOLS =
-      new ClusterCollection(
-              "pool", "/pools", new KeyedShape("poolid", KeyedShape.Addressing.PARAMETER, false))
+      new ClusterCollection("pool", "/pools", new PoolShape())
           .example("shop comment=Webshop")
           .keys(
               "[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2}",
@@ -25,6 +23,11 @@ public final class PoolRows {
               "a letter followed by letters, digits or dashes")
           .field("comment", "Description")
           .prose("comment", FieldFormat.COMMENT)
+          .ownField(PoolShape.STORAGE, ValueKind.TEXT, "The storages that its permissions cover")
+          .form(PoolShape.STORAGE, CollectionField.Form.SET)
+          .format(PoolShape.STORAGE, FieldFormat.named("pve-storage-id-list"))
+          .refers(PoolShape.STORAGE, StorageRows.STORAGES)
+          .details(PoolShape.STORAGE)
           .rules(new PoolRules());
 
   public static final Family FAMILY = Family.of("pools", "Pools", "docs/datacenter.md", POOLS);

@@ -2,6 +2,7 @@ package pivm.engine.kinds.datacenter.pool;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.stream.Stream;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
@@ -10,6 +11,7 @@ import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
@@ -40,6 +42,8 @@ final class PoolRules implements CollectionRules {
       review.block("the parent pool " + id.substring(0, slash) + " doesn't exist; declare it too");
     }
     if (!change.removes()) {
+      PoolShape.leaving(change)
+          .forEach(storage -> review.risk("take storage {} from the pool's users", storage));
       return;
     }
     var inside = new LinkedHashSet<String>();
@@ -66,6 +70,18 @@ final class PoolRules implements CollectionRules {
               + (inside.size() == 1 ? "" : " and " + (inside.size() - 1) + " more"));
     }
     review.risk("delete the {} on it", "permissions");
+  }
+
+  @Override
+  public List<RequiredPrivileges> privileges(ObjectDifference change) {
+    return Stream.concat(PoolShape.joining(change).stream(), PoolShape.leaving(change).stream())
+        .map(storage ->
+            RequiredPrivileges.on(
+                "/storage/" + storage,
+                "change a pool's storages",
+                "Datastore.Allocate",
+                "Permissions.Modify"))
+        .toList();
   }
 
   @Override
