@@ -22,6 +22,7 @@ import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.json.Doc;
 import pivm.simulator.shape.Shape;
 
@@ -281,5 +282,18 @@ final class AvailabilityTest extends CollectionsFixture {
     pivm("guest", "set", "101", "ha.rules=dns-apart");
     assertThat(pivm("plan")).contains("needs approval", "restarted on pve-2");
     assertThat(folder.resolve("cluster/ha.json")).content().doesNotContain("ct:", "vm:");
+  }
+
+  @Test
+  void aKindThatAnOlderProxmoxLacksDoesNotFailTheWholeImport() {
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().endsWith("/custom-cpu-models")
+                ? SimResponse.empty(501, "Method 'GET " + request.path() + "' not implemented")
+                : answer.apply(request));
+    InProcess.Result imported = here().run("import", "--all");
+    applied(imported);
+    assertThat(imported.err()).contains("CPU models: this version of Proxmox has no API");
   }
 }

@@ -83,7 +83,10 @@ public record ObjectAdoption(
         unread.addAll(found.unread().values());
       } catch (ProxmoxException refused) {
         String reason = ObjectReader.reason(refused);
-        if (toSee.holds(rights)) {
+        if (refused instanceof ProxmoxException.Refused unknown && unknown.status() == 501) {
+          (updated.contains(row) ? unread : leftOut)
+              .add(new UnreadPart(row.asSubject(), "this version of Proxmox has no API for them"));
+        } else if (toSee.holds(rights)) {
           unread.add(new UnreadPart(row.asSubject(), reason));
         }
       }
