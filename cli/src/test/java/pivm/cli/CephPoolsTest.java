@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.simulator.api.call.SimResponse;
 
 /** Ceph's pools, on a cluster whose first node has no Ceph. */
 class CephPoolsTest extends CollectionsFixture {
@@ -95,5 +97,29 @@ class CephPoolsTest extends CollectionsFixture {
 
     assertThat(pivm("apply", "--yes")).contains(says);
     assertThat(pool("vms")).isEqualTo(before);
+  }
+
+  @Test
+  void aMinimumAboveTheAutoscalersNumberIsBlocked() throws IOException {
+    install();
+    pool("vms").put("pg_num", "32");
+    declare("ceph-pools", "{'id': 'vms', 'pg_num_min': 64}");
+    assertThat(pivm("plan")).contains("greater than pg_num, which is 32");
+  }
+
+  @Test
+  void minSizeIsRestoredAfterAnInterruption() throws IOException {
+    install();
+    pool("vms").putAll(Map.of("size", "5", "min_size", "4"));
+    declare("ceph-pools", "{'id': 'vms', 'size': 6}");
+    var cut = new AtomicBoolean();
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.parameters().containsKey("min_size") && !cut.getAndSet(true)
+                ? SimResponse.empty(596, "Connection timed out")
+                : answer.apply(request));
+    String said = pivm("apply", "--yes") + pivm("resume");
+    assertThat(pool("vms")).as(said).containsEntry("size", "6").containsEntry("min_size", "4");
   }
 }

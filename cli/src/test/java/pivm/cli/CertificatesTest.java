@@ -3,13 +3,20 @@ package pivm.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.ExitCode;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.json.Doc;
+import pivm.simulator.state.Certificate;
 
 /** ACME accounts and plugins, and the certificates that nodes order with them. */
 class CertificatesTest extends CollectionsFixture {
@@ -125,5 +132,50 @@ class CertificatesTest extends CollectionsFixture {
     assertThat(here().confirmed("undo", "--yes").out())
         .contains("failed")
         .doesNotContain("Verified");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOrdersLogHidesThePluginsData(boolean resumed) throws Exception {
+    registered("default");
+    SafeFile.write(folder.resolve("dns"), "CF_Token=challenge\nCF_Key=Triggering\n");
+    domains(
+        "'plugins': [{'id': 'cf', 'type': 'dns', 'api': 'cf', 'data': {'secret': 'file:dns'}}], ",
+        "'a.invalid,plugin=cf'");
+    if (resumed) {
+      Thread killed = Thread.ofPlatform().unstarted(() -> here().confirmed("apply", "--yes"));
+      simulation
+          .cluster()
+          .intercept((request, answer) -> {
+            if (request.path().contains("acmenewcert") && killed.isAlive()) {
+              killed.interrupt();
+              return SimResponse.empty(596, "Connection timed out");
+            }
+            return answer.apply(request);
+          });
+      killed.start();
+      killed.join();
+    }
+    var said =
+        new StringBuilder(resumed ? pivm("resume") : here().confirmed("apply", "--yes").toString());
+    try (Stream<Path> files = Files.walk(folder.resolve("state"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        said.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+      }
+    }
+    assertThat(said).contains("validating (hidden)").doesNotContain("challenge", "Triggering");
+  }
+
+  @Test
+  void aFailedOrderWithAnotherAccountStaysADifference() throws Exception {
+    registered("default");
+    registered("real");
+    Certificate old = Certificate.issued(List.of("a.invalid"));
+    simulation.cluster().change(cluster -> cluster.node("pve-2").certificate(old));
+    domains("", "'a.invalid'");
+    applied(here().confirmed("apply", "--yes"));
+    domains("", "'a.invalid', 'account': 'real'");
+    assertThat(here().confirmed("apply", "--yes").toString()).contains("validating challenge");
+    assertThat(pivm("plan")).contains("default → real");
   }
 }

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
@@ -74,5 +76,23 @@ class HealthOutagesTest {
         .extracting(guest -> guest.text("cause"))
         .containsExactly("no_onboot", "iso");
     assertThat(pivm.run("health", "--json", "--no-outages").out()).doesNotContain("outages");
+  }
+
+  @Test
+  void aGuestOnlyFailsOverToTheNodesOfItsZone() throws IOException {
+    SafeFile.write(folder.resolve(ResourceKinds.GUESTS.path()), "[]");
+    pivm.run("sdn-zone", "add", "lab", "type=simple", "nodes=pve-1");
+    pivm.run("sdn-vnet", "add", "shop", "zone=lab");
+    pivm.run("apply", "--yes");
+    vm(105, "shop", "pve-1", "ceph", true, "net0: virtio=BC:24:11:00:00:01,bridge=shop\n");
+    assertThat(pivm.run("health", "--if-down", "pve-1").out()).contains("has no bridge shop");
+    pivm.run("sdn-zone", "set", "lab", "nodes=pve-1,pve-2,pve-3");
+    InProcess.Result widened = pivm.run("apply", "--yes");
+    assertThat(pivm.run("health", "--if-down", "pve-1").out())
+        .as(widened.toString())
+        .doesNotContain("has no bridge");
+    pivm.run("sdn-zone", "set", "lab", "nodes=pve-1");
+    assertThat(pivm.run("plan").out().replaceAll("\\s+", " "))
+        .contains("failing over to pve-2, pve-3");
   }
 }

@@ -76,4 +76,29 @@ class NextAddressTest extends CollectionsFixture {
     assertThat(run("guest add web --ip next" + TEMPLATE)).contains("within one network");
     assertThat(manifest()).doesNotContain("web");
   }
+
+  @Test
+  void aRangeOnAVnetAvoidsItsSubnetsAddressesAndKeepsTheCardsGateway() throws IOException {
+    run("sdn-zone add lab type=simple");
+    run("sdn-vnet add shop zone=lab");
+    run(
+        "sdn-subnet add shop/10.8.0.0/24 gateway=10.8.0.1 dhcp-dns-server=10.8.0.2 dhcp-range=10.8.0.3-10.8.0.9");
+    ranges("shop 10.8.0.1-10.8.0.20/24");
+    guests(existing(101, "'net0': 'name=eth0,bridge=shop,ip=10.8.0.99/24,gw=10.8.0.10'"));
+    run("guest set 101 --ip next");
+    assertThat(manifest()).contains("ip=10.8.0.11/24", "gw=10.8.0.10");
+  }
+
+  @Test
+  void theAddressesOnAnOfflineNodeAreNotTakenForFree() throws IOException {
+    String address = simulation.cluster().with(cluster -> cluster.node("pve-2").address());
+    ranges("vmbr0 " + address + "-" + address + "/24");
+    simulation.cluster().addGuest(Kind.LXC, 103, "pve-2", "hostname: away\n", false);
+    simulation.cluster().change(cluster -> cluster.node("pve-2").online(false));
+    String card = "'net0': 'name=eth0,bridge=vmbr0'";
+    guests(existing(101, card) + ", " + existing(103, "'memory': 512"));
+    assertThat(run("guest set 101 --ip next")).contains("can't be read now");
+    guests(existing(101, card) + ", " + existing(103, card));
+    assertThat(run("guest set 101 --ip next")).contains("no free IPv4 address");
+  }
 }

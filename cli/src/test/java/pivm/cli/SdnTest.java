@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -11,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
 import pivm.simulator.json.Doc;
 import pivm.simulator.settings.Pending;
+import pivm.simulator.state.Access;
+import pivm.simulator.state.User;
 
 class SdnTest extends CollectionsFixture {
   private static final String LAN = "{'id': 'lan', 'type': 'vlan', 'bridge': 'vmbr0'}";
@@ -154,5 +157,121 @@ class SdnTest extends CollectionsFixture {
         .distinct()
         .forEach(id -> words.addAll(List.of("--confirm", id)));
     return here().run(words.toArray(String[]::new));
+  }
+
+  @Test
+  void contradictionsAreFoundWithoutACluster() throws IOException {
+    sdn(
+        LAN + ", {'id': 'nat', 'type': 'simple'}, {'id': 'old', 'state': 'absent'}",
+        SHOP
+            + ", {'id': 'twin', 'zone': 'lan', 'tag': 20, 'vlanaware': true}, {'id': 'aa', 'zone': 'nat', 'tag': 3}, {'id': 'bb', 'zone': 'old'}",
+        "{'id': 'shop/10.8.0.0/24'}, {'id': 'twin/10.8.0.0/24'}");
+    assertThat(pivm("validate"))
+        .contains(
+            "has the same tag",
+            "simple zone has no tag",
+            "declared absent",
+            "can't have subnets",
+            "has the same network");
+    sdn(LAN, "{'id': 'shop', 'zone': 'lan'}", "{'id': 'shop/10.8.0.1/24'}");
+    assertThat(pivm("validate")).contains("write shop/10.8.0.0/24");
+    assertThat(here().run("validate").exit()).isEqualTo(ExitCode.DONE);
+  }
+
+  @Test
+  void qinqAndEvpnZonesAreAppliedImportedAndUndoneThroughPvesh() throws IOException {
+    declare(
+        "sdn-zones",
+        """
+        'fabrics': [{'id': 'mesh', 'protocol': 'ospf', 'area': '0', 'ip_prefix': '10.9.0.0/24'}],
+        'fabric_nodes': [{'id': 'mesh/pve-1', 'ip': '10.9.0.1'}],
+        'controllers': [{'id': 'ctl', 'type': 'evpn', 'asn': 65000, 'fabric': 'mesh'}],
+        'vnets': [{'id': 'aa', 'zone': 'qq'}, {'id': 'bb', 'zone': 'ev', 'tag': 11000}],
+        'subnets': [{'id': 'bb/10.8.0.0/24', 'gateway': '10.8.0.1', 'snat': true}],
+        """,
+        """
+        {'id': 'qq', 'type': 'qinq', 'bridge': 'vmbr0', 'tag': 20, 'vlan-protocol': '802.1ad'},
+        {'id': 'ev', 'type': 'evpn', 'controller': 'ctl', 'vrf-vxlan': 10000, 'nodes': 'pve-1'}
+        """);
+    assertThat(pivm("plan")).containsOnlyOnce("reloads the network of every node");
+    InProcess root = here().with(InProcess.onNode(simulation, folder));
+    applied(root.run("apply", "--yes"));
+    sdn("", "{'id': 'bb', 'tag': 10000}", "");
+    assertThat(pivm("plan")).contains("vrf-vxlan of the zone ev");
+    sdn("", "", "");
+    applied(here().run("import", "sdn"));
+    applied(root.confirmed("undo", "--yes"));
+    assertThat(vnets()).isEmpty();
+  }
+
+  private InProcess withRoleOnSdn(String role) {
+    String user = role + "@pve";
+    String secret = "00000000-0000-4000-8000-000000000000";
+    simulation
+        .cluster()
+        .change(cluster -> {
+          cluster.access().addUser(user).tokens().put("t", new User.Token(secret, false, 0, null));
+          cluster.access().grant(new Access.Entry("/", "user", user, "PVEAuditor", true));
+          cluster.access().grant(new Access.Entry("/sdn", "user", user, role, true));
+          cluster.access().grant(new Access.Entry("/pool", "user", user, "PVEPoolAdmin", true));
+        });
+    var environment = new HashMap<>(here().environment());
+    environment.put("PIVM_TOKEN", user + "!t=" + secret);
+    return here().with(environment);
+  }
+
+  @Test
+  void aTokenNeedsThePrivilegesOfSdn() throws IOException {
+    sdn(LAN, SHOP, "{'id': 'shop/10.8.0.0/24'}");
+    assertThat(withRoleOnSdn("PVEAuditor").run("apply", "--yes").toString())
+        .contains("SDN.Allocate");
+    applied(withRoleOnSdn("PVESDNAdmin").run("apply", "--yes"));
+    sdn("", "", "{'id': 'shop/10.8.0.0/24', 'state': 'absent'}");
+    InProcess.Result blind = withRoleOnSdn("NoAccess").run("plan", "--detailed-exitcode");
+    assertThat(blind.exit()).isNotEqualTo(ExitCode.DONE);
+    assertThat(blind.toString()).contains("SDN.Audit");
+  }
+
+  @Test
+  void aGatewayTakesNeitherAGuestsAddressNorTheNodesRouter() throws IOException {
+    sdn(
+        "{'id': 'lan', 'type': 'simple'}",
+        "{'id': 'shop', 'zone': 'lan'}",
+        "{'id': 'shop/FD00:0::/64'}");
+    connect("shop,ip=10.8.0.1/24");
+    applied(here().run("apply", "--yes"));
+    String own =
+        simulation
+            .cluster()
+            .with(cluster -> cluster.node("pve-1").address())
+            .replaceFirst("\\d+$", "");
+    sdn(
+        "",
+        "",
+        "{'id': 'shop/10.8.0.0/24', 'gateway': '10.8.0.1'}, {'id': 'shop/N0/30', 'gateway': 'N1'}, {'id': 'shop/N192/28', 'gateway': 'N193'}"
+            .replace("N", own));
+    assertThat(pivm("plan"))
+        .contains(
+            "which belongs to lxc 101", "take the route of vmbr0", "out of the network on vmbr0");
+    sdn("", "{'id': 'shop', 'isolate-ports': true}", "{'id': 'shop/fd00::/64', 'state': 'absent'}");
+    assertThat(pivm("plan")).contains("shop/FD00:0::/64", "at its next start");
+  }
+
+  @Test
+  void aVnetThatCarriesAZoneStays() throws IOException {
+    sdn(LAN + ", {'id': 'inner', 'type': 'vlan', 'bridge': 'shop'}", SHOP, "");
+    applied(here().run("apply", "--yes"));
+    sdn("", "{'id': 'shop', 'state': 'absent'}", "");
+    assertThat(pivm("plan")).contains("the bridge of the zone inner");
+  }
+
+  @Test
+  void aServersFingerprintIsSentInUpperCase() throws IOException {
+    declare(
+        "sdn-ipams",
+        "{'id': 'box', 'type': 'netbox', 'url': 'https://a.invalid', 'token': {'secret': 'env:NAS'}, 'fingerprint': 'ab"
+            + ":ab".repeat(31)
+            + "'}");
+    assertThat(pivm("plan", "--commands")).contains("AB:AB").doesNotContain("ab:ab", "reloads");
   }
 }

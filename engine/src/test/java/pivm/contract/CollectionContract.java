@@ -64,8 +64,9 @@ import pivm.proxmox.json.JsonText;
  * first} and the {@code changed} fields, and in {@code needs} the collections whose samples must
  * exist first. {@code NODE} stands for a node's name and {@code PEER} for another's. With {@code
  * guest}, a container with these fields and the VMID {@code GUEST} is created first, on a storage
- * of the type {@code guest_storage} if that is given. {@code -Dpivm.collections=PATTERN} selects
- * collections.
+ * of the type {@code guest_storage} if that is given. {@code SDN_SERVER} stands for that setting,
+ * and {@code skipped_if} quotes the obstacle on a cluster that lacks something. {@code
+ * -Dpivm.collections=PATTERN} selects collections.
  */
 abstract class CollectionContract {
   static final List<ClusterCollection> ALL =
@@ -187,6 +188,7 @@ abstract class CollectionContract {
               Objects.requireNonNull(sample, "add a sample for " + row).readAllBytes(),
               StandardCharsets.UTF_8);
       text = text.contains("GUEST") ? text.replace("GUEST", vmid()) : text;
+      text = text.contains("SDN_SERVER") ? text.replace("SDN_SERVER", setting("SDN_SERVER")) : text;
       if (text.contains("NODE")) {
         try (ClusterManager manager = manager()) {
           var nodes = reader(manager).inventory().nodes();
@@ -199,6 +201,13 @@ abstract class CollectionContract {
   }
 
   private void create(ClusterCollection row) throws IOException, InterruptedException {
+    if (sample(row).text("skipped_if") instanceof String lack) {
+      declare(row, sample(row).get("first"));
+      try (ClusterManager manager = manager()) {
+        Plan plan = manager.plan(Request.Reconcile.of(ResourceKinds.of(row))).planned().plan();
+        assumeTrue(!plan.obstacles().toString().contains(lack), lack);
+      }
+    }
     if (sample(row).has("guest")) {
       createGuest(sample(row));
     }

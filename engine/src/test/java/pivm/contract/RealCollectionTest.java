@@ -1,7 +1,8 @@
 package pivm.contract;
 
+import static org.junit.jupiter.api.Assumptions.abort;
+
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
@@ -20,6 +21,7 @@ class RealCollectionTest extends CollectionContract {
 
   @Override
   String setting(String name) {
-    return Objects.requireNonNull(System.getenv("PIVM_E2E_" + name), name);
+    String value = System.getenv("PIVM_E2E_" + name);
+    return value == null ? abort("the sample needs PIVM_E2E_" + name) : value;
   }
 }

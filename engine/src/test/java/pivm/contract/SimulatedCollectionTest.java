@@ -54,6 +54,7 @@ class SimulatedCollectionTest extends CollectionContract {
   String setting(String name) {
     return switch (name) {
       case "VMIDS" -> "9100-9199";
+      case "SDN_SERVER" -> "https://sdn.invalid/api";
       case "CT_STORAGE" -> "local-zfs";
       default -> "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst";
     };

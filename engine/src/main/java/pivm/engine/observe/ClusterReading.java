@@ -1,5 +1,6 @@
 package pivm.engine.observe;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -16,6 +17,8 @@ import pivm.proxmox.json.Json;
 
 /** Converts API answers to the cluster-wide part of the inventory. */
 final class ClusterReading {
+  private static final List<String> TOP_PATHS = List.of("/nodes", "/sdn", "/storage", "/vms");
+
   private final ClusterAnswers answers;
 
   ClusterReading(ClusterAnswers answers) {
@@ -165,6 +168,11 @@ final class ClusterReading {
           inherited.removeIf(privilege -> !entry.flag(privilege));
           below.put(path, inherited);
         });
-    return new AccessRights(false, here, below);
+    // Proxmox always looks at these paths, and only omits them if the user has no privileges there.
+    return new AccessRights(false, here, below)
+        .withExplicitPaths(
+            TOP_PATHS.stream().anyMatch(here::containsKey) && here.containsKey("/")
+                ? TOP_PATHS
+                : List.of());
   }
 }

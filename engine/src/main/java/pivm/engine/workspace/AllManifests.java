@@ -63,9 +63,14 @@ public record AllManifests(List<Manifest<?>> manifests) {
 
   /** Returns all errors and warnings. */
   public List<Finding> findings() {
-    return Stream.concat(
+    return Stream.of(
             manifests.stream().flatMap(one -> one.read().findings().stream()),
-            ClusterCollections.ALL.stream().flatMap(this::contradictions))
+            ClusterCollections.ALL.stream().flatMap(this::contradictions),
+            ClusterCollections.ALL.stream()
+                .map(ClusterCollection::family)
+                .distinct()
+                .flatMap(family -> family.check().of(row -> value(ResourceKinds.of(row))).stream()))
+        .flatMap(found -> found)
         .distinct()
         .toList();
   }

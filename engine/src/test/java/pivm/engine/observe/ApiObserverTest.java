@@ -285,7 +285,7 @@ final class ApiObserverTest extends ApiObserverFixture {
             .answering(
                 "/access/permissions",
                 """
-                {"/":{"Sys.Audit":1},"/vms":{"VM.Audit":0,"VM.Backup":1},
+                {"/":{"Sys.Audit":1},"/nodes":{"Sys.Audit":1},"/vms":{"VM.Audit":0,"VM.Backup":1},
                  "/vms/101":{"VM.Audit":1,"VM.PowerMgmt":1}}\
                 """);
 

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
@@ -25,6 +26,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ManualChanges;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PlanOptions;
@@ -277,7 +279,7 @@ public final class CollectionPlanner implements KindPlanner {
         steps.forEach(earlier -> review.after().add(earlier.id()));
       }
       steps.add(step(difference, review, then));
-      changes.add(change(difference));
+      changes.add(change(difference, changes.isEmpty() ? commitNotes(now) : List.of()));
       then.assume(difference);
     }
     if (!fields.hasAll(kind())) {
@@ -406,7 +408,24 @@ public final class CollectionPlanner implements KindPlanner {
         new TreeSet<>(List.of(row.family().word())));
   }
 
-  private Change change(ObjectDifference difference) {
+  /** The last of a family's collections that has changes shows them. */
+  private List<String> commitNotes(ObjectFacts facts) {
+    List<ObjectKind> later =
+        row.family().rows().stream()
+            .dropWhile(one -> !one.equals(row))
+            .skip(1)
+            .filter(commit::covers)
+            .map(ClusterCollection::kind)
+            .toList();
+    return commit.covers(row)
+            && facts
+                .steps(one -> one instanceof ObjectOperation write && later.contains(write.kind()))
+                .isEmpty()
+        ? commit.notes()
+        : List.of();
+  }
+
+  private Change change(ObjectDifference difference, List<String> notes) {
     List<FieldChange> fields = new ArrayList<>();
     for (CollectionField field : row.fields().values()) {
       Setting setting = difference.written().get(field.name());
@@ -468,6 +487,10 @@ public final class CollectionPlanner implements KindPlanner {
         difference.action(),
         reason,
         fields,
-        entry == null ? List.of() : row.rules().omissions(entry, difference));
+        entry == null
+            ? notes
+            : Stream.concat(row.rules().omissions(entry, difference).stream(), notes.stream())
+                .toList(),
+        notes.stream().map(note -> MarkedNote.of(note, MarkedNote.Mark.PROMINENT)).toList());
   }
 }

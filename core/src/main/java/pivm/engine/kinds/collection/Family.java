@@ -1,6 +1,8 @@
 package pivm.engine.kinds.collection;
 
 import java.util.List;
+import java.util.function.Function;
+import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.plan.ObjectKind;
 
 /** Collections that share a manifest, such as the zones, vnets and subnets of SDN. */
@@ -10,6 +12,12 @@ public final class Family {
   private final String docs;
   private final List<ClusterCollection> rows;
   private FamilyCommit commit = FamilyCommit.IMMEDIATE;
+  private Check check = _ -> List.of();
+
+  /** Compares a manifest's entries with each other, without a cluster. */
+  public interface Check {
+    List<Finding> of(Function<ClusterCollection, DesiredObjects> declared);
+  }
 
   private Family(String word, String title, String docs, List<ClusterCollection> rows) {
     this.word = word;
@@ -34,6 +42,16 @@ public final class Family {
   public Family committedBy(FamilyCommit own) {
     commit = own;
     return this;
+  }
+
+  /** Only called where the family is defined. */
+  public Family checkedBy(Check own) {
+    check = own;
+    return this;
+  }
+
+  public Check check() {
+    return check;
   }
 
   public FamilyCommit commit() {

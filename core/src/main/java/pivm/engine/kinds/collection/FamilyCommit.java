@@ -16,6 +16,11 @@ public interface FamilyCommit {
     return false;
   }
 
+  /** Returns what a plan says once about all its covered changes. */
+  default List<String> notes() {
+    return List.of();
+  }
+
   /** Returns the reasons why no covered object can be changed now. */
   default List<String> obstacles(ObjectReader reader) {
     return List.of();

@@ -130,4 +130,21 @@ public abstract class ObjectShape {
   public @Nullable String awaitedAfter(ObjectOperation write, ObjectReader reader) {
     return null;
   }
+
+  /** Returns the secrets of other objects that the tasks of a change may print. */
+  public List<String> quotedSecrets(ObjectReader reader) {
+    return List.of();
+  }
+
+  /**
+   * Returns the calls that keep a change from looking complete after one of its tasks has failed.
+   */
+  public List<ApiCall> afterFailure(ClusterCollection row, ObjectDifference change) {
+    return List.of();
+  }
+
+  /** Returns the calls that an interrupted change still needs, although its own fields are set. */
+  public List<ApiCall> unfinished(ObjectOperation write, Json.Obj seen) {
+    return List.of();
+  }
 }

@@ -33,6 +33,12 @@ public record AddressRange(BigInteger first, BigInteger last, boolean v6) {
         network.isV6());
   }
 
+  /** Returns a network's own address, which has no host bits. */
+  public static String base(Subnet network) {
+    AddressRange hosts = hosts(network);
+    return hosts.text(hosts.first.subtract(BigInteger.ONE));
+  }
+
   /** Returns the addresses that are also in another range. */
   public AddressRange within(AddressRange other) {
     return new AddressRange(first.max(other.first), last.min(other.last), v6);
@@ -53,7 +59,7 @@ public record AddressRange(BigInteger first, BigInteger last, boolean v6) {
     return next.compareTo(last) > 0 ? null : text(next);
   }
 
-  private static BigInteger number(String address) {
+  public static BigInteger number(String address) {
     return new BigInteger(1, InetAddress.ofLiteral(address).getAddress());
   }
 
@@ -63,6 +69,6 @@ public record AddressRange(BigInteger first, BigInteger last, boolean v6) {
       int group = number.shiftRight(shift).intValue();
       groups.add(v6 ? Integer.toHexString(group & 0xffff) : Integer.toString(group & 0xff));
     }
-    return v6 ? String.join(":", groups).replaceFirst("(:0){2,}:", "::") : String.join(".", groups);
+    return Subnet.shortened(String.join(v6 ? ":" : ".", groups));
   }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
@@ -290,7 +291,10 @@ public final class PlanLines {
         .filter(change -> change.includes(line.step()))
         .map(change -> change.about().name())
         .findFirst()
-        .orElse(line.id());
+        .orElse(
+            line.step().operation() instanceof CommitOperation commit
+                ? "the change of " + commit.subject() + " as a whole"
+                : line.id());
   }
 
   private List<String> lost(Change change, ChangeImpact happening, List<StepLine> steps) {

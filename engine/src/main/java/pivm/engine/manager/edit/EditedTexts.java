@@ -126,4 +126,9 @@ final class EditedTexts {
     }
     return changed;
   }
+
+  /** Returns a file's new text; null if it wasn't edited. */
+  @Nullable String editedText(Path file) {
+    return edited.get(file) instanceof Edited known ? known.after() : null;
+  }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -48,12 +49,21 @@ final class KindTexts {
 
   /** Edits the manifest for one kind of resource other than guests. */
   void edit(ResourceKind<?> kind, String empty, UnaryOperator<String> edit) throws IOException {
-    Path found = ManifestFile.of(workspace, kind).file();
     texts.edit(
-        found == null ? folder().resolve(kind.path()) : found,
+        file(kind),
         empty,
         edit,
         (name, _, after) ->
             kind.format().read(name, after).findings().stream().filter(Finding::isError).toList());
+  }
+
+  <T> Optional<T> edited(ResourceKind<T> kind) {
+    return Optional.ofNullable(texts.editedText(file(kind)))
+        .map(text -> kind.format().read(kind.path(), text).value());
+  }
+
+  private Path file(ResourceKind<?> kind) {
+    Path found = ManifestFile.of(workspace, kind).file();
+    return found == null ? folder().resolve(kind.path()) : found;
   }
 }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
@@ -340,6 +342,11 @@ public final class ManifestTexts {
   /** Returns the guests' entries with the edits so far. */
   public DesiredState guests() throws IOException {
     return entries.desired();
+  }
+
+  /** Returns the same for another kind; empty if its manifest wasn't edited. */
+  public <T> Optional<T> edited(ResourceKind<T> kind) {
+    return kinds.edited(kind);
   }
 
   /** Returns the updated entries by VMID. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -14,9 +15,11 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.AddressRange;
 import pivm.engine.model.manifest.NetworkCard;
@@ -43,18 +46,43 @@ record AddressPool(AddressRange range, int prefix, String gateway, List<AddressR
    *
    * @throws PivmException if there are neither
    */
-  static List<AddressPool> of(ClusterManager manager, Inventory seen, NetworkCard card) {
+  static List<AddressPool> of(
+      ClusterManager manager, ManifestTexts texts, Inventory seen, NetworkCard card) {
     String network = card.bridge() + (card.vlan() == null ? "" : "." + card.vlan());
     List<AddressPool> pools =
         configured(manager.workspace().settings().text(SettingKeys.ADDRESS_RANGES), network);
-    if (pools.isEmpty()) {
-      pools =
-          subnets(manager, new CollectionReading(manager.connection().proxmox(), seen), network);
-    }
+    List<AddressPool> subnets =
+        subnets(
+            row ->
+                texts
+                    .edited(ResourceKinds.of(row))
+                    .orElseGet(() -> manager.declared().of(ResourceKinds.of(row))),
+            new CollectionReading(manager.connection().proxmox(), seen),
+            network,
+            !pools.isEmpty());
+    pools = pools.isEmpty() ? subnets : pools.stream().map(pool -> pool.besides(subnets)).toList();
     if (pools.isEmpty()) {
       throw needsRange("PIVM sees no SDN subnet for " + network, network);
     }
     return pools;
+  }
+
+  /** Returns a copy that also leaves out what a vnet's subnets do. */
+  private AddressPool besides(List<AddressPool> subnets) {
+    return new AddressPool(
+        range, prefix, gateway, subnets.stream().flatMap(one -> one.excluded.stream()).toList());
+  }
+
+  /** If the pool has no gateway, a card keeps one that it can reach from its new address. */
+  String gatewayOf(NetworkCard card, String address) {
+    return gateway.isEmpty()
+        ? card.gateways().stream()
+            .filter(one ->
+                new Subnet(address, prefix).holds(one)
+                    || (range.v6() && new Subnet("fe80::", 10).holds(one)))
+            .findFirst()
+            .orElse("")
+        : gateway;
   }
 
   private static PivmException needsRange(String reason, String network) {
@@ -105,18 +133,25 @@ record AddressPool(AddressRange range, int prefix, String gateway, List<AddressR
             range.within(AddressRange.hosts(subnet)), subnet.prefix(), gateway, List.of());
   }
 
+  /**
+   * @param hasRange true if the settings set addresses aside, which an external IPAM must not hand
+   *     out
+   */
   private static List<AddressPool> subnets(
-      ClusterManager manager, ObjectReader reader, String vnet) {
+      Function<ClusterCollection, DesiredObjects> declared,
+      ObjectReader reader,
+      String vnet,
+      boolean hasRange) {
     String zone =
-        planned(manager, reader, SdnRows.VNETS).getOrDefault(vnet, new TreeMap<>()).get("zone");
+        planned(declared, reader, SdnRows.VNETS).getOrDefault(vnet, new TreeMap<>()).get("zone");
     if (zone == null) {
       return List.of();
     }
     String ipam =
-        planned(manager, reader, SdnRows.ZONES)
+        planned(declared, reader, SdnRows.ZONES)
             .getOrDefault(zone, new TreeMap<>())
             .getOrDefault("ipam", "pve");
-    if (!ipam.equals("pve")) {
+    if (!ipam.equals("pve") && !hasRange) {
       throw needsRange("PIVM can't read the addresses in the IPAM " + ipam, vnet);
     }
     List<AddressRange> leased =
@@ -126,7 +161,7 @@ record AddressPool(AddressRange range, int prefix, String gateway, List<AddressR
                 one -> Stream.ofNullable(AddressRange.of(one.text("ip", ""), one.text("ip", ""))))
             .toList();
     List<AddressPool> pools = new ArrayList<>();
-    planned(manager, reader, SdnRows.SUBNETS)
+    planned(declared, reader, SdnRows.SUBNETS)
         .forEach((id, fields) -> {
           Subnet subnet = Subnet.parse(SdnRows.SUBNETS.key(id));
           if (subnet != null && SdnRows.SUBNETS.owner(id).equals(vnet)) {
@@ -140,12 +175,16 @@ record AddressPool(AddressRange range, int prefix, String gateway, List<AddressR
                             AddressRange.of(
                                 one.getOrDefault("start-address", ""),
                                 one.getOrDefault("end-address", ""))));
+            Stream<AddressRange> servers =
+                Stream.of("gateway", "dhcp-dns-server")
+                    .map(name -> fields.getOrDefault(name, ""))
+                    .flatMap(one -> Stream.ofNullable(AddressRange.of(one, one)));
             pools.add(
                 new AddressPool(
                     AddressRange.hosts(subnet),
                     subnet.prefix(),
                     fields.getOrDefault("gateway", ""),
-                    Stream.concat(dhcp, leased.stream()).toList()));
+                    Stream.of(dhcp, servers, leased.stream()).flatMap(one -> one).toList()));
           }
         });
     return pools;
@@ -153,11 +192,12 @@ record AddressPool(AddressRange range, int prefix, String gateway, List<AddressR
 
   /** Returns a collection's objects as they are once the manifest is applied. */
   private static SortedMap<String, SortedMap<String, String>> planned(
-      ClusterManager manager, ObjectReader reader, ClusterCollection row) {
+      Function<ClusterCollection, DesiredObjects> declared,
+      ObjectReader reader,
+      ClusterCollection row) {
     SortedMap<String, SortedMap<String, String>> objects = reader.objects(row).values(row);
-    manager
-        .declared()
-        .of(ResourceKinds.of(row))
+    declared
+        .apply(row)
         .objects()
         .forEach((id, entry) -> {
           SortedMap<String, String> fields = objects.computeIfAbsent(id, _ -> new TreeMap<>());

@@ -50,6 +50,7 @@ public final class FreeAddresses {
 
   private final ClusterManager manager;
   private final Inventory seen;
+  private final ManifestTexts texts;
   private final DesiredState declared;
   private final Duration reserved;
 
@@ -61,19 +62,21 @@ public final class FreeAddresses {
     this.manager = manager;
     this.reserved = reserved;
     this.seen = manager.connection().observer().observe(ObservationRequest.everything());
-    this.declared =
+    this.texts =
         new ManifestTexts(manager.workspace(), _ -> seen)
             .apply(
                 rewritten(
                     changes,
                     (_, fields) ->
-                        fields.stream().filter(NEXT.asMatchPredicate().negate()).toList()))
-            .guests();
+                        fields.stream().filter(NEXT.asMatchPredicate().negate()).toList()));
+    this.declared = texts.guests();
     if (!new Visibility(seen.rights()).seesAllGuests()) {
       throw refused("PIVM can't see all guests without VM.Audit on /vms");
     }
     for (ObservedGuest guest : seen.guests().values()) {
-      if (guest.config() == null && declared.guest(guest.vmid()) == null) {
+      if (guest.config() == null
+          && (!(declared.guest(guest.vmid()) instanceof DesiredGuest entry)
+              || cards(entry).isEmpty())) {
         throw refused("the addresses of " + guest.subject() + " can't be read now");
       }
     }
@@ -183,8 +186,8 @@ public final class FreeAddresses {
             .anyMatch(one ->
                 !one.equals(card)
                     && one.gateways().stream().anyMatch(gateway -> gateway.contains(":") == v6));
-    List<String> used = used(guest.vmid(), card);
-    for (AddressPool pool : AddressPool.of(manager, seen, card)) {
+    List<String> used = used(guest.vmid(), card, v6);
+    for (AddressPool pool : AddressPool.of(manager, texts, seen, card)) {
       String address = pool.range().v6() == v6 ? take(pool, used, guest.vmid(), card) : null;
       if (address != null) {
         manager
@@ -194,7 +197,8 @@ public final class FreeAddresses {
         var fields =
             new ArrayList<>(
                 List.of(
-                    key + "." + ip, key + ".gw" + family + "=" + (routed ? "" : pool.gateway())));
+                    key + "." + ip,
+                    key + ".gw" + family + "=" + (routed ? "" : pool.gatewayOf(card, address))));
         String config = key.replace("net", "ipconfig");
         if (guest.type() == GuestType.QEMU && !guest.settings().containsKey(config)) {
           fields.addFirst("options." + config + "=" + ip);
@@ -210,8 +214,8 @@ public final class FreeAddresses {
   }
 
   /** One network can be reached through several bridges, so the addresses on all of them count. */
-  private List<String> used(int vmid, NetworkCard own) {
-    List<String> used = new ArrayList<>();
+  private List<String> used(int vmid, NetworkCard own, boolean v6) {
+    List<String> used = new ArrayList<>(own.gateways());
     BiConsumer<Integer, List<NetworkCard>> add =
         (holder, cards) ->
             cards.stream()
@@ -229,7 +233,8 @@ public final class FreeAddresses {
         if (guest.vmid() != vmid
             && NetworkCard.of(config).stream()
                 .anyMatch(card ->
-                    card.networks().isEmpty() && Objects.equals(card.segment(), own.segment()))) {
+                    card.networks().stream().noneMatch(one -> one.isV6() == v6)
+                        && Objects.equals(card.segment(), own.segment()))) {
           neighbours.add(guest);
         }
       }
@@ -243,6 +248,12 @@ public final class FreeAddresses {
         .forEach(one ->
             Stream.of("address", "address6", "gateway", "gateway6")
                 .forEach(name -> used.add(one.text(name, ""))));
+    if (!seen.nodes().keySet().stream().allMatch(seen::online)) {
+      proxmox
+          .call(ApiCall.get("/cluster/status"))
+          .objects()
+          .forEach(node -> used.add(node.text("ip", "")));
+    }
     return used;
   }
 

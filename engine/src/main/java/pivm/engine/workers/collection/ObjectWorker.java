@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
@@ -52,7 +53,10 @@ public record ObjectWorker(ClusterCollection row, SecretSender secrets) implemen
             ? null
             : reading.object(row, write.id());
     if (!created && isDone(write, seen, reading, false)) {
-      return WorkEnd.done(write.subject() + " is already as declared");
+      String failure = finish(write, seen, context);
+      return failure == null
+          ? WorkEnd.done(write.subject() + " is already as declared")
+          : WorkEnd.failed(write.subject() + ": " + failure);
     }
     if (!isUntouched(write, seen)) {
       return overtaken(write);
@@ -84,8 +88,12 @@ public record ObjectWorker(ClusterCollection row, SecretSender secrets) implemen
       }
       var calls = new ArrayList<>(row.shape().calls(row, change, ObjectFacts.now(row, reading)));
       calls.set(0, completed(calls.getFirst(), write, seen));
+      UnaryOperator<String> redaction = secrets.redaction(write, seen, reading);
       context.changing(ObjectRunChanges.fields(change));
-      return send(calls, write, context);
+      String failure = send(calls, row.shape().afterFailure(row, change), redaction, context);
+      return failure == null
+          ? sent(write, context)
+          : WorkEnd.failed(write.subject() + ": " + failure);
     } catch (SecretUnavailable missing) {
       return WorkEnd.refused(write.subject() + " was left unchanged: " + missing.getMessage());
     } catch (ProxmoxException.DigestMismatch changed) {
@@ -107,15 +115,33 @@ public record ObjectWorker(ClusterCollection row, SecretSender secrets) implemen
     return new CollectionReading(context.proxmox(), context.observer());
   }
 
-  private WorkEnd send(List<ApiCall> calls, ObjectOperation write, WorkContext context) {
+  /** Returns the reason why a task failed; null if none did. */
+  private static @Nullable String send(
+      List<ApiCall> calls,
+      List<ApiCall> afterFailure,
+      UnaryOperator<String> redaction,
+      WorkContext context) {
     for (ApiCall call : calls) {
       Upid task = Upid.parse(context.proxmox().call(call).asText());
       TaskEnd end =
-          task == null ? null : context.follow(task, line -> context.log(call.redacted(line)));
+          task == null ? null : context.follow(task, line -> context.log(redaction.apply(line)));
       if (end != null && !end.ok()) {
-        return WorkEnd.failed(write.subject() + ": " + call.redacted(end.exitStatus()));
+        afterFailure.forEach(context.proxmox()::call);
+        return redaction.apply(end.exitStatus());
       }
     }
+    return null;
+  }
+
+  /** Sends what an interrupted attempt has left out, with the result of {@link #send}. */
+  private @Nullable String finish(
+      ObjectOperation write, Json.@Nullable Obj seen, WorkContext context) {
+    return seen == null
+        ? null
+        : send(row.shape().unfinished(write, seen), List.of(), UnaryOperator.identity(), context);
+  }
+
+  private WorkEnd sent(ObjectOperation write, WorkContext context) {
     secrets.sent(write, context);
     String awaited = await(context, reader -> row.shape().awaitedAfter(write, reader));
     return WorkEnd.done(
@@ -176,9 +202,14 @@ public record ObjectWorker(ClusterCollection row, SecretSender secrets) implemen
     Json.Obj seen;
     try {
       Upid task = cutOff.task();
-      TaskEnd end = task == null ? null : context.follow(task);
-      if (end != null && !end.ok()) {
-        return new CallSettlement.Failed("its task failed", end.exitStatus(), end.log());
+      if (task != null) {
+        UnaryOperator<String> redaction = secrets.redaction(write, null, reading(context));
+        TaskEnd end = context.follow(task, line -> context.log(redaction.apply(line)));
+        if (!end.ok()) {
+          String failure = redaction.apply(end.exitStatus());
+          return new CallSettlement.Failed(
+              "its task failed: " + failure, failure, end.log().stream().map(redaction).toList());
+        }
       }
       ObjectReader reading = reading(context);
       seen = reading.object(row, write.id());
@@ -187,6 +218,11 @@ public record ObjectWorker(ClusterCollection row, SecretSender secrets) implemen
               && (write.action() == ChangeAction.CREATE
                   || !write.values().keySet().stream().allMatch(row::isSecret));
       if (isDone(write, seen, reading, arrived)) {
+        String failure = finish(write, seen, context);
+        if (failure != null) {
+          return new CallSettlement.Failed(
+              "its task failed: " + failure, failure, context.logged());
+        }
         secrets.sent(write, context);
         return new CallSettlement.Done(write.subject() + " is as declared", List.of());
       }

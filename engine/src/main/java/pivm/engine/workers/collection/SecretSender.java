@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectReader;
@@ -16,6 +17,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.run.work.WorkContext;
+import pivm.engine.secret.SecretUnavailable;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -70,6 +72,23 @@ public record SecretSender(ClusterCollection row, SecretReader secrets, SecretVe
       }
     }
     return call;
+  }
+
+  /**
+   * Returns what hides secrets in the output of a step's tasks; it hides everything if one can't be
+   * read.
+   */
+  UnaryOperator<String> redaction(
+      ObjectOperation write, Json.@Nullable Obj seen, ObjectReader reader) {
+    try {
+      ApiCall call = addTo(write.call(), write, seen);
+      for (String secret : row.shape().quotedSecrets(reader)) {
+        call = call.hiding(secret);
+      }
+      return call::redacted;
+    } catch (SecretUnavailable missing) {
+      return _ -> "(hidden, since it may show a secret; see the task in Proxmox)";
+    }
   }
 
   /**

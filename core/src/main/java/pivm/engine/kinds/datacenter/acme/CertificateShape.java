@@ -81,6 +81,24 @@ final class CertificateShape extends SingleShape {
     return calls;
   }
 
+  /** The scripts of DNS providers print their credentials in errors. */
+  @Override
+  public List<String> quotedSecrets(ObjectReader reader) {
+    return reader.objects(AcmeRows.PLUGINS).objects().values().stream()
+        .map(plugin -> plugin.text("data", ""))
+        .toList();
+  }
+
+  /** A certificate doesn't show its account, so the old one would pass for the new account's. */
+  @Override
+  public List<ApiCall> afterFailure(ClusterCollection row, ObjectDifference change) {
+    return change.changes("account")
+            && "1".equals(change.before().get("ordered"))
+            && !deletes(change)
+        ? List.of(config(call(ApiCall.Method.PUT, row.path(change.id()), ""), change.before()))
+        : List.of();
+  }
+
   private static ApiCall config(ApiCall bare, Map<String, String> fields) {
     List<AcmeDomain> domains = AcmeDomain.of(fields);
     List<String> plain =

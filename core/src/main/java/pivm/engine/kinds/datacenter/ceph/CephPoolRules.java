@@ -104,6 +104,12 @@ final class CephPoolRules implements CollectionRules {
                       + name
                       + " exists already; an erasure-coded pool is declared once, without -data or -metadata"));
     }
+    if (change.changes("pg_num_min")) {
+      // The autoscaler's number is no field, but Ceph compares with it too.
+      after.computeIfAbsent(
+          "pg_num",
+          _ -> CephPools.groups(pools.pool(pools.names(change.id()).getFirst())).asText());
+    }
     problems(change.id(), after).forEach((name, problem) -> review.block(name + " " + problem));
     if (Setting.of("1").equals(change.written().get("size"))) {
       review.block("Ceph refuses a size of 1 through Proxmox; use at least 2");

@@ -10,6 +10,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
@@ -76,6 +77,16 @@ final class CephPoolShape extends KeyedShape {
     }
     calls.removeIf(call -> call.parameters().isEmpty());
     return calls;
+  }
+
+  /** No plan would notice the reset of a min_size that isn't declared. */
+  @Override
+  public List<ApiCall> unfinished(ObjectOperation write, Json.Obj seen) {
+    return write.following().stream()
+        .filter(call ->
+            call.parameters().get("min_size") instanceof String fewest
+                && !fewest.equals(seen.text("min_size")))
+        .toList();
   }
 
   private static SortedMap<String, String> take(

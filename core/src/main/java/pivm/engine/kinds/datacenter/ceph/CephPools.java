@@ -96,10 +96,7 @@ record CephPools(@Nullable String path, SortedMap<String, Json.Obj> listed) {
                 "application",
                 String.join(",", data.get("application_metadata").asObject().members().keySet()));
     if (!"on".equals(data.text("pg_autoscale_mode"))) {
-      // Ceph takes a while to reach a new number.
-      object.put(
-          "pg_num",
-          scaling.has("pg_num_target") ? scaling.get("pg_num_target") : data.get("pg_num"));
+      object.put("pg_num", groups(data));
     }
     // Proxmox doesn't show the profile, but size is k + m, and the overhead is size / k.
     double overhead = Double.parseDouble(scaling.text("raw_used_rate", "0"));
@@ -109,5 +106,11 @@ record CephPools(@Nullable String path, SortedMap<String, Json.Obj> listed) {
       object.put(CODING, "k=" + k + ",m=" + (chunks - k));
     }
     return object.build();
+  }
+
+  /** Returns the number of placement groups that a pool has, or is on its way to. */
+  static Json groups(Json.Obj pool) {
+    Json.Obj scaling = pool.get("autoscale_status").asObject();
+    return scaling.has("pg_num_target") ? scaling.get("pg_num_target") : pool.get("pg_num");
   }
 }

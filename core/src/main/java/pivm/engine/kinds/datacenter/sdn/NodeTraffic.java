@@ -9,6 +9,7 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
 /** Blocks changes that could cut a node off, since the way back needs the API and quorum. */
@@ -56,6 +57,26 @@ record NodeTraffic(ObjectFacts facts, ObjectReview review) {
             .filter(address -> SdnValues.holds(network, address))
             .findFirst()
             .ifPresent(_ -> review.block("the cluster's own traffic runs in " + network + BY_HAND));
+      }
+    }
+  }
+
+  /** Protects a node's other networks, with its router or its storage, from a route into a vnet. */
+  void keepNetworks(String node, Subnet routed, String vnet) {
+    for (Json.Obj one : of(node)) {
+      for (String name : List.of("cidr", "cidr6")) {
+        if (!vnet.equals(one.text("iface"))
+            && Subnet.parse(one.text(name, "")) instanceof Subnet own
+            && own.prefix() <= routed.prefix()
+            && own.overlaps(routed)) {
+          String place = one.text("iface") + " of " + node;
+          if (routed.holds(own.address())
+              || routed.holds(one.text(name.replace("cidr", "gateway"), ""))) {
+            review.block("it would take the route of " + place + BY_HAND);
+          } else {
+            review.risk("take " + routed + " out of the network on {}", place);
+          }
+        }
       }
     }
   }

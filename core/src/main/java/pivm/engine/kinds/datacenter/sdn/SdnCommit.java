@@ -42,6 +42,11 @@ public final class SdnCommit extends StagedCommit {
   }
 
   @Override
+  public List<String> notes() {
+    return List.of("applying SDN reloads the network of every node");
+  }
+
+  @Override
   public List<String> obstacles(ObjectReader reader) {
     try {
       var state = new SdnState(reader);

@@ -37,6 +37,7 @@ public final class SdnRows {
           .secret("token", "Token for its API", SecretForm.CLEAR)
           .secretsGoTo("url", "fingerprint")
           .format("url", SdnValues.URL)
+          .format("fingerprint", SdnValues.FINGERPRINT)
           .types(
               List.of(
                   ObjectType.of("pve", "type"),
@@ -59,6 +60,7 @@ public final class SdnRows {
           .secret("key", "Key for its API", SecretForm.CLEAR)
           .secretsGoTo("url", "fingerprint")
           .format("url", SdnValues.URL)
+          .format("fingerprint", SdnValues.FINGERPRINT)
           .without("reversev6mask");
 
   public static final ClusterCollection FABRICS =
@@ -241,7 +243,8 @@ public final class SdnRows {
               ZONES,
               VNETS,
               SUBNETS)
-          .committedBy(new SdnCommit());
+          .committedBy(new SdnCommit())
+          .checkedBy(SdnContradictions::in);
 
   private SdnRows() {}
 }

@@ -1,13 +1,12 @@
 package pivm.engine.kinds.datacenter.sdn;
 
-import java.math.BigInteger;
-import java.net.InetAddress;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.model.manifest.AddressRange;
 import pivm.proxmox.config.Subnet;
 
 /** The formats of SDN's fields. */
@@ -22,6 +21,11 @@ final class SdnValues {
   static final FieldFormat MAC =
       FieldFormat.matching(".[02468ACE].*", "a unicast address")
           .normalized(text -> text.toUpperCase(Locale.ROOT));
+
+  /** Proxmox accepts lower case, but then never finds it equal to the server's. */
+  static final FieldFormat FINGERPRINT =
+      FieldFormat.ANY.normalized(text -> text.toUpperCase(Locale.ROOT));
+
   static final FieldFormat MTU =
       FieldFormat.of(
           text -> Long.parseLong(text) >= 68 && Long.parseLong(text) <= 65535,
@@ -73,13 +77,8 @@ final class SdnValues {
     return text.matches("0|[1-9]\\d{0,9}") && Long.parseLong(text) < 1L << 32;
   }
 
-  static BigInteger number(String address) {
-    return new BigInteger(1, InetAddress.ofLiteral(address).getAddress());
-  }
-
   static boolean hasHostBits(Subnet network) {
-    int lowest = number(network.address()).getLowestSetBit();
-    return lowest >= 0 && lowest < (network.isV6() ? 128 : 32) - network.prefix();
+    return !AddressRange.base(network).equals(Subnet.shortened(network.address()));
   }
 
   static boolean holds(@Nullable String network, String address) {
@@ -92,21 +91,7 @@ final class SdnValues {
     return text.indexOf(':') < 0
         ? text
         : Stream.of(text.splitWithDelimiters("[,=/\n]", -1))
-            .map(SdnValues::shortest)
+            .map(Subnet::shortened)
             .collect(Collectors.joining());
-  }
-
-  private static String shortest(String word) {
-    String full = Subnet.address(word);
-    if (full == null || full.indexOf(':') < 0) {
-      return word;
-    }
-    for (int zeros = 8; zeros > 1; zeros--) {
-      String shorter = full.replaceFirst("(^|:)0" + ":0".repeat(zeros - 1) + "(:|$)", "::");
-      if (!shorter.equals(full)) {
-        return shorter;
-      }
-    }
-    return full;
   }
 }

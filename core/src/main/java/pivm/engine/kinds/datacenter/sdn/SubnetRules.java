@@ -1,9 +1,12 @@
 package pivm.engine.kinds.datacenter.sdn;
 
 import java.math.BigInteger;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import pivm.engine.kinds.collection.CollectionField;
@@ -13,6 +16,8 @@ import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.manifest.AddressRange;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.Subnet;
@@ -20,6 +25,8 @@ import pivm.proxmox.json.Json;
 
 /** From pve-network, {@code src/PVE/Network/SDN/SubnetPlugin.pm}. */
 final class SubnetRules implements CollectionRules {
+  static final String VLAN_AWARE = "a vlanaware vnet can't have subnets";
+
   private static String network(String id) {
     return SdnRows.SUBNETS.key(id);
   }
@@ -48,13 +55,13 @@ final class SubnetRules implements CollectionRules {
         problems.put("dhcp-range", "must start and end in " + network);
         continue;
       }
-      var below = taken.floorEntry(SdnValues.number(end));
-      if (SdnValues.number(start).compareTo(SdnValues.number(end)) > 0) {
+      var below = taken.floorEntry(AddressRange.number(end));
+      if (AddressRange.number(start).compareTo(AddressRange.number(end)) > 0) {
         problems.put("dhcp-range", "ends before its start " + start + "; swap the addresses");
-      } else if (below != null && below.getValue().compareTo(SdnValues.number(start)) >= 0) {
+      } else if (below != null && below.getValue().compareTo(AddressRange.number(start)) >= 0) {
         problems.put("dhcp-range", "has ranges that overlap; merge them");
       }
-      taken.put(SdnValues.number(start), SdnValues.number(end));
+      taken.put(AddressRange.number(start), AddressRange.number(end));
     }
     return problems;
   }
@@ -67,7 +74,7 @@ final class SubnetRules implements CollectionRules {
     // The nodes take such a gateway's address, and route its network into the vnet.
     if (change.written().containsKey("gateway")
         && Set.of("simple", "evpn").contains(sdn.ofZone(vnet, "type"))) {
-      new NodeTraffic(facts, review).keepRoute(network(change.id()));
+      routed(change, sdn, users, review);
     }
     if (change.action() == ChangeAction.CREATE) {
       created(change.id(), sdn, review);
@@ -80,14 +87,62 @@ final class SubnetRules implements CollectionRules {
     }
   }
 
+  /** Proxmox keeps the spelling of an IPv6 network, but an absent entry means any of them. */
+  @Override
+  public SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    var absent = new HashMap<String, DesiredObject>();
+    declared.values().stream()
+        .filter(DesiredObject::absent)
+        .forEach(entry -> absent.put(SdnValues.spelled(entry.id()), entry));
+    var entries = new TreeMap<>(declared);
+    for (String id : facts.objects().keySet()) {
+      if (absent.get(SdnValues.spelled(id)) instanceof DesiredObject entry) {
+        entries.putIfAbsent(id, new DesiredObject(entry.place(), id, true, entry.settings()));
+      }
+    }
+    return entries;
+  }
+
+  private static void routed(
+      ObjectDifference change, SdnFacts sdn, VnetUsers users, ObjectReview review) {
+    String vnet = SdnRows.SUBNETS.owner(change.id());
+    var traffic = new NodeTraffic(sdn.facts(), review);
+    traffic.keepRoute(network(change.id()));
+    String gateway = Subnet.address(change.after().getOrDefault("gateway", ""));
+    if (gateway == null) {
+      return;
+    }
+    // An evpn zone has its own routing table.
+    if (sdn.ofZone(vnet, "type").equals("simple")
+        && Subnet.parse(network(change.id())) instanceof Subnet network) {
+      SdnFacts.nodes(sdn.ofZone(vnet, "nodes"), sdn.facts().inventory())
+          .forEach(node -> traffic.keepNetworks(node, network, vnet));
+    }
+    if (sdn.facts().reader().object(SdnRows.VNETS, vnet) != null) {
+      users.block(
+          "the nodes would take the gateway's address, which belongs to {}",
+          users.of(List.of(vnet)).stream()
+              .filter(use ->
+                  use.card().networks().stream().anyMatch(one -> one.address().equals(gateway)))
+              .toList());
+    }
+  }
+
+  static Optional<String> hostBits(String id) {
+    return Optional.ofNullable(Subnet.parse(network(id)))
+        .filter(SdnValues::hasHostBits)
+        .map(network ->
+            "its id has a host's address; write %s/%s/%d, and the router's address as gateway"
+                .formatted(
+                    SdnRows.SUBNETS.owner(id), AddressRange.base(network), network.prefix()));
+  }
+
   private static void created(String id, SdnFacts sdn, ObjectReview review) {
     String vnet = SdnRows.SUBNETS.owner(id);
-    if (Subnet.parse(network(id)) instanceof Subnet parsed && SdnValues.hasHostBits(parsed)) {
-      review.block(
-          "its id has a host's address; write the network's first address, and the router's as gateway");
-    }
+    hostBits(id).ifPresent(review::block);
     if (sdn.field(SdnRows.VNETS, vnet, "vlanaware").equals("1")) {
-      review.block("a vlanaware vnet can't have subnets");
+      review.block(VLAN_AWARE);
     }
     String prefix = id.substring(id.lastIndexOf('/'));
     String own = SdnValues.spelled(network(id));

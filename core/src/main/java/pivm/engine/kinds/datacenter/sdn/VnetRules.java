@@ -1,9 +1,12 @@
 package pivm.engine.kinds.datacenter.sdn;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
@@ -16,7 +19,7 @@ import pivm.engine.model.plan.ChangeAction;
  */
 final class VnetRules implements CollectionRules {
   static final int LAST_VLAN = 4094;
-  private static final Set<String> TUNNELS = Set.of("vxlan", "evpn");
+  static final Set<String> TUNNELS = Set.of("vxlan", "evpn");
 
   @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
@@ -26,6 +29,11 @@ final class VnetRules implements CollectionRules {
     if (change.removes()) {
       traffic.keepVnets(List.of(id));
       users.block("it is used by {}", users.staying(id));
+      new SdnFacts(facts)
+          .having(SdnRows.ZONES, "bridge", id)
+          .forEach(zone ->
+              review.block(
+                  "it is the bridge of the zone " + zone + "; change or remove that first"));
       if (!facts
           .steps(
               one -> VnetUsers.cardsSetBy(one).stream().anyMatch(card -> id.equals(card.bridge())))
@@ -90,14 +98,14 @@ final class VnetRules implements CollectionRules {
     String type = sdn.field(SdnRows.ZONES, zone, "type");
     String tag = after.getOrDefault("tag", "");
     boolean tunnel = TUNNELS.contains(type);
-    if (type.equals("evpn") && "1".equals(after.get("vlanaware"))) {
-      review.block("a vnet in an evpn zone can't be vlanaware");
+    List<String> refusals = refusals(type, tag, "1".equals(after.get("vlanaware")));
+    refusals.forEach(review::block);
+    if (tunnel) {
+      sdn.having(SdnRows.ZONES, "vrf-vxlan", tag)
+          .forEach(other ->
+              review.block("its tag is the vrf-vxlan of the zone " + other + "; choose another"));
     }
-    if (type.equals("simple") && !tag.isEmpty()) {
-      review.block("a vnet in a simple zone has no tag; set it to null");
-    } else if (tag.isEmpty() && (tunnel || type.equals("vlan"))) {
-      review.block("a vnet in a zone of the type " + type + " needs a tag");
-    } else if (tunnel || type.equals("vlan") || type.equals("qinq")) {
+    if (refusals.isEmpty() && (tunnel || type.equals("vlan") || type.equals("qinq"))) {
       if (!tunnel && !tag.isEmpty() && Long.parseLong(tag) > LAST_VLAN) {
         review.block("tag must be at most " + LAST_VLAN + " in a zone of the type " + type);
       }
@@ -116,5 +124,29 @@ final class VnetRules implements CollectionRules {
             }
           });
     }
+  }
+
+  /**
+   * @param type that of the vnet's zone
+   * @param tag empty if there is none, null if that is unknown
+   */
+  static List<String> refusals(String type, @Nullable String tag, boolean vlanAware) {
+    List<String> refusals = new ArrayList<>();
+    if (type.equals("evpn") && vlanAware) {
+      refusals.add("a vnet in an evpn zone can't be vlanaware");
+    }
+    if (type.equals("simple") && tag != null && !tag.isEmpty()) {
+      refusals.add("a vnet in a simple zone has no tag; set it to null");
+    } else if ("".equals(tag) && (TUNNELS.contains(type) || type.equals("vlan"))) {
+      refusals.add("a vnet in a zone of the type " + type + " needs a tag");
+    }
+    return refusals;
+  }
+
+  @Override
+  public List<String> omissions(DesiredObject declared, ObjectDifference change) {
+    return change.changes("isolate-ports")
+        ? List.of("isolate-ports only reaches a running guest at its next start")
+        : List.of();
   }
 }

@@ -2,6 +2,7 @@ package pivm.engine.kinds.datacenter.sdn;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import pivm.engine.kinds.collection.CollectionRules;
@@ -44,12 +45,8 @@ final class ZoneRules implements CollectionRules {
     if (after.containsKey("dnszone") && !after.containsKey("dns")) {
       review.block("dnszone requires the field dns");
     }
-    if ("evpn".equals(after.get("type"))
-        && !Set.of("", "evpn")
-            .contains(
-                sdn.field(SdnRows.CONTROLLERS, after.getOrDefault("controller", ""), "type"))) {
-      review.block("its controller must have the type evpn");
-    }
+    controllerProblem(sdn.field(SdnRows.CONTROLLERS, after.getOrDefault("controller", ""), "type"))
+        .ifPresent(review::block);
     sdn.sharing(SdnRows.ZONES, change, "vrf-vxlan")
         .forEach(other -> review.block("the zone " + other + " has the same vrf-vxlan"));
     if (change.action() == ChangeAction.CHANGE) {
@@ -74,5 +71,14 @@ final class ZoneRules implements CollectionRules {
     if (rewired || !after.containsAll(before)) {
       new NodeTraffic(facts, review).keepVnets(vnets);
     }
+  }
+
+  /**
+   * @param type that of the zone's controller; empty if it is unknown
+   */
+  static Optional<String> controllerProblem(String type) {
+    return type.isEmpty() || type.equals("evpn")
+        ? Optional.empty()
+        : Optional.of("its controller must have the type evpn");
   }
 }
