@@ -66,7 +66,7 @@ class CollectionConvergenceTest extends CollectionsFixture {
 
   /** Fields whose values refer to other objects, or that only root@pam may set. */
   private static final String NEEDS_MORE =
-      "base|nodes?|pool|master-pubkey|encryption-key|script|dumpdir|tmpdir";
+      "base|nodes?|pool|storage|master-pubkey|encryption-key|script|dumpdir|tmpdir";
 
   static final List<ClusterCollection> ALL =
       BASES.keySet().stream().sorted().map(ClusterCollections::get).toList();
