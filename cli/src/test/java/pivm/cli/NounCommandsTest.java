@@ -17,6 +17,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.JsonText;
@@ -283,7 +284,7 @@ class NounCommandsTest {
       String noun = ResourceKinds.of(row).command();
       String example = row.isOnly() ? row.example().split(" ", 2)[1] : row.example();
       done(noun + (row.isPermanent() ? " set " : " add ") + example.replace("'", ""));
-      assertThat(done("validate")).contains("1 " + row.kind().noun());
+      assertThat(done("validate")).contains(CountedNouns.of(1, row.kind().noun()));
     }
   }
 
@@ -384,12 +385,12 @@ class NounCommandsTest {
 
   @Test
   void markdownForAPullRequestFitsInAComment() throws IOException {
-    String entry =
-        "{\"type\": \"vm\", \"vmid\": %d, \"hostname\": \"new%<d\", \"template\": \"101\", \"memory\": 64, \"options\": {\"description\": \"%s\"}}";
     SafeFile.write(
         folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE),
         IntStream.range(300, 320)
-            .mapToObj(vmid -> entry.formatted(vmid, (vmid + "x").repeat(1000)))
+            .mapToObj(vmid ->
+                "{\"type\": \"vm\", \"vmid\": %d, \"hostname\": \"new%<d\", \"template\": \"101\", \"memory\": 64, \"options\": {\"description\": \"%s\"}}"
+                    .formatted(vmid, (vmid + "x").repeat(1000)))
             .collect(Collectors.joining(",", "[", "]")));
 
     InProcess.Result whole = as("human").run("plan", "--output", "markdown");

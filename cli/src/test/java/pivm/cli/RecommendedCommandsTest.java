@@ -80,6 +80,7 @@ class RecommendedCommandsTest {
           Map.entry("ha-manager crm-command disarm-ha", Set.of()),
           Map.entry("pvecm status", Set.of()),
           Map.entry("pvenode cert info", Set.of()),
+          Map.entry("pvenode acme cert order", Set.of("--force")),
           Map.entry("pvesm set", Set.of("--content")),
           Map.entry("pvesm remove", Set.of()),
           Map.entry("ha-manager set", Set.of("--state")),
@@ -137,9 +138,10 @@ class RecommendedCommandsTest {
               if (entry != null) {
                 seen.add(entry.name());
                 var spec = CommandSpec.create();
-                CommandOptions.of(entry.command().get(), spec);
+                CommandOptions declared = CommandOptions.of(entry.command().get(), spec);
                 options(found.group(2)).stream()
-                    .filter(option -> spec.findOption(option) == null)
+                    .filter(option ->
+                        spec.findOption(option) == null && !declared.isField(option.substring(2)))
                     .forEach(option -> wrong.add(file + ": " + found.group() + ": " + option));
               } else if (!words.getFirst().equals("help")
                   && !PROSE.contains(words.getFirst())

@@ -106,7 +106,8 @@ public final class ObjectCommands {
 
   /** True if the cluster has just one such object, so that commands take no id. */
   static boolean isOnly(ResourceKind<?> kind) {
-    return ClusterCollections.find(kind.word()) instanceof ClusterCollection row && row.isOnly();
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    return row != null && row.isOnly();
   }
 
   private static String id(ResourceKind<?> kind, String example) {

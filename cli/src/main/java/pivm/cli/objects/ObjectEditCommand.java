@@ -93,8 +93,8 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
   }
 
   private boolean isSecret(String field) {
-    return ClusterCollections.find(kind.word()) instanceof ClusterCollection row
-        && row.isSecret(field.split("=", 2)[0]);
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    return row != null && row.isSecret(field.split("=", 2)[0]);
   }
 
   private List<ManifestChange> secrets(Edit asked) {
@@ -152,8 +152,8 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
         && asked.fields().stream().allMatch(name -> name.startsWith("dns."))) {
       return asked;
     }
-    if (ClusterCollections.find(kind.word()) instanceof ClusterCollection row
-        && row.isForEveryNode(id)) {
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    if (row != null && row.isForEveryNode(id)) {
       return asked;
     }
     List<String> fields = new ArrayList<>(asked.set());

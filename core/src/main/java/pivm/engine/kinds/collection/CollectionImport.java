@@ -192,9 +192,10 @@ public final class CollectionImport {
   }
 
   private static boolean isOutdated(Setting declared, Json imported) {
+    SecretReference now = SecretReference.of(imported.asObject());
     return declared instanceof Setting.Secret(SecretReference old)
         && old.isEncrypted()
-        && SecretReference.of(imported.asObject()) instanceof SecretReference now
+        && now != null
         && now.isEncrypted()
         && !now.equals(old);
   }

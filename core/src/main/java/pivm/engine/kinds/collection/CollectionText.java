@@ -98,9 +98,7 @@ final class CollectionText {
     JsonTree.Member member = top().find(row.list());
     if (member != null && member.value() instanceof JsonTree.Arr list) {
       for (JsonTree element : list.elements()) {
-        if (element instanceof JsonTree.Obj entry
-            && entry.find("id") instanceof JsonTree.Member name
-            && id.equals(name.value().scalar())) {
+        if (element instanceof JsonTree.Obj entry && id.equals(id(entry))) {
           return entry;
         }
       }
@@ -115,5 +113,10 @@ final class CollectionText {
       return top;
     }
     throw new IllegalArgumentException(row.manifest() + " has no list " + row.list());
+  }
+
+  private static @Nullable String id(JsonTree.Obj entry) {
+    JsonTree.Member id = entry.find("id");
+    return id == null ? null : id.value().scalar();
   }
 }

@@ -81,7 +81,7 @@ public record ObjectDifference(
       String field,
       Map<String, Setting> declared,
       Map<String, String> seen) {
-    SortedMap<String, String> values = Setting.values(declared);
+    Map<String, String> values = Setting.values(declared);
     values.remove(field);
     seen.forEach(values::putIfAbsent);
     return row.rules().accepts(field, Objects.requireNonNull(declared.get(field)), values);

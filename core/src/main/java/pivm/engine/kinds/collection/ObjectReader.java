@@ -137,7 +137,8 @@ public interface ObjectReader {
 
   /** Returns the configuration that a guest will next start with. */
   default GuestConfig config(ObservedGuest guest) {
-    if (guest.config() instanceof GuestConfig known) {
+    GuestConfig known = guest.config();
+    if (known != null) {
       return known;
     }
     var values = new TreeMap<String, String>();

@@ -137,7 +137,8 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
       for (String node : nodes) {
         String id = row.id(node, row.key(general.id()));
         FieldSelection inherited = asked;
-        if (declared.objects().get(id) instanceof DesiredObject own) {
+        DesiredObject own = declared.objects().get(id);
+        if (own != null) {
           var names = new TreeSet<>(general.settings().keySet());
           names.removeAll(own.settings().keySet());
           inherited = asked.within(names);

@@ -23,7 +23,9 @@ public interface SecretForm {
    * The field holds several secrets, of which Proxmox shows the names. Its value in an entry's
    * settings is the set of names, and each secret is a further setting {@code FIELD.NAME}.
    */
-  SecretForm NAMED = new NamedSecrets();
+  static SecretForm named() {
+    return new NamedSecrets();
+  }
 
   /** What Proxmox shows of a secret. */
   enum Shown {

@@ -59,7 +59,7 @@ record SecretReview(ClusterCollection row, ObjectDifference change) {
     SortedMap<String, String> after = change.after();
     List<String> values =
         row.destination.stream()
-            .filter(after::containsKey)
+            .filter(name -> after.containsKey(name))
             .map(name -> name + " " + row.field(name).shown(after.getOrDefault(name, "")))
             .toList();
     return values.isEmpty() ? "" : " with " + String.join(", ", values);

@@ -80,7 +80,7 @@ public final class HaConflicts {
       long guests =
           placing.values().stream()
               .flatMap(one -> one.services().stream())
-              .filter(rule.services()::contains)
+              .filter(service -> rule.services().contains(service))
               .distinct()
               .count();
       // How many nodes a negative rule leaves is unknown here.

@@ -6,7 +6,9 @@ public final class CountedNouns {
 
   /** {@code 1 guest}, {@code 2 guests}, {@code 0 guests}. */
   public static String of(long number, String noun) {
-    return of(number, noun, plural(noun));
+    return noun.endsWith(" options")
+        ? of(number, "set of " + noun, "sets of " + noun)
+        : noun.endsWith(" DNS") ? of(number, noun + " setting") : of(number, noun, plural(noun));
   }
 
   /** Variant for irregular plurals: {@code 1 security fix}. */

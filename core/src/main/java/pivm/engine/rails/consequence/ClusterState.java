@@ -42,7 +42,8 @@ final class ClusterState {
     if (settled == null) {
       var state = new PredictedState(inventory, Instant.EPOCH);
       for (int vmid : inventory.guests().keySet()) {
-        if (failures().movedTo(vmid) instanceof String target && !target.isEmpty()) {
+        String target = failures().movedTo(vmid);
+        if (target != null && !target.isEmpty()) {
           state.moved(vmid, target);
         }
       }

@@ -54,7 +54,8 @@ final class AvailabilityEffects {
         jobs.stream().filter(job -> job.id().equals(write.id())).findFirst().orElse(null);
     jobs.remove(old);
     if (write.action() == ChangeAction.CREATE) {
-      ReplicationJob job = ReplicationJob.of(write.id(), write.fields(Map.of())::get);
+      Map<String, String> fields = write.fields(Map.of());
+      ReplicationJob job = ReplicationJob.of(write.id(), fields::get);
       jobs.add(job.withStatus(new ReplicationJob.Status(job.enabled() ? now : null, 0, null)));
     } else if (write.action() == ChangeAction.CHANGE && old != null) {
       Map<String, String> fields =

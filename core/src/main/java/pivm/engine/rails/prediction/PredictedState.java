@@ -411,6 +411,7 @@ public final class PredictedState {
   }
 
   private Set<Integer> written(ObjectOperation write) {
+    String name = write.mapping();
     if (write.isOfBackupJob()) {
       cluster = ClusterEffects.jobWritten(cluster, write);
     } else if (write.isOfHaRule()) {
@@ -419,7 +420,7 @@ public final class PredictedState {
     } else if (write.isOfReplicationJob()) {
       cluster = AvailabilityEffects.jobWritten(cluster, write, now);
       return change(ReplicationJob.guestOf(write.id()), _ -> {});
-    } else if (write.mapping() instanceof String name) {
+    } else if (name != null) {
       hosting = AvailabilityEffects.mappingWritten(hosting, name, write);
     } else if (write.isOfStorage()) {
       storages = new TreeMap<>(storages);

@@ -94,9 +94,10 @@ public record ObjectAdoption(
           manager.declared().of(ResourceKinds.of(row)).besides(manager.declared().elsewhere(row));
       seen.keySet().removeIf(id -> declared.isElsewhere(row, id));
       seen.keySet()
-          .removeIf(id ->
-              declared.entry(row, id) instanceof DesiredObject entry
-                  && (entry.absent() || !updated.contains(row)));
+          .removeIf(id -> {
+            DesiredObject entry = declared.entry(row, id);
+            return entry != null && (entry.absent() || !updated.contains(row));
+          });
       List<Json.Obj> entries =
           CollectionImport.entries(
               row,

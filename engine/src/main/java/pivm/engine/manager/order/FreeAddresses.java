@@ -227,7 +227,8 @@ public final class FreeAddresses {
     declared.guests().forEach(guest -> add.accept(guest.vmid(), cards(guest)));
     List<ObservedGuest> neighbours = new ArrayList<>();
     for (ObservedGuest guest : seen.guests().values()) {
-      if (guest.config() instanceof GuestConfig config) {
+      GuestConfig config = guest.config();
+      if (config != null) {
         add.accept(guest.vmid(), NetworkCard.of(config));
         add.accept(guest.vmid(), NetworkCard.of(config.type(), config.nextValues()));
         if (guest.vmid() != vmid

@@ -36,7 +36,8 @@ public record SecretComparison(
           .objects(row)
           .objects()
           .forEach((id, seen) -> {
-            if (declared.entry(row, id) instanceof DesiredObject entry && !entry.absent()) {
+            DesiredObject entry = declared.entry(row, id);
+            if (entry != null && !entry.absent()) {
               due.put(id, due(id, entry.settings(), seen, reader));
             }
           });

@@ -16,7 +16,6 @@ import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.kinds.datacenter.sdn.SdnState;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
@@ -70,15 +69,15 @@ record SdnResults(WorkContext context, NodeShell shell) {
     if (!vmids.isEmpty()) {
       Inventory seen = context.observer().observe(ObservationRequest.of(vmids));
       vmids.removeIf(vmid ->
-          !(seen.guest(vmid) instanceof ObservedGuest guest)
-              || NetworkCard.of(guest.config()).stream()
-                  .noneMatch(card -> card.bridge() != null && vnets.contains(card.bridge())));
+          Stream.ofNullable(seen.guest(vmid))
+              .flatMap(guest -> NetworkCard.of(guest.config()).stream())
+              .noneMatch(card -> card.bridge() != null && vnets.contains(card.bridge())));
       checks(seen)
           .now(vmids, declared, seen)
           .forEach((vmid, found) -> {
-            if (found.works()
-                && declared.guest(vmid) instanceof DesiredGuest entry
-                && entry.health() instanceof GuestHealth health) {
+            DesiredGuest entry = declared.guest(vmid);
+            GuestHealth health = entry == null ? null : entry.health();
+            if (found.works() && health != null) {
               healthy.add(new Healthy(vmid, seen.subject(vmid, entry).text(), health));
             }
           });

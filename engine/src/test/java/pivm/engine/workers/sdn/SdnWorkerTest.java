@@ -64,12 +64,6 @@ import pivm.simulator.state.SimulatedTime;
 
 class SdnWorkerTest {
   private static final String SDN = "/cluster/sdn";
-  private static final String MANIFEST =
-      """
-      {"zones": [{"id": "lan", "type": "vlan", "bridge": "%s"}],
-       "vnets": [{"id": "shop", "zone": "lan", "tag": 20}],
-       "subnets": [{"id": "old/10.1.0.0/24", "state": "absent"}]}
-      """;
   private final SimulatedCluster cluster =
       SimulatedCluster.builder()
           .seed(1)
@@ -251,8 +245,7 @@ class SdnWorkerTest {
                             .<KindPlanner>map(row ->
                                 new CollectionPlanner(
                                     row,
-                                    CollectionReader.read(
-                                            row, "sdn.json", MANIFEST.formatted(bridge))
+                                    CollectionReader.read(row, "sdn.json", manifest(bridge))
                                         .value(),
                                     guests,
                                     new CollectionReading(proxmox, inventory),
@@ -310,5 +303,14 @@ class SdnWorkerTest {
         new PreflightReader(proxmox, ContainerShell.none(), proxmox)::read,
         ClusterLock.none(),
         shell);
+  }
+
+  private static String manifest(String bridge) {
+    return """
+    {"zones": [{"id": "lan", "type": "vlan", "bridge": "%s"}],
+     "vnets": [{"id": "shop", "zone": "lan", "tag": 20}],
+     "subnets": [{"id": "old/10.1.0.0/24", "state": "absent"}]}
+    """
+        .formatted(bridge);
   }
 }

@@ -72,7 +72,8 @@ final class CephPoolApi {
     ceph(call)
         .pools()
         .forEach((name, pool) -> {
-          if (pool.options().get("fs") instanceof String fs) {
+          String fs = pool.options().get("fs");
+          if (fs != null) {
             found.add(
                 Doc.of("name", fs)
                     .put("metadata_pool", fs + "_metadata")

@@ -95,8 +95,8 @@ final class OptionsApi {
     options.computeIfPresent(
         "mac_prefix", (_, prefix) -> prefix.equalsIgnoreCase("BC:24:11") ? null : prefix);
     options.computeIfPresent("description", (_, text) -> text.matches("0|\n*") ? null : text);
-    if (options.get("next-id") instanceof String text
-        && shown("next-id", text) instanceof Doc range) {
+    String ids = options.get("next-id");
+    if (ids != null && shown("next-id", ids) instanceof Doc range) {
       String lower = Objects.requireNonNullElse(range.text("lower"), "100");
       String upper = Objects.requireNonNullElse(range.text("upper"), "1000000");
       if (Double.parseDouble(lower) > Double.parseDouble(upper)) {

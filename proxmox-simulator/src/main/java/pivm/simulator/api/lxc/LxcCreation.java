@@ -287,6 +287,7 @@ final class LxcCreation {
     }
     boolean oci = source.format().equals("tar");
     task.log(oci ? "Detected OCI archive" : "extracting archive '" + path(source) + "'");
+    String settings = source.savedConfig();
     if (!oci) {
       task.log("Total bytes read: 2201600 (2.1MiB, 132MiB/s)");
       task.log("Detected container architecture: amd64");
@@ -295,7 +296,7 @@ final class LxcCreation {
         task.log("Creating SSH host key 'ssh_host_" + type + "_key' - this may take some time ...");
         task.log("done: SHA256:" + cluster.random().secret() + " root@" + host);
       }
-    } else if (source.savedConfig() instanceof String settings) {
+    } else if (settings != null) {
       // The image's values overwrite those of the call (src/PVE/LXC/Create.pm restore_oci_archive).
       config.putAll(ConfigText.read(Kind.LXC, settings).values());
     } else if (!config.has("entrypoint")) {

@@ -196,10 +196,12 @@ final class BackupJobRules implements CollectionRules {
           "it would not back up any existing guest, and Proxmox rejects such jobs; set all,"
               + " pool or vmid, or set a guest's backup_job to this job");
     }
-    if (change.written().get("storage") instanceof Setting.Value(String id)
-        && facts.inventory().storage(id) instanceof Storage storage
-        && !storage.content().contains("backup")) {
-      review.block("storage " + id + " doesn't allow the content type backup");
+    Storage storage =
+        change.written().get("storage") instanceof Setting.Value(String id)
+            ? facts.inventory().storage(id)
+            : null;
+    if (storage != null && !storage.content().contains("backup")) {
+      review.block("storage " + storage.id() + " doesn't allow the content type backup");
     }
     if (change.before().containsKey("dumpdir")) {
       review.block(

@@ -53,8 +53,8 @@ final class CephPoolRules implements CollectionRules {
   @Override
   public boolean accepts(String field, Setting declared, Map<String, String> values) {
     if (field.equals(CephPools.CODING) && declared instanceof Setting.Value(String text)) {
-      return values.get(field) instanceof String seen
-          && CollectionField.words(text).containsAll(CollectionField.words(seen));
+      String seen = values.get(field);
+      return seen != null && CollectionField.words(text).containsAll(CollectionField.words(seen));
     }
     return field.equals("pg_num") && "on".equals(values.get("pg_autoscale_mode"));
   }
@@ -95,9 +95,10 @@ final class CephPoolRules implements CollectionRules {
       ObjectDifference change, CephPools pools, ObjectFacts facts, ObjectReview review) {
     SortedMap<String, String> after = change.after();
     if (change.action() == ChangeAction.CREATE) {
-      Map.of("size", "3", "min_size", "2", "pg_num", "128").forEach(after::putIfAbsent);
+      Map.of("size", "3", "min_size", "2", "pg_num", "128")
+          .forEach((name, value) -> after.putIfAbsent(name, value));
       CephPools.created(change.id(), after.containsKey(CephPools.CODING)).stream()
-          .filter(pools.listed()::containsKey)
+          .filter(name -> pools.listed().containsKey(name))
           .forEach(name ->
               review.block(
                   "the pool "

@@ -93,7 +93,7 @@ final class CephPoolShape extends KeyedShape {
       SortedMap<String, String> values, List<String> names) {
     var taken = new TreeMap<>(values);
     taken.keySet().retainAll(names);
-    names.forEach(values::remove);
+    values.keySet().removeAll(names);
     return taken;
   }
 }

@@ -159,8 +159,8 @@ final class AffinityMembers {
           members.add(service(guest));
         }
       }
-      if (entry.value("type") instanceof String type
-          && (entry.value("nodes") != null || entry.value("affinity") != null)) {
+      String type = entry.value("type");
+      if (type != null && (entry.value("nodes") != null || entry.value("affinity") != null)) {
         rules.put(entry.id(), HaRule.of(type, entry::value).withServices(members));
       }
     }

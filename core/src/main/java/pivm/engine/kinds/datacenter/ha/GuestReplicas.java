@@ -70,7 +70,8 @@ final class GuestReplicas {
 
   /** Returns the node that the guest must have come from; its own node if that is unknown. */
   private String wayBack() {
-    if (entry != null && entry.node() instanceof String home && !home.equals(node)) {
+    String home = entry == null ? null : entry.node();
+    if (home != null && !home.equals(node)) {
       return home;
     }
     List<String> others =

@@ -76,6 +76,7 @@ final class ReplicationRules implements CollectionRules {
     for (DesiredObject job : declared.objects().values()) {
       int vmid = ReplicationJob.guestOf(job.id());
       DesiredGuest guest = guests.guest(vmid);
+      String target = job.value("target");
       if (guest != null && declares(guest)) {
         found.add(
             new Finding(
@@ -87,8 +88,8 @@ final class ReplicationRules implements CollectionRules {
                     + " has an entry at "
                     + job.place()
                     + "; declare it in one place only"));
-      } else if (job.value("target") instanceof String target
-          && targets.putIfAbsent(vmid + " " + target, job.id()) instanceof String first) {
+      } else if (target != null && targets.putIfAbsent(vmid + " " + target, job.id()) != null) {
+        String first = targets.get(vmid + " " + target);
         found.add(
             new Finding(
                 Finding.Severity.ERROR,
@@ -136,10 +137,10 @@ final class ReplicationRules implements CollectionRules {
 
   @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    String target = change.after().get("target");
     if (change.removes()) {
       review.risk("delete the replica on {}", change.before().getOrDefault("target", "its target"));
-    } else if (change.action() == ChangeAction.CREATE
-        && change.after().get("target") instanceof String target) {
+    } else if (change.action() == ChangeAction.CREATE && target != null) {
       created(ReplicationJob.guestOf(change.id()), target, facts, review);
     }
   }
@@ -158,8 +159,11 @@ final class ReplicationRules implements CollectionRules {
           "the guest already has a job with the target "
               + target
               + "; to declare that one, run: pivm import replication-jobs");
-    } else if (facts.config(vmid) instanceof GuestConfig config) {
-      disks(config, target, facts.inventory(), review);
+    } else {
+      GuestConfig config = facts.config(vmid);
+      if (config != null) {
+        disks(config, target, facts.inventory(), review);
+      }
     }
     review.after().addAll(facts.steps(vmid, ReplicationRules::placesDisks));
   }

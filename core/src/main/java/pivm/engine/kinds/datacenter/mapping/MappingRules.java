@@ -2,6 +2,7 @@ package pivm.engine.kinds.datacenter.mapping;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.collection.CollectionRules;
@@ -109,9 +110,10 @@ record MappingRules(String type) implements CollectionRules {
           "no VM can start with several USB devices for "
               + node
               + " in one mapping; give each its own");
-    } else if (type.equals("pci")
-        && facts.inventory().online(node)
-        && facts.find(ApiCall.get("/nodes/" + node + "/hardware/pci")) instanceof Json devices) {
+    } else if (type.equals("pci") && facts.inventory().online(node)) {
+      Json devices =
+          Objects.requireNonNullElse(
+              facts.find(ApiCall.get("/nodes/" + node + "/hardware/pci")), Json.Null.NULL);
       devices.objects().forEach(device -> entries.forEach(entry -> compare(entry, device, review)));
     }
   }

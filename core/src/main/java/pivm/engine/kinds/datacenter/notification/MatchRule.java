@@ -58,7 +58,7 @@ final class MatchRule {
     return actual != null
         && (rule.startsWith("exact:")
             ? values(rule).contains(actual)
-            : pattern(rule) instanceof Pattern pattern && pattern.matcher(actual).find());
+            : Stream.ofNullable(pattern(rule)).anyMatch(pattern -> pattern.matcher(actual).find()));
   }
 
   /** Returns job ids that the rule tells from others; for a regular expression, the words in it. */

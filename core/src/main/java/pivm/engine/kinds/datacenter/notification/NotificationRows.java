@@ -45,7 +45,7 @@ public final class NotificationRows {
           .field("method", "HTTP method of a webhook")
           .field("header", "Its headers, as plain text: Content-Type: application/json")
           .field("body", "Its body, as plain text with templates such as {{ escape message }}")
-          .secret("secret", "Values for its templates {{ secrets.NAME }}", SecretForm.NAMED)
+          .secret("secret", "Values for its templates {{ secrets.NAME }}", SecretForm.named())
           .secretsGoTo("server", "port", "mode", "url")
           .format(
               "mailto",

@@ -50,10 +50,10 @@ final class FabricRules implements CollectionRules {
         .forEach(other -> review.block("the fabric " + other + " has the same area"));
     for (String address : List.of("ip", "ip6")) {
       String name = address + "_prefix";
+      Subnet network = Subnet.parse(after.getOrDefault(name, ""));
       if (change.changes(name) && !after.containsKey(name)) {
         review.block("Proxmox can't unset " + name + "; declare a new fabric");
-      } else if (change.written().containsKey(name)
-          && Subnet.parse(after.getOrDefault(name, "")) instanceof Subnet network) {
+      } else if (change.written().containsKey(name) && network != null) {
         traffic.keepRoute(after.get(name));
         prefix(change, address, network, facts, review);
       }
@@ -70,9 +70,8 @@ final class FabricRules implements CollectionRules {
     facts
         .objects()
         .forEach((other, fields) -> {
-          if (!other.equals(change.id())
-              && Subnet.parse(fields.getOrDefault(name, "")) instanceof Subnet its
-              && its.overlaps(network)) {
+          Subnet its = Subnet.parse(fields.getOrDefault(name, ""));
+          if (!other.equals(change.id()) && its != null && its.overlaps(network)) {
             review.block(name + " overlaps that of the fabric " + other);
           }
         });

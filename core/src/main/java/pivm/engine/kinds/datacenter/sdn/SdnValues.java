@@ -65,10 +65,10 @@ final class SdnValues {
 
   static FieldFormat prefix(boolean v6) {
     return FieldFormat.of(
-            text ->
-                Subnet.parse(text) instanceof Subnet network
-                    && network.isV6() == v6
-                    && !hasHostBits(network),
+            text -> {
+              Subnet network = Subnet.parse(text);
+              return network != null && network.isV6() == v6 && !hasHostBits(network);
+            },
             "a network without host bits, such as " + (v6 ? "fd00:9::/64" : "10.9.0.0/24"))
         .normalized(SdnValues::spelled);
   }
@@ -82,9 +82,8 @@ final class SdnValues {
   }
 
   static boolean holds(@Nullable String network, String address) {
-    return network != null
-        && Subnet.parse(network) instanceof Subnet parsed
-        && parsed.holds(address);
+    Subnet parsed = network == null ? null : Subnet.parse(network);
+    return parsed != null && parsed.holds(address);
   }
 
   static String spelled(String text) {

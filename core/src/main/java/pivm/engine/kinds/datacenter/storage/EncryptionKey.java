@@ -22,9 +22,8 @@ final class EncryptionKey implements SecretForm {
 
   @Override
   public String mark(Json shown) {
-    return shown.asText() instanceof String text && text.matches(FINGERPRINT)
-        ? text
-        : SecretForm.super.mark(shown);
+    String text = shown.asText();
+    return text != null && text.matches(FINGERPRINT) ? text : SecretForm.super.mark(shown);
   }
 
   @Override
