@@ -52,7 +52,7 @@ class NextAddressTest extends CollectionsFixture {
     assertThat(run("guest add 300" + add)).contains("10.7.0.3");
     assertThat(run("guest set 300 --ip next")).contains("10.7.0.3");
     guests("");
-    assertThat(run("guest add 301" + add)).contains("10.7.0.4");
+    assertThat(run("guest add 301" + add.replace(" --ip ", ",ip="))).contains("10.7.0.4");
     assertThat(run("guest add 302" + add)).contains("no free IPv4 address");
     assertThat(manifest()).doesNotContain("302");
   }

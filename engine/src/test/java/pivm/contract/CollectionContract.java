@@ -201,7 +201,8 @@ abstract class CollectionContract {
   }
 
   private void create(ClusterCollection row) throws IOException, InterruptedException {
-    if (sample(row).text("skipped_if") instanceof String lack) {
+    String lack = sample(row).text("skipped_if");
+    if (lack != null) {
       declare(row, sample(row).get("first"));
       try (ClusterManager manager = manager()) {
         Plan plan = manager.plan(Request.Reconcile.of(ResourceKinds.of(row))).planned().plan();

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -73,9 +74,10 @@ public final class CollectionPlanner implements KindPlanner {
     this.found =
         reader.briefly(
             row,
-            id ->
-                declared.entry(row, id) instanceof DesiredObject entry
-                    && row.details.stream().anyMatch(entry.settings()::containsKey));
+            id -> {
+              DesiredObject entry = declared.entry(row, id);
+              return entry != null && !Collections.disjoint(row.details, entry.settings().keySet());
+            });
     this.seen = found.values(row);
   }
 

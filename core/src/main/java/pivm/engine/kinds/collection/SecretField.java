@@ -12,7 +12,7 @@ import pivm.proxmox.json.Json;
  */
 public record SecretField(SecretForm form, Predicate<Json.Obj> used, List<String> sentWith) {
 
-  /** Returns the field of a setting, which may be one of its {@link SecretForm#NAMED} secrets. */
+  /** Returns the field of a setting, which may be one of its {@link SecretForm#named} secrets. */
   public static String of(String setting) {
     return setting.split("\\.", 2)[0];
   }

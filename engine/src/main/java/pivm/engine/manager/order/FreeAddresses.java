@@ -68,22 +68,41 @@ public final class FreeAddresses {
                 rewritten(
                     changes,
                     (_, fields) ->
-                        fields.stream().filter(NEXT.asMatchPredicate().negate()).toList()));
+                        separated(fields).stream()
+                            .filter(NEXT.asMatchPredicate().negate())
+                            .toList()));
     this.declared = texts.guests();
     if (!new Visibility(seen.rights()).seesAllGuests()) {
       throw refused("PIVM can't see all guests without VM.Audit on /vms");
     }
     for (ObservedGuest guest : seen.guests().values()) {
-      if (guest.config() == null
-          && (!(declared.guest(guest.vmid()) instanceof DesiredGuest entry)
-              || cards(entry).isEmpty())) {
+      DesiredGuest entry = declared.guest(guest.vmid());
+      if (guest.config() == null && (entry == null || cards(entry).isEmpty())) {
         throw refused("the addresses of " + guest.subject() + " can't be read now");
       }
     }
   }
 
   public static boolean areAskedFor(List<String> fields) {
-    return fields.stream().anyMatch(NEXT.asMatchPredicate());
+    return separated(fields).stream().anyMatch(NEXT.asMatchPredicate());
+  }
+
+  /** Takes {@code ip=next} out of a card's whole value, and makes it a field of its own. */
+  private static List<String> separated(List<String> fields) {
+    List<String> all = new ArrayList<>();
+    for (String field : fields) {
+      if (field.matches("net\\d+=.*")) {
+        String card = Edit.field(field);
+        var parts = new ArrayList<>(List.of(field.substring(card.length() + 1).split(",", -1)));
+        List<String> asked = parts.stream().filter(part -> part.matches("ip6?=(?i:next)")).toList();
+        parts.removeAll(asked);
+        all.add(card + "=" + String.join(",", parts));
+        asked.forEach(part -> all.add(card + "." + part));
+      } else {
+        all.add(field);
+      }
+    }
+    return all;
   }
 
   /** Chooses the addresses in an assistant's edits. */
@@ -124,8 +143,8 @@ public final class FreeAddresses {
    * one.
    */
   private List<String> in(int vmid, List<String> fields) {
-    List<String> all = new ArrayList<>(fields);
-    for (String field : fields) {
+    List<String> all = separated(fields);
+    for (String field : List.copyOf(all)) {
       Matcher next = NEXT.matcher(field);
       if (next.matches()) {
         all.remove(field);

@@ -69,7 +69,8 @@ final class ArchivePull {
       store.change(
           UNCONFIRMED,
           all -> all.asObject().with(pull.archive(), Json.object().put("node", node).build()));
-      if (discardSpoiled(pull, context) instanceof String left) {
+      String left = discardSpoiled(pull, context);
+      if (left != null) {
         context.remark(left);
       }
     }

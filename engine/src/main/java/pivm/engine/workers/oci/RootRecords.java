@@ -48,7 +48,8 @@ record RootRecords(Store store) {
         .asObject()
         .members()
         .forEach((slot, kept) -> {
-          if (config.value(slot) instanceof String volume && volume.equals(kept.asText())) {
+          String volume = config.value(slot);
+          if (volume != null && volume.equals(kept.asText())) {
             older.put(slot, volume);
           }
         });

@@ -83,9 +83,10 @@ final class CephPoolShape extends KeyedShape {
   @Override
   public List<ApiCall> unfinished(ObjectOperation write, Json.Obj seen) {
     return write.following().stream()
-        .filter(call ->
-            call.parameters().get("min_size") instanceof String fewest
-                && !fewest.equals(seen.text("min_size")))
+        .filter(call -> {
+          String fewest = call.parameters().get("min_size");
+          return fewest != null && !fewest.equals(seen.text("min_size"));
+        })
         .toList();
   }
 

@@ -30,8 +30,10 @@ record VmUsage(Predicate<GuestConfig> test) {
           uses(GuestConfig.of(create.type(), Setting.values(create.parameters())));
       case Operation.Configure configure ->
           uses(GuestConfig.of(configure.type(), Setting.values(configure.set())));
-      case Operation.Migrate _, Operation.Start _, Operation.Reboot _ ->
-          inventory.guest(step.vmid()) instanceof ObservedGuest guest && uses(guest.config());
+      case Operation.Migrate _, Operation.Start _, Operation.Reboot _ -> {
+        ObservedGuest guest = inventory.guest(step.vmid());
+        yield guest != null && uses(guest.config());
+      }
       default -> false;
     };
   }
@@ -58,7 +60,8 @@ record VmUsage(Predicate<GuestConfig> test) {
                     vmid, one -> one instanceof Operation.Configure || one.destroysGuest())));
     facts.steps().forEach(step -> users.add(step.vmid()));
     for (int vmid : users) {
-      if (facts.guest(vmid) instanceof ObservedGuest guest && uses(facts.config(vmid))) {
+      ObservedGuest guest = facts.guest(vmid);
+      if (guest != null && uses(facts.config(vmid))) {
         review.block(guest.subject() + " uses it");
       }
     }

@@ -40,10 +40,12 @@ final class TargetShape extends ObjectShape {
 
   private static Json.Obj readable(Json.Obj listed) {
     Json.Obj target = Base64Text.decoded(listed, "body");
-    if (target.text("url") instanceof String url) {
+    String url = target.text("url");
+    if (url != null) {
       target = target.with("url", Json.of(WebhookText.withoutTokens(url)));
     }
-    if (target.text("body") instanceof String body) {
+    String body = target.text("body");
+    if (body != null) {
       target = target.with("body", Json.of(WebhookText.bodyWithoutTokens(body)));
     }
     List<Json> headers =

@@ -65,8 +65,9 @@ record NodeTraffic(ObjectFacts facts, ObjectReview review) {
   void keepNetworks(String node, Subnet routed, String vnet) {
     for (Json.Obj one : of(node)) {
       for (String name : List.of("cidr", "cidr6")) {
+        Subnet own = Subnet.parse(one.text(name, ""));
         if (!vnet.equals(one.text("iface"))
-            && Subnet.parse(one.text(name, "")) instanceof Subnet own
+            && own != null
             && own.prefix() <= routed.prefix()
             && own.overlaps(routed)) {
           String place = one.text("iface") + " of " + node;

@@ -40,8 +40,8 @@ final class SdnContradictions {
   private void entry(ClusterCollection row, DesiredObject entry) {
     for (ClusterCollection other : SdnRows.FAMILY.rows()) {
       for (String id : row.uses(other, entry.id(), Setting.values(entry.settings()))) {
-        if (declared.apply(other).objects().get(id) instanceof DesiredObject used
-            && used.absent()) {
+        DesiredObject used = declared.apply(other).objects().get(id);
+        if (used != null && used.absent()) {
           error(
               row,
               entry,

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.datacenter.sdn;
 
 import java.math.BigInteger;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +98,8 @@ final class SubnetRules implements CollectionRules {
         .forEach(entry -> absent.put(SdnValues.spelled(entry.id()), entry));
     var entries = new TreeMap<>(declared);
     for (String id : facts.objects().keySet()) {
-      if (absent.get(SdnValues.spelled(id)) instanceof DesiredObject entry) {
+      DesiredObject entry = absent.get(SdnValues.spelled(id));
+      if (entry != null) {
         entries.putIfAbsent(id, new DesiredObject(entry.place(), id, true, entry.settings()));
       }
     }
@@ -114,8 +116,8 @@ final class SubnetRules implements CollectionRules {
       return;
     }
     // An evpn zone has its own routing table.
-    if (sdn.ofZone(vnet, "type").equals("simple")
-        && Subnet.parse(network(change.id())) instanceof Subnet network) {
+    Subnet network = Subnet.parse(network(change.id()));
+    if (sdn.ofZone(vnet, "type").equals("simple") && network != null) {
       SdnFacts.nodes(sdn.ofZone(vnet, "nodes"), sdn.facts().inventory())
           .forEach(node -> traffic.keepNetworks(node, network, vnet));
     }
@@ -174,7 +176,7 @@ final class SubnetRules implements CollectionRules {
       long vmid = address.integer("vmid", -1);
       if (!address.has("gateway")
           && id.equals(address.text("vnet") + "/" + address.text("subnet"))
-          && facts.steps(one -> one.vmid() == vmid).stream().noneMatch(review.after()::contains)) {
+          && Collections.disjoint(facts.steps(one -> one.vmid() == vmid), review.after())) {
         review.block(
             "the IPAM still has addresses in it; release them first (Datacenter > SDN > IPAM)");
       }
