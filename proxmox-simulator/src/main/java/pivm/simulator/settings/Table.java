@@ -121,8 +121,7 @@ public final class Table {
   public List<Doc> list(TableRequest request) {
     needParent(request);
     var rows = Pending.view(request, rows(request));
-    // Pending changes have no digest, because they are not in the file.
-    String digest = request.wants("pending") ? null : digest(rows);
+    String digest = shownDigest(request, rows);
     List<Doc> found = new ArrayList<>();
     String type = request.text("type");
     rows.forEach((id, row) -> {
@@ -149,7 +148,7 @@ public final class Table {
     if (row == null) {
       throw refusal("unread", request);
     }
-    return shown("row", id, row, digest(rows));
+    return shown("row", id, row, shownDigest(request, rows));
   }
 
   /** Adds a row, or renames an existing one if the call requests it. */
@@ -355,6 +354,11 @@ public final class Table {
           }
         });
     return shown;
+  }
+
+  /** The pending and the running configuration have no digest, because they are not the file. */
+  private static @Nullable String shownDigest(TableRequest request, Map<String, Doc> rows) {
+    return request.wants("pending") || request.wants("running") ? null : digest(rows);
   }
 
   private static String digest(Map<String, Doc> rows) {

@@ -170,4 +170,16 @@ class TablesTest {
   private List<String> ports(String rules) {
     return list(rules).stream().map(rule -> String.valueOf(((Doc) rule).text("dport"))).toList();
   }
+
+  @Test
+  void onlyTheConfiguredZoneHasADigest() {
+    String zone = "/cluster/sdn/zones/z1";
+    well("POST", "/cluster/sdn/zones", Map.of("zone", "z1", "type", "simple"));
+    lab.run("PUT", "/cluster/sdn");
+
+    assertThat(lab.read(zone).text("digest")).hasSize(40);
+    for (String view : List.of("pending", "running")) {
+      assertThat(lab.ask("GET", zone, Map.of(view, 1)).bodyText()).contains("\"digest\":null");
+    }
+  }
 }
