@@ -49,6 +49,20 @@ record ImageTrial(ImageContainer container, NodeShell nodes, Duration steady) {
     return found.fails() ? "it failed its health check: " + found.reason() : null;
   }
 
+  /**
+   * Like {@link #fault}, but insists on the start. A container that has ended counts as stopped
+   * while its systemd unit still cleans up, and until then a start does nothing (pve-container,
+   * src/PVE/LXC.pm {@code vm_start}).
+   */
+  @Nullable String faultAfterReturn(@Nullable GuestHealth health) {
+    WorkContext context = container.context();
+    var start = new Operation.Start(GuestType.LXC, container.vmid());
+    for (int tries = 0; tries < 2 && !context.run(start, container.node()).ok(); tries++) {
+      context.pause(Duration.ofSeconds(5));
+    }
+    return fault(health);
+  }
+
   HealthDiagnosis diagnosis(GuestHealth health, Duration within) {
     WorkContext context = container.context();
     var check =

@@ -251,7 +251,7 @@ final class RootReplacement {
     }
     String still =
         exchange != null && (exchange.wasRunning() || work.runs())
-            ? trial.fault(health(exchange))
+            ? trial.faultAfterReturn(health(exchange))
             : null;
     cleanUp(exchange);
     if (exchange != null) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -228,5 +229,19 @@ class ImageUpdateSafetyTest {
       assertThat(files.filter(Files::isRegularFile))
           .allSatisfy(file -> assertThat(file).content().doesNotContain("sesame"));
     }
+  }
+
+  @Test
+  void theOldImageIsStartedAgainIfTheFailedOneWasStillEnding() throws InterruptedException {
+    world.push("2", "/two", "");
+    var starts = new AtomicInteger();
+    world.around =
+        call -> {
+          if (call.path().endsWith("/start") && starts.incrementAndGet() <= 2) {
+            throw ImageContainer.failure("unable to get PID for CT 210 (not running?)");
+          }
+        };
+    assertThat(world.apply().toString()).contains("it keeps the image that it had");
+    assertThat(world.running()).isTrue();
   }
 }
