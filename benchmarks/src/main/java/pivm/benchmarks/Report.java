@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
@@ -66,6 +67,7 @@ public final class Report {
     var page = new PageReport(processes, launcher, work, rounds);
     switch (part) {
       case "plans" -> overHttps();
+      case "datacenter" -> new DatacenterReport(processes, rounds).measure();
       case "timers" -> {
         onFiles();
         byTimer();
@@ -259,7 +261,9 @@ public final class Report {
       var environment = new HashMap<>(cluster.environment());
       environment.put("PIVM_ACTOR", "timer:pivm-guests");
       for (String[] words :
-          new String[][] {{"drift", "--detailed-exitcode"}, {"apply", "guests", "--yes"}}) {
+          new String[][] {
+            {"drift", "--detailed-exitcode"}, {"apply", "guests", ClusterCollections.EVERY, "--yes"}
+          }) {
         var line = new ArrayList<>(List.of(words));
         line.addAll(List.of("--quiet", "--pmxcfs", files.toString()));
         var busy = new ArrayList<Double>();

@@ -7,13 +7,18 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.TemporaryFolders;
 import pivm.cli.terminal.Terminal;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.https.TlsConnector;
@@ -50,6 +55,7 @@ final class AotTraining {
               // Unlike imported guests, those that are only declared have their parts recorded.
               timer.put("PIVM_SETUP_STATE_DIR", folder.resolve("timer-state").toString());
               run(folder, timer, onNode(folder.resolve(FILES).toString()));
+              run(folder, environment, withObjects());
             });
       }
     } finally {
@@ -164,11 +170,25 @@ final class AotTraining {
           List.of("history"),
           List.of("preflight", "100"));
 
+  /** Declares each collection's example, and compares them with the cluster. */
+  private static List<List<String>> withObjects() {
+    List<List<String>> lines = new ArrayList<>();
+    for (ClusterCollection row : ClusterCollections.ALL) {
+      List<String> line =
+          new ArrayList<>(
+              List.of(ResourceKinds.of(row).command(), row.isPermanent() ? "set" : "add"));
+      Stream.of(row.example().split(" ")).skip(row.isOnly() ? 1 : 0).forEach(line::add);
+      lines.add(line);
+    }
+    lines.add(List.of("plan"));
+    return lines;
+  }
+
   /** The commands that the timers on a node run. */
   private static List<List<String>> onNode(String files) {
     return List.of(
         List.of("drift", "--detailed-exitcode", "--quiet", "--pmxcfs", files),
-        List.of("apply", "guests", "--yes", "--quiet", "--pmxcfs", files),
+        List.of("apply", "guests", ClusterCollections.EVERY, "--yes", "--quiet", "--pmxcfs", files),
         List.of("plan", "--pmxcfs", files));
   }
 

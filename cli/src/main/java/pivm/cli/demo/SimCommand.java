@@ -13,13 +13,13 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
-import pivm.cli.terminal.PacedProxmox;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.cli.terminal.TemporaryFolders;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
+import pivm.simulator.PacedProxmox;
 import pivm.simulator.Simulation;
 import pivm.simulator.shape.Shape;
 

@@ -56,14 +56,16 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
 
   /** Returns the comparisons for one plan, which share what they read. */
   List<KindObserver> observers(Request.Reconcile request, DeclaredResources declared) {
-    var shared = new AtomicReference<@Nullable ObjectReader>();
+    var shared = new AtomicReference<@Nullable CollectionReading>();
     Function<Inventory, ObjectReader> reading =
         inventory -> {
-          shared.compareAndSet(
-              null,
-              new CollectionReading(proxmox, inventory)
-                  .trusting(ConfiguredEndpoints.trusted(workspace)));
-          return Objects.requireNonNull(shared.get());
+          if (shared.get() == null) {
+            shared.compareAndSet(
+                null,
+                new CollectionReading(proxmox, inventory)
+                    .trusting(ConfiguredEndpoints.trusted(workspace)));
+          }
+          return Objects.requireNonNull(shared.get()).seeing(inventory);
         };
     List<KindObserver> observers = new ArrayList<>();
     for (ClusterCollection row : ClusterCollections.ALL) {

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.HaResource;
@@ -44,6 +45,11 @@ final class ApiObserver implements Observer {
 
   @Override
   public Inventory observe(ObservationRequest request) {
+    return observe(request, _ -> {});
+  }
+
+  @Override
+  public Inventory observe(ObservationRequest request, Consumer<Inventory> outline) {
     ClusterAnswers answers = ClusterAnswers.from(proxmox);
     var reading = new ClusterReading(answers);
     var resources = new ResourceReading(answers.rows(ClusterQuestion.RESOURCES));
@@ -57,17 +63,15 @@ final class ApiObserver implements Observer {
     cachedUses =
         earlier == null ? Map.of() : earlier.uses(guests.values(), since(earlier, answers, rights));
     List<ObservedGuest> wanted = unread(request, guests, answers, rights);
+    var cluster = reading.cluster(new TreeSet<>(guests.keySet()), rights);
+    var storages = resources.storages(answers.rows(ClusterQuestion.STORAGES), nodes);
+    outline.accept(
+        new Inventory(
+            cluster, nodes, new TreeMap<>(guests), storages, rights, List.copyOf(unknown)));
     var reader = new GuestConfigReader(proxmox, nodes, ha, request.everyConfig());
     reader.read(wanted, guests, unknown);
     reader.readNames(guests);
-    Inventory seen =
-        new Inventory(
-            reading.cluster(new TreeSet<>(guests.keySet()), rights),
-            nodes,
-            guests,
-            resources.storages(answers.rows(ClusterQuestion.STORAGES), nodes),
-            rights,
-            unknown);
+    var seen = new Inventory(cluster, nodes, guests, storages, rights, unknown);
     return details(
         seen, PlanningNeeds.power(withUncertainPower(recent(answers, rights, 0), seen, request)));
   }

@@ -10,6 +10,14 @@ public interface KindObserver {
   ObjectKind kind();
 
   /**
+   * Reads for {@link #observe} while the guests are still being read, and leaves Proxmox's errors
+   * to it.
+   *
+   * @param outline the inventory without the guests' configurations
+   */
+  default void readAhead(Inventory outline) {}
+
+  /**
    * Reads the current state. Reading must take no more than a few seconds. Anything that can't be
    * read is reported as unknown in the plan.
    *

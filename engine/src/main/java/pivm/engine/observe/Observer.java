@@ -3,6 +3,7 @@ package pivm.engine.observe;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -23,6 +24,15 @@ public interface Observer {
    *     isn't trusted, or the login is refused
    */
   Inventory observe(ObservationRequest request);
+
+  /**
+   * Variant that lets other reads begin while the guests' configurations are being read.
+   *
+   * @param outline gets the inventory without those configurations, if reading them takes a while
+   */
+  default Inventory observe(ObservationRequest request, Consumer<Inventory> outline) {
+    return observe(request);
+  }
 
   /**
    * Returns all guests from the cluster's resource list, with name, tags and pool but without

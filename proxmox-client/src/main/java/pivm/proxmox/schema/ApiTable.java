@@ -81,26 +81,41 @@ public final class ApiTable {
     }
   }
 
-  private static final class Calls {
-    static final List<Call> ALL = read();
+  /** A call's lines in the table, which are only parsed when the call is needed. */
+  private static final class Entry {
+    private final List<String> lines;
+    private final ApiCall.Method method;
+    private final List<String> segments;
+    private @Nullable Call call;
+
+    Entry(List<String> lines) {
+      var head = new TableLine(lines.getFirst());
+      this.lines = lines;
+      this.method = ApiCall.Method.valueOf(head.field(0));
+      this.segments = TableLine.split(head.field(1), '/');
+    }
+
+    synchronized Call call() {
+      call = call == null ? read(lines) : call;
+      return call;
+    }
+  }
+
+  private static final class Entries {
+    static final List<Entry> ALL = entries();
   }
 
   private ApiTable() {}
-
-  /** All calls of the table. */
-  public static List<Call> calls() {
-    return Calls.ALL;
-  }
 
   /** Finds the call that matches a method and a concrete path; null if not found. */
   public static @Nullable Call find(ApiCall.Method method, String path) {
     List<String> segments = TableLine.split(path, '/');
     Call best = null;
-    for (Call call : Calls.ALL) {
-      if (call.method() == method
-          && matches(TableLine.split(call.path(), '/'), segments)
-          && (best == null || variables(call.path()) < variables(best.path()))) {
-        best = call;
+    for (Entry entry : Entries.ALL) {
+      if (entry.method == method
+          && matches(entry.segments, segments)
+          && (best == null || variables(entry.call().path()) < variables(best.path()))) {
+        best = entry.call();
       }
     }
     return best;
@@ -204,25 +219,33 @@ public final class ApiTable {
         : "does not match the pattern " + pattern;
   }
 
-  private static List<Call> read() {
-    List<Call> calls = new ArrayList<>();
+  private static List<Entry> entries() {
+    List<String> lines = TableLine.lines("api-calls.tsv");
+    List<Entry> entries = new ArrayList<>();
+    int start = 0;
+    for (int end = 1; end <= lines.size(); end++) {
+      if (end == lines.size() || lines.get(end).charAt(0) != '\t') {
+        entries.add(new Entry(lines.subList(start, end)));
+        start = end;
+      }
+    }
+    return entries;
+  }
+
+  private static Call read(List<String> lines) {
     Map<String, Parameter> parameters = new LinkedHashMap<>();
     Map<String, Parameter> parts = new LinkedHashMap<>();
-    for (String text : TableLine.lines("api-calls.tsv")) {
-      var line = new TableLine(text);
+    for (String text : lines.subList(1, lines.size())) {
       if (text.startsWith("\t\t")) {
         Parameter part = parameter(new TableLine(text.substring(1)));
         parts.put(part.name(), part);
-      } else if (text.charAt(0) == '\t') {
-        Parameter parameter = parameter(line);
+      } else {
+        Parameter parameter = parameter(new TableLine(text));
         parts = parameter.parts();
         parameters.put(parameter.name(), parameter);
-      } else {
-        parameters = new LinkedHashMap<>();
-        calls.add(call(line, parameters));
       }
     }
-    return List.copyOf(calls);
+    return call(new TableLine(lines.getFirst()), parameters);
   }
 
   private static Call call(TableLine line, Map<String, Parameter> parameters) {

@@ -4,7 +4,6 @@ import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
@@ -71,8 +70,7 @@ public record CollectionField(
 
   /** Sorts the numbers in a set by value, so shorter numbers come before longer ones. */
   private static final Comparator<String> WORDS =
-      Comparator.comparingInt(
-              (String word) -> word.matches("\\d+") ? word.length() : Integer.MAX_VALUE)
+      Comparator.comparingInt((String word) -> isDigits(word) ? word.length() : Integer.MAX_VALUE)
           .thenComparing(Comparator.naturalOrder());
 
   public static SequencedMap<String, CollectionField> of(ClusterCollection row) {
@@ -132,11 +130,15 @@ public record CollectionField(
 
   /** Returns the normalized form of a value, whether it comes from a manifest or from Proxmox. */
   public String normal(Json value) {
+    if (value instanceof Json.Null && form != Form.SECRET) {
+      return "";
+    }
     String text =
-        items(value)
-            .map(one -> unicode ? one : StoredText.read(one))
-            .map(String::strip)
-            .collect(Collectors.joining(form == Form.LINES ? "\n" : ","));
+        value instanceof Json.Obj || value instanceof Json.Arr
+            ? items(value)
+                .map(this::plain)
+                .collect(Collectors.joining(form == Form.LINES ? "\n" : ","))
+            : plain(Objects.requireNonNullElse(value.asText(), ""));
     String normal =
         switch (form) {
           case FLAG -> flag(text);
@@ -156,13 +158,29 @@ public record CollectionField(
     return normal.isEmpty() || form == Form.SECRET ? normal : format.normal().apply(normal);
   }
 
+  private String plain(String item) {
+    return (unicode ? item : StoredText.read(item)).strip();
+  }
+
+  private static boolean isDigits(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return !text.isEmpty();
+  }
+
   private static String choice(ValueConstraint constraint, String text) {
-    return constraint.words().contains(text)
+    return constraint.words().isEmpty() || constraint.words().contains(text)
         ? text
         : constraint.words().stream().filter(text::equalsIgnoreCase).findFirst().orElse(text);
   }
 
   private static String whole(String text) {
+    if (isDigits(text) && text.charAt(0) != '0') {
+      return text;
+    }
     return text.replaceFirst("^(?:\\+|(-))?0*(?=\\d)", "$1").replaceFirst("^-0$", "0");
   }
 
@@ -249,8 +267,16 @@ public record CollectionField(
   /** Splits a list of values in the same way as Proxmox (pve-common, {@code split_list}). */
   public static SortedSet<String> words(@Nullable String text) {
     var words = new TreeSet<>(WORDS);
-    words.addAll(List.of(Objects.requireNonNullElse(text, "").split("[,;\\s]+")));
-    words.remove("");
+    String all = Objects.requireNonNullElse(text, "");
+    int start = 0;
+    for (int end = 0; end <= all.length(); end++) {
+      if (end == all.length() || ",; \t\n\013\f\r".indexOf(all.charAt(end)) >= 0) {
+        if (end > start) {
+          words.add(all.substring(start, end));
+        }
+        start = end + 1;
+      }
+    }
     return words;
   }
 
@@ -286,7 +312,9 @@ public record CollectionField(
         switch (form) {
           case PARTS -> partsProblem(value);
           case WHOLE ->
-              value.matches("-?\\d{19,}") ? "is too large" : ValueCheck.problem(constraint, value);
+              value.length() >= 19 && value.matches("-?\\d{19,}")
+                  ? "is too large"
+                  : ValueCheck.problem(constraint, value);
           case FLAG, TEXT, PROSE -> ValueCheck.problem(constraint, sent(value));
           case SET, LINES, SECRET -> null;
         };

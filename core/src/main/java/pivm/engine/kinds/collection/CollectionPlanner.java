@@ -42,6 +42,7 @@ public final class CollectionPlanner implements KindPlanner {
   private final DesiredObjects declared;
   private final DesiredState guests;
   private final ObjectReader reader;
+  private final List<ClusterCollection> users;
   private final RequestedFields fields;
   private final DueSecrets secrets;
   private final FoundObjects found;
@@ -67,6 +68,7 @@ public final class CollectionPlanner implements KindPlanner {
     this.declared = declared.onNodes(row, reader.inventory().nodes().keySet());
     this.guests = guests;
     this.reader = reader;
+    this.users = reader.rows().stream().filter(other -> other.refersTo(row)).toList();
     this.fields =
         new RequestedObjects(row, fields).onNodes(declared, reader.inventory().nodes().keySet());
     this.commit = row.family().commit();
@@ -78,7 +80,7 @@ public final class CollectionPlanner implements KindPlanner {
               DesiredObject entry = declared.entry(row, id);
               return entry != null && !Collections.disjoint(row.details, entry.settings().keySet());
             });
-    this.seen = found.values(row);
+    this.seen = row.details.isEmpty() ? reader.values(row) : found.values(row);
   }
 
   @Override
@@ -221,7 +223,7 @@ public final class CollectionPlanner implements KindPlanner {
 
   @Override
   public Fragment revise(Fragment draft, Inventory inventory, List<Step> others) {
-    return among(inventory, others);
+    return others.isEmpty() ? draft : among(inventory, others);
   }
 
   @Override
@@ -246,9 +248,8 @@ public final class CollectionPlanner implements KindPlanner {
     }
     if (other.operation() instanceof ObjectOperation user
         && user.action() != ChangeAction.DESTROY) {
-      for (ClusterCollection its : reader.rows()) {
+      for (ClusterCollection its : users) {
         if (its.kind().equals(user.kind())
-            && its.refersTo(row)
             && its.uses(row, user.id(), Setting.values(user.values())).contains(write.id())) {
           return true;
         }
@@ -288,7 +289,7 @@ public final class CollectionPlanner implements KindPlanner {
       addManualChanges(changes, now);
     }
     row.rules()
-        .unmet(requestedGuests(), then)
+        .unmet(row.rules().isNamedByAny(guests) ? requestedGuests() : guests, then)
         .forEach(message -> obstacles.add(new Obstacle(row.asSubject(), message)));
     if (declared.others() == DesiredGuest.Others.REPORT) {
       undeclared(now)

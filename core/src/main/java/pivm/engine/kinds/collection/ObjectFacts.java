@@ -1,6 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ public final class ObjectFacts {
   private final ObjectReader reader;
   private final @Nullable Inventory planned;
   private final List<Step> steps;
+  private final List<ObjectDifference> assumed = new ArrayList<>();
   private @Nullable Map<Integer, List<Step>> byGuest;
   private final Map<ClusterCollection, SortedMap<String, SortedMap<String, String>>> known =
       new HashMap<>();
@@ -83,15 +85,18 @@ public final class ObjectFacts {
    * is blocked.
    */
   public SortedMap<String, SortedMap<String, String>> objects(ClusterCollection other) {
-    return known.computeIfAbsent(other, this::predicted);
+    var objects = known.computeIfAbsent(other, this::predicted);
+    if (other.equals(row) && !assumed.isEmpty()) {
+      assumed.forEach(change ->
+          objects.compute(change.id(), (_, _) -> change.removes() ? null : change.after()));
+      assumed.clear();
+    }
+    return objects;
   }
 
   private SortedMap<String, SortedMap<String, String>> predicted(ClusterCollection other) {
     var provided = planned == null ? null : planned.objects().of(other.word());
-    var objects =
-        provided == null
-            ? reader.briefly(other, _ -> false).values(other)
-            : new TreeMap<>(provided);
+    var objects = provided == null ? reader.values(other) : new TreeMap<>(provided);
     for (Step step : steps) {
       if (step.operation() instanceof ObjectOperation write && write.kind().equals(other.kind())) {
         objects.compute(
@@ -130,9 +135,9 @@ public final class ObjectFacts {
     }
   }
 
-  /** Takes a change as made. */
-  void assume(ObjectDifference change) {
-    objects().compute(change.id(), (_, _) -> change.removes() ? null : change.after());
+  /** Takes a change as made, without reading anything. */
+  public void assume(ObjectDifference change) {
+    assumed.add(change);
   }
 
   /** Returns the steps of the plan's other kinds. */

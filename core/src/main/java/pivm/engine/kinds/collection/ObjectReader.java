@@ -74,6 +74,11 @@ public interface ObjectReader {
         : new FoundObjects(read(row, "", inFull), new TreeMap<>());
   }
 
+  /** Returns the normalized fields of all objects by id, without details. Don't modify them. */
+  default SortedMap<String, SortedMap<String, String>> values(ClusterCollection row) {
+    return briefly(row, _ -> false).values(row);
+  }
+
   /** Returns the objects of one owner, by id. */
   default SortedMap<String, Json.Obj> objects(ClusterCollection row, String owner) {
     return read(row, owner, _ -> true);

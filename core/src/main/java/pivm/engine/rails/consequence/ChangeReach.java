@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.BackupSelection;
 import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.outage.HaAffinity;
 import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
 
 /**
@@ -43,6 +45,17 @@ final class ChangeReach {
     return step.operation() instanceof ObjectOperation write
         ? (write.isOfHaRule() ? write.id() : write.mapping())
         : null;
+  }
+
+  /** Returns the VMIDs of a new backup job that lists its guests; null for other steps. */
+  static @Nullable Set<String> listed(Step step) {
+    if (step.operation() instanceof ObjectOperation write
+        && write.isOfBackupJob()
+        && write.action() == ChangeAction.CREATE) {
+      BackupSelection selection = BackupSelection.of(write.fields(Map.of())::get);
+      return selection.all() || selection.pool() != null ? null : selection.listed();
+    }
+    return null;
   }
 
   boolean includes(String name, int vmid) {

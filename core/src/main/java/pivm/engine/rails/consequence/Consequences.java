@@ -57,6 +57,9 @@ public final class Consequences {
   /** While a node is out of service, it is expected that another failure has worse results. */
   private final boolean maintenance;
 
+  /** The only guests that some of the shared changes concern, by the id of their step. */
+  private final Map<String, Set<String>> listed = new HashMap<>();
+
   private @Nullable ChangeReach reach;
 
   /**
@@ -73,6 +76,9 @@ public final class Consequences {
           .forEach(vmid -> own.computeIfAbsent(vmid, _ -> new ArrayList<>()).add(step));
       if (PredictedState.isShared(step)) {
         changes.computeIfAbsent(step.unit(), _ -> new ArrayList<>()).add(step);
+        if (ChangeReach.listed(step) instanceof Set<String> vmids) {
+          listed.put(step.id(), vmids);
+        }
       } else if (step.operation().destroysGuest()) {
         replaced.add(step.vmid());
       }
@@ -111,9 +117,16 @@ public final class Consequences {
     boolean crowded =
         !crowding().isEmpty()
             || steps.stream().anyMatch(step -> step.operation() instanceof Operation.JoinHaRule);
+    boolean any =
+        shared.stream().flatMap(List::stream).anyMatch(step -> !listed.containsKey(step.id()));
+    var named = new HashSet<String>();
+    listed.values().forEach(named::addAll);
     return after().guests().values().stream()
         .filter(guest ->
-            !shared.isEmpty() || own.containsKey(guest.vmid()) || (crowded && guest.byHa()))
+            any
+                || named.contains(Integer.toString(guest.vmid()))
+                || own.containsKey(guest.vmid())
+                || (crowded && guest.byHa()))
         .filter(guest -> !guest.rehearsalCopy())
         .toList();
   }
@@ -174,7 +187,8 @@ public final class Consequences {
   private boolean reaches(Step step, int vmid) {
     String name = ChangeReach.name(step);
     if (name == null) {
-      return true;
+      Set<String> only = listed.get(step.id());
+      return only == null || only.contains(Integer.toString(vmid));
     }
     reach = reach == null ? new ChangeReach(List.of(before.inventory(), after())) : reach;
     return reach.includes(name, vmid);

@@ -95,12 +95,12 @@ final class HostingChanges {
     ObservedGuest was = guest.was();
     ObservedGuest will = guest.will();
     boolean recovered = was != null && was.byHa();
-    if (!recovered && !will.byHa()) {
+    if (!will.running() || (!recovered && !will.byHa())) {
       return;
     }
     GuestOutcome after =
         (guest.sameHaRules() ? guest.after() : guest.after().settled()).afterFailure(will.vmid());
-    if (after == null || after.fate() == GuestOutcome.Result.UNKNOWN || !will.running()) {
+    if (after == null || after.fate() == GuestOutcome.Result.UNKNOWN) {
       return;
     }
     GuestOutcome before = recovered ? guest.before().afterFailure(will.vmid()) : null;

@@ -209,7 +209,9 @@ final class ConsequenceReview {
     Inventory expected =
         PredictedState.after(
             planned,
-            all.stream().filter(one -> facts.done().contains(one.id())).toList(),
+            all.stream()
+                .filter(one -> Rails.mattersToBackups(one) && facts.done().contains(one.id()))
+                .toList(),
             facts.begun());
     List<Consequence> known = new ArrayList<>(reviewed.consequences());
     known.addAll(new Consequences(expected, rest, facts.begun()).all());

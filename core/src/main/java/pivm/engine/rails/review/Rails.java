@@ -191,7 +191,15 @@ public final class Rails {
                     done.contains(one.id())
                         && one.operation() instanceof ObjectOperation write
                         && write.isOfStorage())
-        ? all.stream().filter(one -> !done.contains(one.id()) && reviewed.mayRun(one.id())).toList()
+        ? all.stream()
+            .filter(one ->
+                mattersToBackups(one) && !done.contains(one.id()) && reviewed.mayRun(one.id()))
+            .toList()
         : List.of();
+  }
+
+  /** Of all objects, only storages and backup jobs are needed to predict backups. */
+  static boolean mattersToBackups(Step step) {
+    return !(step.operation() instanceof ObjectOperation) || affectsBackupJobs(step);
   }
 }

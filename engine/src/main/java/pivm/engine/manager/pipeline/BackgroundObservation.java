@@ -2,8 +2,11 @@ package pivm.engine.manager.pipeline;
 
 import java.time.Duration;
 import java.util.SortedSet;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
@@ -16,15 +19,42 @@ public final class BackgroundObservation implements AutoCloseable {
   private final Observer observer;
   private final ObservationRequest request;
   private final FutureTask<Result> seen;
+  private final CountDownLatch outlined = new CountDownLatch(1);
+  private volatile @Nullable Inventory outline;
 
   /** The observed cluster, and the time it took to read it. */
   record Result(Inventory inventory, Duration took) {}
 
-  private BackgroundObservation(
-      Observer observer, ObservationRequest request, FutureTask<Result> seen) {
+  private BackgroundObservation(Observer observer, ObservationRequest request) {
     this.observer = observer;
     this.request = request;
-    this.seen = seen;
+    this.seen = new FutureTask<>(this::read);
+  }
+
+  private Result read() {
+    try {
+      return at(
+          observer,
+          request,
+          first -> {
+            outline = first;
+            outlined.countDown();
+          });
+    } finally {
+      outlined.countDown();
+    }
+  }
+
+  /**
+   * Waits for the inventory without the guests' configurations; null if none precedes that of
+   * {@link #of}.
+   */
+  @Nullable Inventory outline(SortedSet<Integer> wanted) throws InterruptedException {
+    if (seen.isDone() || !request.managed().containsAll(wanted)) {
+      return null;
+    }
+    outlined.await();
+    return outline;
   }
 
   /**
@@ -38,9 +68,9 @@ public final class BackgroundObservation implements AutoCloseable {
 
   /** Starts an observation, and returns immediately. */
   public static BackgroundObservation begin(Observer observer, ObservationRequest request) {
-    var seen = new FutureTask<>(() -> at(observer, request));
-    Thread.ofPlatform().daemon().name("looking").start(seen);
-    return new BackgroundObservation(observer, request, seen);
+    var observation = new BackgroundObservation(observer, request);
+    Thread.ofPlatform().daemon().name("looking").start(observation.seen);
+    return observation;
   }
 
   /**
@@ -50,7 +80,7 @@ public final class BackgroundObservation implements AutoCloseable {
   Result of(SortedSet<Integer> wanted) throws InterruptedException {
     if (!request.managed().containsAll(wanted)) {
       close();
-      return at(observer, ObservationRequest.of(wanted).since(request.earlier()));
+      return at(observer, ObservationRequest.of(wanted).since(request.earlier()), _ -> {});
     }
     try {
       return seen.get();
@@ -64,12 +94,13 @@ public final class BackgroundObservation implements AutoCloseable {
 
   /** Reads the cluster now. */
   static Result at(Observer observer, SortedSet<Integer> wanted) {
-    return at(observer, ObservationRequest.of(wanted));
+    return at(observer, ObservationRequest.of(wanted), _ -> {});
   }
 
-  private static Result at(Observer observer, ObservationRequest request) {
+  private static Result at(
+      Observer observer, ObservationRequest request, Consumer<Inventory> outline) {
     long began = System.nanoTime();
-    Inventory inventory = observer.observe(request);
+    Inventory inventory = observer.observe(request, outline);
     return new Result(inventory, Duration.ofNanos(System.nanoTime() - began));
   }
 

@@ -9,8 +9,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -44,7 +42,6 @@ import pivm.engine.observe.CreationTimes;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.UnreadableKind;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -59,7 +56,6 @@ import pivm.engine.run.history.History;
 import pivm.engine.run.history.RestartTimes;
 import pivm.engine.workers.firstboot.DueSetups;
 import pivm.engine.workers.oci.ContainerImages;
-import pivm.proxmox.ProxmoxException;
 
 /** Reads the cluster, and plans and reviews changes. {@link PlanApplier} applies them. */
 public final class Pipeline {
@@ -177,7 +173,12 @@ public final class Pipeline {
   public PlanningResult plan(
       DesiredState all, Scope scope, ReviewInput input, BackgroundObservation observation)
       throws InterruptedException {
-    return plan(all, scope, input, observation.of(managed(all, scope)));
+    SortedSet<Integer> managed = managed(all, scope);
+    Inventory outline = scope.kinds().isEmpty() ? null : observation.outline(managed);
+    if (outline != null) {
+      new KindReading(scope.kinds()).readAhead(outline);
+    }
+    return plan(all, scope, input, observation.of(managed));
   }
 
   private PlanningResult plan(
@@ -284,43 +285,12 @@ public final class Pipeline {
     if (scope.withGuests() && scope.kinds().isEmpty()) {
       return guests;
     }
-    List<FutureTask<KindPlanner>> tasks = new ArrayList<>();
-    for (KindObserver kind : scope.kinds()) {
-      FutureTask<KindPlanner> task = new FutureTask<>(() -> observeKind(kind, inventory));
-      Thread.ofVirtual().start(task);
-      tasks.add(task);
-    }
     List<KindPlanner> planners = new ArrayList<>();
     if (scope.withGuests()) {
       planners.add(new GuestPlanner());
     }
-    for (FutureTask<KindPlanner> task : tasks) {
-      planners.add(result(task));
-    }
+    planners.addAll(new KindReading(scope.kinds()).planners(inventory));
     return new Planner(planners);
-  }
-
-  /** The API can't be used if PIVM only has access to the cluster's files. */
-  private static KindPlanner observeKind(KindObserver kind, Inventory inventory)
-      throws InterruptedException {
-    try {
-      return kind.observe(inventory);
-    } catch (ProxmoxException.Unreachable unreachable) {
-      return new UnreadableKind(kind.kind(), String.valueOf(unreachable.getMessage()));
-    }
-  }
-
-  private static KindPlanner result(FutureTask<KindPlanner> task) throws InterruptedException {
-    try {
-      return task.get();
-    } catch (ExecutionException failed) {
-      if (failed.getCause() instanceof RuntimeException reason) {
-        throw reason;
-      }
-      throw new IllegalStateException(failed.getCause());
-    } finally {
-      task.cancel(true);
-    }
   }
 
   /**

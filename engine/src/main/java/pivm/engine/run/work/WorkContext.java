@@ -81,6 +81,10 @@ public final class WorkContext {
     return recorder.now();
   }
 
+  public boolean isInSameRun(WorkContext other) {
+    return recorder.equals(other.recorder);
+  }
+
   /** Returns the results of the steps that this one follows although they didn't succeed. */
   public List<StepResult> unmet() {
     return unmet;

@@ -36,6 +36,19 @@ public record CollectionKind(
   }
 
   @Override
+  public void readAhead(Inventory outline) {
+    ObjectReader reader = reading.apply(outline);
+    try {
+      reader.values(row);
+      if (row.family().commit().covers(row)) {
+        row.family().commit().ineffective(row, reader);
+      }
+    } catch (ProxmoxException refused) {
+      // The reader gives the same answer again.
+    }
+  }
+
+  @Override
   public KindPlanner observe(Inventory inventory) {
     ObjectReader reader = reading.apply(inventory);
     try {

@@ -3,12 +3,15 @@ package pivm.engine.workers.collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.Inventory;
@@ -26,6 +29,9 @@ public final class CollectionReading implements ObjectReader {
   private final Supplier<Inventory> observation;
   private final Map<ApiCall, Answer> answers = new ConcurrentHashMap<>();
   private @Nullable Inventory inventory;
+  private final Map<ClusterCollection, SortedMap<String, SortedMap<String, String>>> values =
+      new ConcurrentHashMap<>();
+  private final Map<ClusterCollection, FoundObjects> found = new ConcurrentHashMap<>();
   private volatile Set<String> trusted = Set.of();
 
   public CollectionReading(Proxmox proxmox, Inventory inventory) {
@@ -37,6 +43,34 @@ public final class CollectionReading implements ObjectReader {
   public CollectionReading(Proxmox proxmox, Observer observer) {
     this.proxmox = proxmox;
     this.observation = () -> observer.observe(ObservationRequest.of(new TreeSet<>()));
+  }
+
+  /** Replaces an inventory's outline with the whole. The nodes and rights must be the same. */
+  public synchronized CollectionReading seeing(Inventory completed) {
+    inventory = completed;
+    return this;
+  }
+
+  @Override
+  public FoundObjects objects(ClusterCollection row) {
+    FoundObjects known = kept(found, row, ObjectReader.super::objects);
+    return new FoundObjects(new TreeMap<>(known.objects()), new TreeMap<>(known.unread()));
+  }
+
+  @Override
+  public SortedMap<String, SortedMap<String, String>> values(ClusterCollection row) {
+    return new TreeMap<>(kept(values, row, ObjectReader.super::values));
+  }
+
+  /** Holds no lock while it reads, because a row's read may need another's. */
+  private static <T> T kept(
+      Map<ClusterCollection, T> known, ClusterCollection row, Function<ClusterCollection, T> read) {
+    T value = known.get(row);
+    if (value == null) {
+      value = read.apply(row);
+      known.put(row, value);
+    }
+    return value;
   }
 
   private final class Answer {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -34,12 +35,24 @@ import pivm.proxmox.schema.ApiTable;
  * Creates, changes or removes an object of a collection. Most objects have no digest, so the worker
  * reads the object and reviews the change again right before the call.
  */
-public record ObjectWorker(ClusterCollection row, SecretSender secrets) implements OperationWorker {
+public final class ObjectWorker implements OperationWorker {
+  private final ClusterCollection row;
+  private final SecretSender secrets;
+
+  /** Each step takes it, and only a successful creation leaves one. */
+  private final AtomicReference<@Nullable CreationSeries> open = new AtomicReference<>();
+
+  public ObjectWorker(ClusterCollection row, SecretSender secrets) {
+    this.row = row;
+    this.secrets = secrets;
+  }
 
   @Override
   public WorkEnd work(Step step, WorkContext context) {
     var write = (ObjectOperation) step.operation();
-    String awaited = await(context, reader -> row.shape().awaitedBefore(write, reader));
+    CreationSeries series = continued(write, context);
+    String awaited =
+        series != null ? null : await(context, reader -> row.shape().awaitedBefore(write, reader));
     if (awaited != null) {
       return WorkEnd.refused(
           write.subject() + " was left unchanged after waiting " + awaited + "; apply again later");
@@ -62,16 +75,12 @@ public record ObjectWorker(ClusterCollection row, SecretSender secrets) implemen
       return overtaken(write);
     }
     ObjectDifference change = difference(write, seen);
-    ObjectReview review = ObjectReview.of(row, change, ObjectFacts.now(row, reading));
-    if (!review.obstacles().isEmpty()) {
-      return WorkEnd.refused(
-          write.subject() + " was left unchanged: " + String.join("; ", review.obstacles()));
-    }
-    if (!write.risks().containsAll(review.risks())) {
-      return WorkEnd.refused(
-          write.subject()
-              + " was left unchanged: the change would now be more destructive than the plan"
-              + " showed; plan again");
+    if (series == null) {
+      series = new CreationSeries(ObjectFacts.now(row, reading), context, context.now());
+      String objection = objection(write, change, series.facts());
+      if (objection != null) {
+        return WorkEnd.refused(write.subject() + " was left unchanged: " + objection);
+      }
     }
     try {
       String unusable = secrets.problem(write);
@@ -91,6 +100,10 @@ public record ObjectWorker(ClusterCollection row, SecretSender secrets) implemen
       UnaryOperator<String> redaction = secrets.redaction(write, seen, reading);
       context.changing(ObjectRunChanges.fields(change));
       String failure = send(calls, row.shape().afterFailure(row, change), redaction, context);
+      if (created && failure == null) {
+        series.facts().assume(change);
+        open.set(series);
+      }
       return failure == null
           ? sent(write, context)
           : WorkEnd.failed(write.subject() + ": " + failure);
@@ -109,6 +122,29 @@ public record ObjectWorker(ClusterCollection row, SecretSender secrets) implemen
       }
       throw refused;
     }
+  }
+
+  /** Returns the open series if its facts allow a creation; null if fresh ones have to decide. */
+  private @Nullable CreationSeries continued(ObjectOperation write, WorkContext context) {
+    CreationSeries series = open.getAndSet(null);
+    return series != null
+            && write.action() == ChangeAction.CREATE
+            && series.includes(context)
+            && row.shape().awaitedBefore(write, series.facts().reader()) == null
+            && objection(write, difference(write, null), series.facts()) == null
+        ? series
+        : null;
+  }
+
+  private @Nullable String objection(
+      ObjectOperation write, ObjectDifference change, ObjectFacts facts) {
+    ObjectReview review = ObjectReview.of(row, change, facts);
+    if (!review.obstacles().isEmpty()) {
+      return String.join("; ", review.obstacles());
+    }
+    return write.risks().containsAll(review.risks())
+        ? null
+        : "the change would now be more destructive than the plan showed; plan again";
   }
 
   private static ObjectReader reading(WorkContext context) {

@@ -21,6 +21,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.operation.Operation;
 
 /**
  * Combines the guests listed in a backup job's entry with the guests whose own entries name the
@@ -228,7 +229,7 @@ public final class BackupJobMembers {
 
   /** Returns the steps that create a guest. */
   static List<String> creating(int vmid, ObjectFacts facts) {
-    return facts.steps(one -> one.vmid() == vmid && one.makesGuest());
+    return facts.steps(vmid, Operation::makesGuest);
   }
 
   private BackupJobMembers() {}

@@ -83,6 +83,9 @@ final class BackupJobRules implements CollectionRules {
    */
   @Override
   public List<String> renamed(ObjectDifference change, ObjectFacts facts) {
+    if (change.id().indexOf(':') < 0) {
+      return List.of();
+    }
     String digest = change.id().replaceFirst("\\d+$", "");
     return facts.objects().keySet().stream()
         .filter(id ->

@@ -56,7 +56,7 @@ final class MatcherRules extends NotificationRules {
     if (change.action() == ChangeAction.CREATE) {
       return;
     }
-    Set<String> targets = ErrorRoutes.enabled(facts.reader().objects(row).values(row));
+    Set<String> targets = ErrorRoutes.enabled(facts.reader().values(row));
     var before = new ErrorRoutes(List.of(change.before()), targets);
     review
         .after()

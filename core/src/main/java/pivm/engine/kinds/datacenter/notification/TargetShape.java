@@ -38,6 +38,11 @@ final class TargetShape extends ObjectShape {
     return all;
   }
 
+  @Override
+  public boolean seemsMissing(String path, String key, ObjectReader reader) {
+    return TYPES.stream().allMatch(type -> ofType.seemsMissing(path + "/" + type, key, reader));
+  }
+
   private static Json.Obj readable(Json.Obj listed) {
     Json.Obj target = Base64Text.decoded(listed, "body");
     String url = target.text("url");

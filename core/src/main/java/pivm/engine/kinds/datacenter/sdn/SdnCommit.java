@@ -87,7 +87,7 @@ public final class SdnCommit extends StagedCommit {
         bridges(
             row ->
                 Objects.requireNonNullElseGet(
-                    planned.objects().of(row.word()), () -> reader.objects(row).values(row)),
+                    planned.objects().of(row.word()), () -> reader.values(row)),
             planned);
     var nodes = new TreeMap<>(planned.nodes());
     nodes.replaceAll((_, node) -> node.withBridgesOn(bridges));
@@ -151,7 +151,7 @@ public final class SdnCommit extends StagedCommit {
 
   private static SortedMap<String, SortedMap<String, String>> after(
       ClusterCollection row, List<CommitOperation.Write> writes, ObjectReader reader) {
-    var objects = reader.objects(row).values(row);
+    var objects = reader.values(row);
     of(row, writes)
         .forEach(change ->
             objects.compute(change.id(), (_, _) -> change.removes() ? null : change.after()));

@@ -146,10 +146,11 @@ final class SubnetRules implements CollectionRules {
     if (sdn.field(SdnRows.VNETS, vnet, "vlanaware").equals("1")) {
       review.block(VLAN_AWARE);
     }
-    String prefix = id.substring(id.lastIndexOf('/'));
+    // Only IPv6 networks have several spellings.
+    String end = id.substring(id.contains(":") ? id.lastIndexOf('/') : id.indexOf('/'));
     String own = SdnValues.spelled(network(id));
     sdn.facts().objects().keySet().stream()
-        .filter(other -> other.endsWith(prefix) && SdnValues.spelled(network(other)).equals(own))
+        .filter(other -> other.endsWith(end) && SdnValues.spelled(network(other)).equals(own))
         .filter(other ->
             sdn.field(SdnRows.VNETS, SdnRows.SUBNETS.owner(other), "zone")
                 .equals(sdn.field(SdnRows.VNETS, vnet, "zone")))

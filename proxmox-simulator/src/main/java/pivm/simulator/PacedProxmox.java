@@ -1,9 +1,8 @@
-package pivm.cli.terminal;
+package pivm.simulator;
 
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
 

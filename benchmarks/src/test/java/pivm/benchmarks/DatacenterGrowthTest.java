@@ -1,0 +1,80 @@
+package pivm.benchmarks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.manager.ApplyClient;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.PlanDecision;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.Actor;
+import pivm.engine.run.RunResumer;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.progress.RunEvent;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.workers.network.NetworkConfirmation;
+import pivm.engine.workspace.SafeFile;
+import pivm.engine.workspace.Workspace;
+
+class DatacenterGrowthTest {
+  @TempDir Path folder;
+
+  @Test
+  void theCallsForCreatingObjectsOfAllKindsGrowLinearly() throws Exception {
+    assertThat(calls(200)).isLessThanOrEqualTo(2 * calls(100));
+  }
+
+  private long calls(int objects) throws IOException, InterruptedException {
+    Path own = folder.resolve("objects-" + objects);
+    SafeFile.write(own.resolve(ResourceKinds.GUESTS.path()), "[]");
+    SampleDatacenter.declare(own, ClusterCollections.FAMILIES, objects);
+    // The guests grow too, which shows if all of them are read for each object.
+    try (var cluster = new SampleDatacenter(objects)) {
+      var environment = new HashMap<>(cluster.environment());
+      environment.put("PIVM_SETUP_STATE_DIR", own.resolve("state").toString());
+      try (ClusterManager manager =
+          ClusterManager.open(
+              new Workspace(own, own, own, environment, Map.of(), _ -> {}),
+              new ManagerCaller(new Actor.Human("test"), "test", NetworkConfirmation.NOBODY))) {
+        RunResult run =
+            Objects.requireNonNull(
+                manager.apply(Request.Reconcile.usual(), List.of(), new Unattended()).run());
+        assertThat(run.steps()).hasSize(objects).allMatch(step -> step.status() == StepStatus.DONE);
+      }
+      return cluster.calls();
+    }
+  }
+
+  private record Unattended() implements ApplyClient, ApplyClient.ProgressListener {
+    @Override
+    public void settled(List<RunResumer.Report> reports) {}
+
+    @Override
+    public PlanDecision decide(PreparedPlan prepared) {
+      return new PlanDecision.Run();
+    }
+
+    @Override
+    public ApplyClient.ProgressListener follow(StopSignal stop) {
+      return this;
+    }
+
+    @Override
+    public void on(RunEvent event) {}
+
+    @Override
+    public void close() {}
+  }
+}
