@@ -19,7 +19,7 @@ import pivm.engine.kinds.datacenter.sdn.SdnRows;
  * Measures what the datacenter's objects add to a plan, and how the cost of creating them grows.
  */
 record DatacenterReport(Processes processes, int rounds) {
-  private static final int GUESTS = 1000;
+  private static final int REPLICABLE = 250;
 
   /**
    * @param busy PIVM's CPU time in seconds
@@ -33,7 +33,7 @@ record DatacenterReport(Processes processes, int rounds) {
   }
 
   private void plans() throws IOException, InterruptedException {
-    try (var cluster = new SampleDatacenter(GUESTS)) {
+    try (var cluster = new SampleDatacenter(1000, REPLICABLE)) {
       Path with = processes.manifest("with-objects", "[]");
       String guests = processes.run(with, cluster.environment(), "import", "--print").output();
       create(cluster, with, ClusterCollections.FAMILIES, 500);
@@ -97,7 +97,7 @@ record DatacenterReport(Processes processes, int rounds) {
   }
 
   private Cost cost(List<Family> families, int objects) throws IOException, InterruptedException {
-    try (var cluster = new SampleDatacenter(GUESTS)) {
+    try (var cluster = new SampleDatacenter(REPLICABLE, REPLICABLE)) {
       Path folder = processes.manifest("objects-" + families.size() + "-" + objects, "[]");
       double busy = create(cluster, folder, families, objects).busy();
       return new Cost(cluster.calls(), cluster.bytes(), busy);

@@ -42,10 +42,9 @@ final class SampleDatacenter implements AutoCloseable {
   }
 
   /**
-   * @param guests at least as many as there will be objects
+   * @param replicable how many of the guests have HA and ZFS; a quarter of the objects need one
    */
-  SampleDatacenter(int guests) throws IOException {
-    int replicable = guests / 4;
+  SampleDatacenter(int guests, int replicable) throws IOException {
     simulation =
         Simulation.start(
             Simulation.Options.standard()

@@ -41,7 +41,7 @@ class DatacenterGrowthTest {
     SafeFile.write(own.resolve(ResourceKinds.GUESTS.path()), "[]");
     SampleDatacenter.declare(own, ClusterCollections.FAMILIES, objects);
     // The guests grow too, which shows if all of them are read for each object.
-    try (var cluster = new SampleDatacenter(objects)) {
+    try (var cluster = new SampleDatacenter(objects, objects / 4)) {
       var environment = new HashMap<>(cluster.environment());
       environment.put("PIVM_SETUP_STATE_DIR", own.resolve("state").toString());
       try (ClusterManager manager =

@@ -45,6 +45,9 @@ final class AotTraining {
         run(folder, Map.of(), QUICK);
       } else {
         TlsConnector.warmUp();
+        // The examples would contradict the imported guests.
+        Path objects = folder.resolve("objects");
+        declare(objects, "[]\n");
         run(folder, Map.of(), PLAIN);
         withCluster(
             folder,
@@ -55,7 +58,7 @@ final class AotTraining {
               // Unlike imported guests, those that are only declared have their parts recorded.
               timer.put("PIVM_SETUP_STATE_DIR", folder.resolve("timer-state").toString());
               run(folder, timer, onNode(folder.resolve(FILES).toString()));
-              run(folder, environment, withObjects());
+              run(objects, environment, withObjects());
             });
       }
     } finally {
@@ -180,6 +183,7 @@ final class AotTraining {
       Stream.of(row.example().split(" ")).skip(row.isOnly() ? 1 : 0).forEach(line::add);
       lines.add(line);
     }
+    lines.add(List.of("apply", "sdn-zones", "sdn-vnets", "sdn-subnets", "backup-jobs", "--yes"));
     lines.add(List.of("plan"));
     return lines;
   }

@@ -36,6 +36,6 @@ public record ManifestLocation(
 
   /** The name of the default file without its extension. */
   public String stem() {
-    return fileName().replaceFirst("\\.[^.]*$", "");
+    return fileName().substring(0, fileName().lastIndexOf('.'));
   }
 }

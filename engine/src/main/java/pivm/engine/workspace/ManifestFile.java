@@ -105,7 +105,8 @@ public final class ManifestFile<T> {
 
   /** Returns the file name without its extension. */
   static String stem(Path file) {
-    return String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
+    String name = String.valueOf(file.getFileName());
+    return name.contains(".") ? name.substring(0, name.lastIndexOf('.')) : name;
   }
 
   public ResourceKind<T> kind() {

@@ -14,10 +14,10 @@ public interface SecretForm {
   String SET = "1";
 
   /** Proxmox doesn't even show whether it is set. */
-  SecretForm HIDDEN = () -> Shown.NOTHING;
+  SecretForm HIDDEN = new Plain(Shown.NOTHING);
 
   /** Proxmox returns it as it was sent. */
-  SecretForm CLEAR = () -> Shown.SECRET;
+  SecretForm CLEAR = new Plain(Shown.SECRET);
 
   /**
    * The field holds several secrets, of which Proxmox shows the names. Its value in an entry's
@@ -26,6 +26,9 @@ public interface SecretForm {
   static SecretForm named() {
     return new NamedSecrets();
   }
+
+  /** A secret that is sent as it is. Java's startup cache can't hold this interface's lambdas. */
+  record Plain(Shown shows) implements SecretForm {}
 
   /** What Proxmox shows of a secret. */
   enum Shown {

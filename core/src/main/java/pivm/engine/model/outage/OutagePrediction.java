@@ -60,7 +60,7 @@ final class OutagePrediction {
   private final HaManager manager;
   private final HaAffinity affinity;
   private final MemoryFit memory;
-  private final StorageServers servers;
+  private @Nullable StorageServers servers;
 
   /** The guests, excluding templates, in the order in which HA processes them. */
   private final List<ObservedGuest> guests;
@@ -70,7 +70,7 @@ final class OutagePrediction {
     this.inventory = inventory;
     this.manager = Objects.requireNonNullElse(facts.ha(), HaManager.IDLE);
     this.affinity = new HaAffinity(inventory);
-    this.servers = new StorageServers(inventory);
+
     this.memory = new MemoryFit(inventory);
     var byService = new TreeMap<String, ObservedGuest>();
     inventory.guests().values().stream()
@@ -113,7 +113,7 @@ final class OutagePrediction {
         votes,
         List.of(),
         !recovered.isEmpty() && !isExact(),
-        servers.follow(outcomes));
+        servers().follow(outcomes));
   }
 
   /** A node whose HA services are active resets itself a minute after it has lost quorum. */
@@ -134,7 +134,7 @@ final class OutagePrediction {
         outcomes.add(GuestOutcome.down(guest, Cause.SELF_FENCED, reason));
       }
     }
-    return new Outage(node, false, votes, List.copyOf(fenced), false, servers.follow(outcomes));
+    return new Outage(node, false, votes, List.copyOf(fenced), false, servers().follow(outcomes));
   }
 
   private GuestOutcome withoutHa(ObservedGuest guest) {
@@ -314,7 +314,7 @@ final class OutagePrediction {
       }
     }
     return new Outage(
-        null, quorate, "", List.of(), false, servers.follow(memory.check(outcomes, true)));
+        null, quorate, "", List.of(), false, servers().follow(memory.check(outcomes, true)));
   }
 
   /**
@@ -375,5 +375,10 @@ final class OutagePrediction {
 
   private static List<GuestOutcome> down(List<ObservedGuest> guests, Cause cause, String reason) {
     return guests.stream().map(guest -> GuestOutcome.down(guest, cause, reason)).toList();
+  }
+
+  private StorageServers servers() {
+    servers = servers == null ? new StorageServers(inventory) : servers;
+    return servers;
   }
 }

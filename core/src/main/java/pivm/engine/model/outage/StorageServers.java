@@ -25,8 +25,15 @@ final class StorageServers {
   StorageServers(Inventory inventory) {
     this.inventory = inventory;
     var dependencies = Dependencies.of(inventory);
+    List<String> hosts =
+        inventory.storages().values().stream()
+            .flatMap(storage -> dependencies.hostsOf(storage).stream())
+            .distinct()
+            .toList();
     for (ObservedGuest guest : inventory.guests().values()) {
-      if (guest.running() && !dependencies.servedBy(guest).isEmpty()) {
+      if (guest.running()
+          && hosts.stream().anyMatch(host -> dependencies.isHost(guest, host))
+          && !dependencies.servedBy(guest).isEmpty()) {
         users.put(guest.vmid(), dependencies.storageUsers(guest));
       }
     }

@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.NodeFailures;
+import pivm.engine.model.outage.StartCheck;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.prediction.PredictedState;
 
@@ -21,6 +22,7 @@ import pivm.engine.rails.prediction.PredictedState;
 final class ClusterState {
   private final Inventory inventory;
   private final Map<String, Map<Integer, List<Storage.Volume>>> backups = new HashMap<>();
+  private final Map<Integer, StartCheck> starts = new HashMap<>();
   private @Nullable NodeFailures failures;
   private @Nullable ClusterState settled;
 
@@ -50,6 +52,11 @@ final class ClusterState {
       settled = new ClusterState(state.inventory());
     }
     return settled;
+  }
+
+  /** Checks whether one of this state's guests can start on its node. */
+  StartCheck start(ObservedGuest guest) {
+    return starts.computeIfAbsent(guest.vmid(), _ -> StartCheck.on(inventory, guest, guest.node()));
   }
 
   NodeFailures failures() {

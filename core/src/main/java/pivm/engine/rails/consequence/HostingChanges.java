@@ -41,7 +41,7 @@ final class HostingChanges {
     if (was == null || will.template() || (!needsDiffer(was, will) && guest.sameHosting())) {
       return;
     }
-    StartCheck before = StartCheck.on(guest.before().inventory(), was, was.node());
+    StartCheck before = guest.before().start(was);
     StartCheck after = StartCheck.on(guest.after().inventory(), will, will.node());
     if (before.answer() != StartCheck.Answer.NO && after.answer() == StartCheck.Answer.NO) {
       guest.worse(

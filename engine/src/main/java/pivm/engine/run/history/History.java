@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.store.Store;
@@ -99,7 +100,16 @@ public final class History {
    * running.
    */
   public List<Run> unfinished() {
-    return store.journals().stream().map(this::read).filter(run -> run.ended() == null).toList();
+    return store.journals().stream().flatMap(this::ifUnfinished).toList();
+  }
+
+  /** Every plan asks this, so a journal whose last line ends the run isn't parsed any further. */
+  private Stream<Run> ifUnfinished(String name) {
+    String text = store.journal(name);
+    String last = text.substring(text.lastIndexOf('\n', text.length() - 2) + 1);
+    return parse(name, last).ended() != null
+        ? Stream.empty()
+        : Stream.of(parse(name, text)).filter(run -> run.ended() == null);
   }
 
   /**
@@ -110,8 +120,7 @@ public final class History {
   public List<String> openRestarts() {
     return newestFirst().stream()
         .limit(LATEST)
-        .map(this::read)
-        .filter(run -> run.ended() == null)
+        .flatMap(this::ifUnfinished)
         .flatMap(run -> run.openRestarts().stream())
         .map(one ->
             "container "
