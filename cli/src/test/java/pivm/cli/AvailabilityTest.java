@@ -296,4 +296,68 @@ final class AvailabilityTest extends CollectionsFixture {
     applied(imported);
     assertThat(imported.err()).contains("CPU models: this version of Proxmox has no API");
   }
+
+  private static String stopped(int vmid, String fields) {
+    return "{%s, 'storage': 'local-zfs:1', 'node': 'pve-1', 'state': 'stopped'%s}"
+        .formatted(NEW_GUEST.replace("300", "" + vmid).replace("web", "web" + vmid), fields);
+  }
+
+  @Test
+  void aRuleWaitsForTheChangeThatEndsItsConflict() throws IOException {
+    String ha = ", 'ha': {'state': 'stopped'}";
+    guests(stopped(300, ha) + "," + stopped(301, ha));
+    String rules =
+        "{'id': 'apart', 'type': 'resource-affinity', 'affinity': 'negative', 'resources': 'ct:300,ct:301', 'disable': %s},"
+            + "{'id': 'one', 'type': 'node-affinity', 'resources': 'ct:300', 'nodes': 'pve-1'},"
+            + "{'id': 'two', 'type': 'node-affinity', 'resources': 'ct:301', 'nodes': '%s'}";
+    declare("ha-rules", rules.formatted(true, "pve-1"));
+    applied(here().confirmed("apply", "--yes"));
+
+    declare("ha-rules", rules.formatted(false, "pve-2"));
+    applied(here().confirmed("apply", "--yes"));
+
+    pivm("guest", "set", "301", "state=absent");
+    here().confirmed("apply", "--yes");
+    assertThat(pivm("plan")).contains("HA ignores it", "at least two guests");
+  }
+
+  @Test
+  void anUndoThatRevertsAGuestsEntryLeavesNothingInItsRule() throws IOException {
+    String ha = ", 'ha': {'state': 'stopped', 'rules': ['home']}";
+    declare("ha-rules", "{'id': 'home', 'type': 'node-affinity', 'nodes': 'pve-1'}");
+    guests(stopped(300, ha) + "," + stopped(301, ""));
+    applied(here().confirmed("apply", "--yes"));
+    guests(stopped(300, ha) + "," + stopped(301, ha));
+    applied(here().confirmed("apply", "--yes"));
+
+    InProcess.Result undo = here().confirmed("undo", "--yes");
+
+    applied(undo);
+    assertThat(undo.toString()).doesNotContain("be undone");
+    assertThat(members("home")).isEqualTo("ct:300");
+  }
+
+  @Test
+  void aGuestIsDestroyedWithItsReplicaIfItsEntrySaysSo() throws IOException {
+    guests(vm(102, "'state': 'absent', 'replicate': null"));
+    assertThat(pivm("plan"))
+        .contains("Delete the replica on pve-1")
+        .doesNotContain("replica stays");
+    applied(here().confirmed("apply", "--yes"));
+  }
+
+  @Test
+  void aMappingThatIsWrittenAsAHostGetsTheRightForm() throws IOException {
+    guests(vm(104, "'options': {'usb0': 'host=stick'}"));
+    assertThat(pivm("validate")).contains("write mapping=stick");
+  }
+
+  @Test
+  void anUndoRemovesANewRuleWithItsNewGuest() throws IOException {
+    declare("ha-rules", "{'id': 'home', 'type': 'node-affinity', 'nodes': 'pve-1'}");
+    guests(stopped(300, ", 'ha': {'state': 'stopped', 'rules': ['home']}"));
+    applied(here().confirmed("apply", "--yes"));
+
+    applied(here().confirmed("undo", "--yes"));
+  }
 }

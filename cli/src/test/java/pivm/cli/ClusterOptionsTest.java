@@ -206,4 +206,56 @@ class ClusterOptionsTest extends CollectionsFixture {
     assertThat(old.run("plan", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DONE);
     assertThat(old.run("import", "notifications").exit()).isEqualTo(ExitCode.PARTLY_DONE);
   }
+
+  @Test
+  void aConfirmationOutlastsTheChangesThatRunWithoutIt() throws IOException {
+    notifications(CHAT, "{'id': 'default-matcher', 'target': 'chat'}");
+    applied(here().run("apply", "--yes"));
+
+    notifications(
+        "{'id': 'chat', 'state': 'absent'}", "{'id': 'default-matcher', 'target': 'mail-to-root'}");
+    applied(here().confirmed("apply", "--yes"));
+  }
+
+  @Test
+  void puttingASecretIntoAWebhookNeedsApproval() throws IOException {
+    String key = "'X-Key: {{ secrets.key }}'";
+    notifications(CHAT.replace("'X-A: b'", key + ", 'secret': {'key': {'secret': 'env:NAS'}}"), "");
+    applied(here().run("apply", "--yes"));
+
+    for (String field :
+        List.of(
+            "'body': '{{ secrets.key }}'",
+            "'body': '{{json this}}'",
+            "'header': 'Title: {{ escape secrets.[key] }}'")) {
+      notifications("{'id': 'chat', " + field + "}", "");
+      assertThat(pivm("plan")).contains("needs approval", "its secrets into its");
+    }
+    notifications(
+        "{'id': 'chat', 'body': '{{ title }} has no secrets. {{ fields.type }}', 'header': ['X-A: b', "
+            + key
+            + "]}",
+        "");
+    applied(here().run("apply", "--yes"));
+  }
+
+  @Test
+  void aPlanShowsLongValuesAndRegroupedItems() throws IOException {
+    declare("datacenter-options", "{'keyboard': 'de'}");
+    pivm("datacenter-options", "set", "keyboard=null");
+    assertThat(pivm("plan")).contains("1 set of datacenter options is in sync");
+    notifications("", "{'id': 'mm', 'mode': 'any', 'match-severity': ['error', 'warning']}");
+    applied(here().run("apply", "--yes"));
+
+    notifications("", "{'id': 'mm', 'match-severity': 'error,warning'}");
+    declare("datacenter-options", "{'migration': 'secure,network=192.0.2.0/24'}");
+    assertThat(pivm("plan")).contains("error | warning", "network=192.0.2.0/24");
+  }
+
+  @Test
+  void aHostsEntryIsFoundUnderAnySpellingOfItsAddress() throws IOException {
+    declare("hosts-entries", "{'id': 'pve-1/fe00::0', 'names': 'a'}");
+    assertThat(pivm("hosts-entry", "set", "pve-1/fe00::0", "names=b")).contains("Edited");
+    applied(here().run("apply", "--yes"));
+  }
 }

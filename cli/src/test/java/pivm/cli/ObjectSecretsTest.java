@@ -220,4 +220,14 @@ class ObjectSecretsTest extends CollectionsFixture {
     applied(here().run("apply", "--yes"));
     assertThat(password()).isEqualTo("hunter2");
   }
+
+  @Test
+  void aGeneratedKeyComesWithTheAdviceToKeepIt() throws IOException {
+    assertThat(pivm("storage", "add", "far", "encryption-key=autogen")).contains("key create");
+    secret("autogen");
+    declare(
+        "storages",
+        "{'id': 'far', 'type': 'pbs', 'server': 'a', 'datastore': 'b', 'encryption-key': {'secret': 'file:secret'}}");
+    assertThat(pivm("plan")).contains("a copy of /etc/pve/priv/storage/far.enc");
+  }
 }

@@ -274,4 +274,18 @@ class SdnTest extends CollectionsFixture {
             + "'}");
     assertThat(pivm("plan", "--commands")).contains("AB:AB").doesNotContain("ab:ab", "reloads");
   }
+
+  @Test
+  void aPlanPointsOutAGatewayInADhcpRange() {
+    pivm("sdn-zone", "add", "own", "type=simple", "ipam=pve", "dhcp=dnsmasq");
+    pivm("sdn-vnet", "add", "net", "zone=own");
+    pivm(
+        "sdn-subnet",
+        "add",
+        "net/192.0.2.0/24",
+        "gateway=192.0.2.1",
+        "dhcp-range=start-address=192.0.2.1,end-address=192.0.2.9");
+
+    assertThat(pivm("plan")).contains("contains the gateway 192.0.2.1");
+  }
 }

@@ -110,8 +110,10 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
                     + " is a secret; write "
                     + word[0]
                     + "=env:NAME, file:PATH or systemd:NAME. Nothing was changed.",
-                "To store it encrypted: pivm secret encrypt "
-                    + new ObjectSecret(kind.entry(), asked.id(), word[0])),
+                field.equals("encryption-key=autogen")
+                    ? "To create a key that you can keep: proxmox-backup-client key create FILE --kdf none"
+                    : "To store it encrypted: pivm secret encrypt "
+                        + new ObjectSecret(kind.entry(), asked.id(), word[0])),
             null);
       }
       secrets.add(

@@ -31,7 +31,7 @@ import pivm.engine.model.plan.Step;
  * @param issued the time of the question
  * @param loss determines how strictly the answer is checked
  * @param earlier the content as {@link EarlierFingerprints} computes it, to recognize the answers
- *     that earlier releases stored
+ *     that earlier releases stored; a further form of it may follow after a space
  */
 public record Question(
     String id,
@@ -252,12 +252,12 @@ public record Question(
 
   /** True if the given question asks for the same actions and losses as this stored one. */
   boolean sameContent(Question asked) {
+    boolean same =
+        content.equals(asked.content) || (" " + asked.earlier + " ").contains(" " + content + " ");
     if (Fingerprint.isCurrent(content)) {
-      return content.equals(asked.content);
+      return same;
     }
     // Earlier releases recorded the losses only in words.
-    return (content.equals(asked.content) || content.equals(asked.earlier))
-        && subject.equals(asked.subject)
-        && question.equals(asked.question);
+    return same && subject.equals(asked.subject) && question.equals(asked.question);
   }
 }

@@ -29,7 +29,8 @@ public final class ValueText {
     List<String> words = new ArrayList<>();
     for (FieldChange field : inOrder(change)) {
       if (isShown(change, field)) {
-        words.add(LineWrapper.tied(words(change, field)));
+        String text = words(change, field);
+        words.add(isOfCluster(change) && text.length() > LONGEST ? text : LineWrapper.tied(text));
       }
     }
     return String.join(", ", words);
@@ -49,6 +50,11 @@ public final class ValueText {
                       && inFull(field).length() > LONGEST;
             })
         .toList();
+  }
+
+  /** No other view of a plan in the terminal has the values of such a change. */
+  private static boolean isOfCluster(Change change) {
+    return change.vmid() == null && change.node() == null;
   }
 
   private static String inFull(FieldChange field) {
@@ -102,7 +108,7 @@ public final class ValueText {
       return "to " + to;
     }
     String words = inFull(field);
-    return words.length() <= (field.isLongText() ? 2 * LONGEST : LONGEST)
+    return words.length() <= (field.isLongText() || isOfCluster(change) ? 2 * LONGEST : LONGEST)
         ? words
         : field.path() + (to == null ? " removed" : " changes");
   }

@@ -24,7 +24,7 @@ class SettingValuesTest {
           node-dns | 'id': '*', 'search': 'a.example b.example' | one domain
           node-dns | 'id': '*', 'dns1': null, 'dns2': '::1' | renumber
           node-dns | 'id': '*', 'dns1': '0::1', 'dns2': '::1' | same as dns1
-          hosts-entries | 'id': '*/FD00:0::1', 'names': 'a' | as fd00::1
+          hosts-entries | 'id': '*/FD00:0::1', 'names': 'a'}, {'id': '*/fd00::1', 'names': 'a' | declared twice
           hosts-entries | 'id': '*/10.0.0.1', 'names': 'a_b' | not a host name
           package-sources | 'id': '*/test', 'state': 'absent' | can't remove a source
           notification-targets | 'id': 'mail-to-root', 'state': 'absent' | built-in

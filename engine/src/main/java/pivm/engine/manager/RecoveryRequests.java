@@ -221,17 +221,25 @@ record RecoveryRequests(
                             new RunOptions(changes.wentOneByOne(), false), all, then)
                         .in(undone.get().plan());
                   };
-              var collectionsUndo =
-                  CollectionsUndo.of(
-                      changes.objects(),
-                      guests,
-                      inventory,
-                      new CollectionReading(parts.context().proxmox(), inventory)
-                          .trusting(ConfiguredEndpoints.trusted(workspace)),
-                      row -> declared.of(ResourceKinds.of(row)),
-                      all);
-              objects.set(collectionsUndo);
-              return collectionsUndo.plan();
+              var reading =
+                  new CollectionReading(parts.context().proxmox(), inventory)
+                      .trusting(ConfiguredEndpoints.trusted(workspace));
+              Function<List<EntryEdit>, CollectionsUndo> undo =
+                  edits ->
+                      CollectionsUndo.of(
+                          changes.objects(),
+                          guests,
+                          edits,
+                          inventory,
+                          reading,
+                          row -> declared.of(ResourceKinds.of(row)),
+                          all);
+              objects.set(undo.apply(List.of()));
+              // The edits to the guests' entries are only known now, and may release objects.
+              if (!objects.get().remains().isEmpty() && !undone.get().edits().isEmpty()) {
+                objects.set(undo.apply(undone.get().edits()));
+              }
+              return objects.get().plan();
             });
     UndoPlanner.Result result = undone.get();
     List<UndoRemainder> remains = new ArrayList<>(result.remains());

@@ -47,6 +47,15 @@ public final class ValueCheck {
         continue;
       }
       String problem = problem(part.constraint(), value);
+      if (problem != null
+          && part.name().equals("host")
+          && key.parts().containsKey("mapping")
+          && value.matches("[A-Za-z][\\w-]*")) {
+        return "part 'host' is '"
+            + value
+            + "', which is not the address of a device; for a mapping, write mapping="
+            + value;
+      }
       if (problem != null) {
         return "part '" + part.name() + "' " + problem;
       }

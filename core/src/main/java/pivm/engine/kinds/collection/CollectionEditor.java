@@ -90,7 +90,10 @@ public final class CollectionEditor {
     return edited.text();
   }
 
-  /** An empty value becomes null, which declares that the field must not be set. */
+  /**
+   * An empty value becomes null, which declares that the field must not be set. So does the word
+   * null, unless the field accepts it as text.
+   */
   private static Json value(ClusterCollection row, String name, String value) {
     if (name.equals(STATE)) {
       if (row.isPermanent()) {
@@ -110,7 +113,9 @@ public final class CollectionEditor {
               + " is not a field here"
               + NearestName.hint(name, List.copyOf(row.fields().keySet())));
     }
-    if (value.isEmpty()) {
+    if (value.isEmpty()
+        || (value.equals("null")
+            && (field.form() == CollectionField.Form.FLAG || field.problem(value) != null))) {
       return Json.Null.NULL;
     }
     if (field.form() == CollectionField.Form.FLAG) {

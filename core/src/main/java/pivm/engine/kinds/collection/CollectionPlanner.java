@@ -1,8 +1,10 @@
 package pivm.engine.kinds.collection;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -263,28 +265,36 @@ public final class CollectionPlanner implements KindPlanner {
     ObjectFacts now = new ObjectFacts(row, reader, inventory, others).having(seen);
     List<Change> changes = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
-    List<Obstacle> obstacles = new ArrayList<>();
     ObjectFacts then = new ObjectFacts(row, reader, inventory, others).having(seen);
     List<ObjectDifference> differences = differences(now);
     List<String> uncommittable =
         differences.isEmpty() || !commit.covers(row) ? List.of() : commit.obstacles(reader);
-    for (ObjectDifference difference : differences) {
+    var waiting = new ArrayDeque<>(differences);
+    var blocked = new LinkedHashMap<ObjectDifference, Obstacle>();
+    while (!waiting.isEmpty()) {
+      ObjectDifference difference = waiting.remove();
       ObjectReview review = ObjectReview.of(row, difference, then);
       keepIds(difference, then, review);
       uncommittable.forEach(review::block);
       if (!review.obstacles().isEmpty()) {
-        obstacles.add(
+        blocked.put(
+            difference,
             new Obstacle(row.asSubject(difference.id()), describeObstacle(difference, review)));
         continue;
       }
-      if (!review.equals(ObjectReview.of(row, difference, now))) {
+      if (blocked.remove(difference) != null
+          || !review.equals(ObjectReview.of(row, difference, now))) {
         // The review assumes that the earlier changes to this collection have been made.
         steps.forEach(earlier -> review.after().add(earlier.id()));
       }
       steps.add(step(difference, review, then));
       changes.add(change(difference, changes.isEmpty() ? commitNotes(now) : List.of()));
       then.assume(difference);
+      if (row.rules().waitsForRoom()) {
+        blocked.keySet().stream().filter(one -> !waiting.contains(one)).forEach(waiting::add);
+      }
     }
+    List<Obstacle> obstacles = new ArrayList<>(blocked.values());
     if (!fields.hasAll(kind())) {
       addManualChanges(changes, now);
     }
@@ -308,8 +318,17 @@ public final class CollectionPlanner implements KindPlanner {
                               + row.manifest()
                               + "; to add it, run pivm import --all"))));
     }
-    return new Fragment(
-        changes, steps, obstacles, List.of(), unknown(now), new TreeMap<>(), List.of());
+    List<UnreadPart> unknown = unknown(now);
+    row.rules()
+        .ignored(then)
+        .forEach((id, reason) -> {
+          if (fields.hasAll(kind())
+              && declared.objects().containsKey(id)
+              && differences.stream().noneMatch(one -> one.id().equals(id))) {
+            unknown.add(new UnreadPart(row.asSubject(id), reason));
+          }
+        });
+    return new Fragment(changes, steps, obstacles, List.of(), unknown, new TreeMap<>(), List.of());
   }
 
   /** Returns the guests whose requirements this plan has to meet. */
@@ -464,18 +483,20 @@ public final class CollectionPlanner implements KindPlanner {
               case Setting.Secret(SecretReference reference) -> "(" + reference.shown() + ")";
               case Setting.Unset _ -> null;
             };
-        fields.add(
-            new FieldChange(
-                field.name(),
-                field.shown(
-                    difference
-                        .before()
-                        .getOrDefault(
-                            field.name(),
-                            difference.action() == ChangeAction.CREATE ? "" : field.unset())),
-                to,
-                ChangeEffect.NONE,
-                ""));
+        String before =
+            difference
+                .before()
+                .getOrDefault(
+                    field.name(), difference.action() == ChangeAction.CREATE ? "" : field.unset());
+        String from = field.shown(before);
+        if (field.form() == CollectionField.Form.LINES
+            && Objects.equals(from, to)
+            && setting instanceof Setting.Value(String text)) {
+          // Only the division into items differs.
+          from = before.replace("\n", CollectionEditor.NEXT_LINE);
+          to = text.replace("\n", CollectionEditor.NEXT_LINE);
+        }
+        fields.add(new FieldChange(field.name(), from, to, ChangeEffect.NONE, ""));
       }
     }
     DesiredObject entry = declared.objects().get(difference.id());

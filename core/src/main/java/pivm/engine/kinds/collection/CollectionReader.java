@@ -147,7 +147,8 @@ public final class CollectionReader {
 
   private void entry(JsonTree.Obj entry, SchemaFields fields, SortedMap<String, Setting> defaults) {
     var reader = new FieldReader(found, fields, "");
-    String id = row.isOnly() ? ObjectKind.ONLY : reader.text(entry.find("id"));
+    String written = row.isOnly() ? ObjectKind.ONLY : reader.text(entry.find("id"));
+    String id = written == null ? null : row.rules().normalId(written);
     found.setSubject(id == null ? Subject.plain("") : row.asSubject(id));
     Map<String, JsonTree.Member> members = check.read(entry, fields, "");
     var settings = new TreeMap<>(defaults);

@@ -14,6 +14,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
@@ -218,5 +219,28 @@ public interface CollectionRules {
   /** True if a guest's step has to wait for a change, which may be a removal. */
   default boolean precedes(ObjectDifference change, Operation other, Inventory inventory) {
     return false;
+  }
+
+  /**
+   * True if a blocked change is reviewed again after the collection's other changes, which may end
+   * its conflict.
+   */
+  default boolean waitsForRoom() {
+    return false;
+  }
+
+  /** Returns a reason for each object that exists, but that Proxmox ignores. */
+  default Map<String, String> ignored(ObjectFacts facts) {
+    return Map.of();
+  }
+
+  /** True if a guest's entry says nothing about the collection after an undo's edit. */
+  default boolean isWithdrawnBy(EntryEdit edit) {
+    return false;
+  }
+
+  /** Returns the id under which Proxmox lists the object that an entry names. */
+  default String normalId(String id) {
+    return id;
   }
 }

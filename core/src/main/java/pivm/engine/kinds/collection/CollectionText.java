@@ -98,7 +98,7 @@ final class CollectionText {
     JsonTree.Member member = top().find(row.list());
     if (member != null && member.value() instanceof JsonTree.Arr list) {
       for (JsonTree element : list.elements()) {
-        if (element instanceof JsonTree.Obj entry && id.equals(id(entry))) {
+        if (element instanceof JsonTree.Obj entry && row.rules().normalId(id).equals(id(entry))) {
           return entry;
         }
       }
@@ -115,8 +115,9 @@ final class CollectionText {
     throw new IllegalArgumentException(row.manifest() + " has no list " + row.list());
   }
 
-  private static @Nullable String id(JsonTree.Obj entry) {
+  private @Nullable String id(JsonTree.Obj entry) {
     JsonTree.Member id = entry.find("id");
-    return id == null ? null : id.value().scalar();
+    String written = id == null ? null : id.value().scalar();
+    return written == null ? null : row.rules().normalId(written);
   }
 }

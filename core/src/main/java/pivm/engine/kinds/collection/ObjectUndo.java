@@ -4,8 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -47,7 +50,7 @@ public final class ObjectUndo {
     } else if (now == null) {
       remain("it has been removed since the run", "");
     } else {
-      change(now, named);
+      change(now, guests);
     }
     if (planned && row.rules().isDeclaredByGuest(done.id(), guests)) {
       edits.clear();
@@ -128,8 +131,11 @@ public final class ObjectUndo {
     return true;
   }
 
-  private void change(Json.Obj object, boolean named) {
+  private void change(Json.Obj object, DesiredState guests) {
     SortedMap<String, String> now = row.values(object);
+    var former = new TreeMap<String, Setting>();
+    done.values().forEach(one -> former.put(one.path(), setting(one.from())));
+    Map<String, String> problems = EntryCheck.problems(row, done.id(), former, now);
     // Declaring one field can clear others. For example, setting "all" on a backup job clears its
     // "vmid".
     List<String> displaced = new ArrayList<>();
@@ -152,7 +158,12 @@ public final class ObjectUndo {
             "declare the field and the secret again, then run: pivm apply " + row.word());
         continue;
       }
-      String problem = one.from() == null ? null : row.field(name).problem(one.from());
+      String problem =
+          one.from() == null
+              ? null
+              : problems.containsKey(name)
+                  ? problems.get(name)
+                  : row.field(name).problem(one.from());
       if (problem != null) {
         remain(name + " is not reverted, because its previous value " + problem, "");
         continue;
@@ -163,10 +174,15 @@ public final class ObjectUndo {
       if (declared != null
           && ObjectDifference.isMet(row.field(name), declared, value(name, one.to()))) {
         edits.add(name + "=" + Objects.requireNonNullElse(one.from(), ""));
-      } else if (named && row.field(name).listsGuests()) {
+      } else if (row.field(name).listsGuests() && isStillNamed(one, guests)) {
         remain(
             name + " is reverted, but guest entries still refer to it",
             "edit the guests' entries, or the next apply will add the guests back");
+      } else if (row.field(name).listsGuests() && declared instanceof Setting.Value(String list)) {
+        SortedSet<String> members = CollectionField.words(list);
+        if (members.removeAll(added(one))) {
+          edits.add(name + "=" + CollectionField.set(members));
+        }
       } else if (declared == null && one.to() == null) {
         displaced.add(name + "=" + one.from());
       }
@@ -178,6 +194,22 @@ public final class ObjectUndo {
     if (!edits.isEmpty()) {
       edits.addAll(displaced);
     }
+  }
+
+  private static Set<String> added(FieldChange members) {
+    Set<String> added = CollectionField.words(members.to());
+    added.removeAll(CollectionField.words(members.from()));
+    return added;
+  }
+
+  /** If the run only added guests, the entries of the other members don't matter. */
+  private boolean isStillNamed(FieldChange members, DesiredState guests) {
+    var vmids = new TreeSet<Integer>();
+    if (CollectionField.words(members.to()).containsAll(CollectionField.words(members.from()))) {
+      added(members)
+          .forEach(one -> vmids.add(Integer.valueOf(one.substring(one.indexOf(':') + 1))));
+    }
+    return row.rules().isNamed(done.id(), guests.only(vmids));
   }
 
   private boolean has(Map<String, String> values, String name, @Nullable String value) {

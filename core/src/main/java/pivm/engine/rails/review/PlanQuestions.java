@@ -224,7 +224,17 @@ final class PlanQuestions {
       @Nullable QuestionBinding binding,
       List<DestructiveAction> losses,
       Question.Loss loss) {
-    ShownContent shown = ShownContent.of(plan, steps, inserted);
+    ShownContent whole = ShownContent.of(plan, steps, inserted);
+    ShownContent shown = whole.withoutOtherObjects(steps);
+    String earlier = EarlierFingerprints.ofQuestion(whole.steps(), whole.changes());
+    if (shown.steps().size() < whole.steps().size()) {
+      // Stored answers may also cover the other objects.
+      earlier +=
+          " "
+              + Fingerprint.ofQuestion(whole.steps(), whole.changes(), losses)
+                  .and(guests(whole.steps()))
+                  .text();
+    }
     Fingerprint content = Fingerprint.ofQuestion(shown.steps(), shown.changes(), losses);
     if (binding == null) {
       content = content.and(guests(shown.steps()));
@@ -244,7 +254,7 @@ final class PlanQuestions {
             content.text(),
             request.now(),
             loss,
-            EarlierFingerprints.ofQuestion(shown.steps(), shown.changes()),
+            earlier,
             new Question.Target(subject, action, guests))
         .withIdFor(plan.id());
   }

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import pivm.engine.model.operation.DrainOperation;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Plan;
@@ -39,6 +40,25 @@ record ShownContent(List<Step> steps, List<Change> changes) {
         plan.changes().stream()
             .filter(change -> askedSteps.stream().anyMatch(step -> concerns(change, step)))
             .toList());
+  }
+
+  /**
+   * Leaves out the writes to other objects of the cluster's configuration. They may run while the
+   * question is still open, which must not invalidate its answer.
+   */
+  ShownContent withoutOtherObjects(Collection<String> asked) {
+    List<Step> own = steps.stream().filter(step -> asked.contains(step.id())).toList();
+    return own.stream().allMatch(ShownContent::writesObject)
+        ? new ShownContent(
+            steps.stream()
+                .filter(step -> asked.contains(step.id()) || !writesObject(step))
+                .toList(),
+            changes)
+        : this;
+  }
+
+  private static boolean writesObject(Step step) {
+    return step.operation() instanceof ObjectOperation;
   }
 
   private static boolean sameObject(Step one, Step other) {

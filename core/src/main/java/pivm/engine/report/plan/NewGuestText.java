@@ -108,11 +108,15 @@ record NewGuestText(String storage, List<Card> cards) {
       return "uses " + volume;
     }
     String size = parts.getOrDefault("size", place.length == 2 ? place[1] : "0");
-    String amount =
-        Size.isSize(size) && !size.equals("0") ? SizeText.of(Size.parse(size)) + " " : "";
+    String amount = Size.isSize(size) && !size.equals("0") ? rounded(Size.parse(size)) + " " : "";
     return amount.isEmpty() && volume.isEmpty()
         ? ""
         : amount + "disk" + (volume.isEmpty() ? "" : " on " + place[0]);
+  }
+
+  /** No disk gets the fraction of a KiB that a size such as 0.1 GiB has. */
+  private static String rounded(long bytes) {
+    return SizeText.of(bytes % Size.KIB == 0 ? bytes : bytes - bytes % Size.MIB);
   }
 
   private static Card card(Map<String, String> parts) {

@@ -203,7 +203,10 @@ final class PlanWords {
         .byKind()
         .forEach((kind, count) -> {
           if (count > 0) {
-            parts.add(CountedNouns.of(count, kind.noun()));
+            parts.add(
+                kind.noun().endsWith("options")
+                    ? CountedNouns.of(count, "set") + " of " + kind.noun()
+                    : CountedNouns.of(count, kind.noun()));
           }
         });
     return coverage.declared() == 1

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionPlanner;
 import pivm.engine.kinds.collection.DesiredObject;
@@ -23,6 +25,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Place;
+import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Coverage;
@@ -49,10 +52,12 @@ public record CollectionsUndo(
    *
    * @param guests plans the undo for the guests; that undo may move guests into or out of a pool or
    *     storage
+   * @param guestEdits the undo's edits to the guests' entries
    */
   public static CollectionsUndo of(
       List<ObjectRunChanges> done,
       Function<Inventory, Plan> guests,
+      List<EntryEdit> guestEdits,
       Inventory inventory,
       ObjectReader reading,
       Function<ClusterCollection, DesiredObjects> declared,
@@ -66,6 +71,14 @@ public record CollectionsUndo(
       if (own.isEmpty()) {
         continue;
       }
+      Set<Integer> withdrawn =
+          guestEdits.stream()
+              .filter(row.rules()::isWithdrawnBy)
+              .map(EntryEdit::vmid)
+              .collect(Collectors.toSet());
+      var naming =
+          new DesiredState(
+              entries.guests().stream().filter(one -> !withdrawn.contains(one.vmid())).toList());
       FoundObjects found = reading.objects(row);
       var wanted = new TreeMap<String, DesiredObject>();
       List<ManifestChange.SetObject> ownEdits = new ArrayList<>();
@@ -83,7 +96,7 @@ public record CollectionsUndo(
               new DesiredObject(new Place(row.manifest(), 1, 1), one.id(), false, new TreeMap<>()));
           continue;
         }
-        var undo = new ObjectUndo(one, found.objects().get(one.id()), declared.apply(row), entries);
+        var undo = new ObjectUndo(one, found.objects().get(one.id()), declared.apply(row), naming);
         remains.addAll(undo.remains());
         Optional.ofNullable(undo.wanted()).ifPresent(object -> wanted.put(object.id(), object));
         Optional.ofNullable(undo.edit()).ifPresent(ownEdits::add);

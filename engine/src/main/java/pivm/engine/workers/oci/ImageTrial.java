@@ -17,12 +17,19 @@ import pivm.proxmox.command.NodeShell;
 
 /** Finds out whether a container works with its root disk. */
 record ImageTrial(ImageContainer container, NodeShell nodes, Duration steady) {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
   /** Starts the container, and returns what is wrong with it; null if nothing is. */
   @Nullable String fault(@Nullable GuestHealth health) {
+    String fault = startFault();
+    return fault == null ? healthFault(health) : fault;
+  }
+
+  private @Nullable String startFault() {
     WorkContext context = container.context();
     TaskEnd start =
         context.run(new Operation.Start(GuestType.LXC, container.vmid()), container.node());
-    if (!start.ok()) {
+    if (!start.ok() && !container.running()) {
       return "it didn't start: " + start.exitStatus();
     }
     // HA restarts a container that ends, which only shows in its uptime.
@@ -36,15 +43,16 @@ record ImageTrial(ImageContainer container, NodeShell nodes, Duration steady) {
             },
             up ->
                 up && uptime.get() < steady.toSeconds() ? "checking that it stays running" : null);
-    if (!stayed) {
-      return "it stopped right after its start";
-    }
+    return stayed ? null : "it stopped right after its start";
+  }
+
+  private @Nullable String healthFault(@Nullable GuestHealth health) {
     if (health == null) {
       return null;
     }
     HealthDiagnosis found = diagnosis(health, health.within());
     if (!found.works() && !found.fails()) {
-      context.remark("its health can't be checked: " + found.reason());
+      container.context().remark("its health can't be checked: " + found.reason());
     }
     return found.fails() ? "it failed its health check: " + found.reason() : null;
   }
@@ -55,12 +63,11 @@ record ImageTrial(ImageContainer container, NodeShell nodes, Duration steady) {
    * src/PVE/LXC.pm {@code vm_start}).
    */
   @Nullable String faultAfterReturn(@Nullable GuestHealth health) {
-    WorkContext context = container.context();
-    var start = new Operation.Start(GuestType.LXC, container.vmid());
-    for (int tries = 0; tries < 2 && !context.run(start, container.node()).ok(); tries++) {
-      context.pause(Duration.ofSeconds(5));
-    }
-    return fault(health);
+    String fault =
+        container
+            .context()
+            .await(Wait.upTo(PATIENCE).every(Duration.ofSeconds(5)), this::startFault);
+    return fault == null ? healthFault(health) : fault;
   }
 
   HealthDiagnosis diagnosis(GuestHealth health, Duration within) {

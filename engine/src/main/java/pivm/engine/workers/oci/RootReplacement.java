@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.IntSupplier;
@@ -116,7 +117,7 @@ final class RootReplacement {
       WorkEnd end = finish();
       if (!restarts && work.runs() && progress.exchange() == null) {
         // The plan may have shut it down, and its own start is skipped after a failure.
-        context.run(new Operation.Start(GuestType.LXC, work.vmid()), container.node());
+        Optional.ofNullable(trial.faultAfterReturn(null)).ifPresent(context::remark);
       }
       return end;
     } catch (ProxmoxException error) {
@@ -314,7 +315,11 @@ final class RootReplacement {
                 new Operation.Shutdown(GuestType.LXC, work.vmid(), work.shutdownSeconds()),
                 container.node())
             .ok()) {
-      container.run(new Operation.Stop(GuestType.LXC, work.vmid()));
+      TaskEnd stop = context.run(new Operation.Stop(GuestType.LXC, work.vmid()), container.node());
+      // Both calls fail if the container has ended by itself in the meantime.
+      if (!stop.ok() && container.running()) {
+        throw ImageContainer.failure(stop.exitStatus());
+      }
     }
   }
 

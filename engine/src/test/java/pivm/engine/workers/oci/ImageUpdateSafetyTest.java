@@ -23,6 +23,8 @@ import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 import pivm.proxmox.ApiCall;
 import pivm.simulator.LocalRegistry;
+import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.state.ApiError;
 
 /** Updates of a container's image next to other changes, people and machines. */
 class ImageUpdateSafetyTest {
@@ -242,6 +244,20 @@ class ImageUpdateSafetyTest {
           }
         };
     assertThat(world.apply().toString()).contains("it keeps the image that it had");
+    assertThat(world.running()).isTrue();
+  }
+
+  @Test
+  void aTakeBackRepeatsTheStartUntilTheOldImageRuns() throws InterruptedException {
+    world.push("2", "/two", "");
+    var starts = new AtomicInteger();
+    world.cluster.intercept((request, answer) ->
+        request.path().endsWith("/status/start") && starts.incrementAndGet() <= 6
+            ? SimResponse.error(ApiError.die("unable to get PID for CT 210 (not running?)"))
+            : answer.apply(request));
+
+    assertThat(world.apply().toString()).contains("taken back", "it keeps the image that it had");
+    assertThat(world.config()).containsEntry("entrypoint", "/one");
     assertThat(world.running()).isTrue();
   }
 }

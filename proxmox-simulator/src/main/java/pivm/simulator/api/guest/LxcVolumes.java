@@ -36,7 +36,7 @@ public final class LxcVolumes {
       return drive.with("size", Sizes.format(volume.size())).print();
     }
     var storage = cluster.storages().enabled(id, node);
-    long size = drive.requestedBytes();
+    long size = drive.requestedBytes() / Sizes.MIB * Sizes.MIB;
     var volume = cluster.storages().allocate(storage, node, Kind.LXC, vmid, null, size);
     if (task != null) {
       task.log(Storages.creationLine(storage, volume));

@@ -27,6 +27,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
@@ -155,6 +156,32 @@ final class AffinityRules implements CollectionRules {
   }
 
   @Override
+  public boolean waitsForRoom() {
+    return true;
+  }
+
+  @Override
+  public Map<String, String> ignored(ObjectFacts facts) {
+    SortedMap<String, String> reasons =
+        HaConflicts.of(rules(facts), facts.inventory().nodes().size());
+    reasons.replaceAll(
+        (_, reason) -> "HA ignores it: " + reason + "; change, disable or remove it");
+    return reasons;
+  }
+
+  private static SortedMap<String, HaRule> rules(ObjectFacts facts) {
+    var rules = new TreeMap<String, HaRule>();
+    facts.objects().forEach((id, values) -> rules.put(id, rule(values)));
+    return rules;
+  }
+
+  @Override
+  public boolean isWithdrawnBy(EntryEdit edit) {
+    return edit.path().isEmpty()
+        || (edit.path().equals(List.of("ha")) && !(edit.value() instanceof Json.Obj));
+  }
+
+  @Override
   public boolean precedes(ObjectDifference change, Operation other, Inventory inventory) {
     return (other instanceof Operation.RemoveHa || other instanceof Operation.Destroy)
         && rule(change.before()).services().stream()
@@ -193,12 +220,15 @@ final class AffinityRules implements CollectionRules {
           .filter(node -> inventory.node(node) == null)
           .forEach(node -> review.block("there is no node " + node));
     }
-    var rules = new TreeMap<String, HaRule>();
-    facts.objects().forEach((id, values) -> rules.put(id, rule(values)));
+    SortedMap<String, HaRule> rules = rules(facts);
     rules.put(change.id(), rule);
     String conflict = HaConflicts.of(rules, inventory.nodes().size()).get(change.id());
     if (conflict != null) {
-      review.block(conflict);
+      review.block(
+          conflict
+              + (HaConflicts.between(rules).containsKey(change.id())
+                  ? "; Proxmox checks each change on its own, so change or disable one of them first"
+                  : ""));
     }
   }
 

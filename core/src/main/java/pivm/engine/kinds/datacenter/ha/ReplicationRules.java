@@ -21,6 +21,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.GuestReplication;
+import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.ChangeAction;
@@ -36,8 +37,8 @@ import pivm.proxmox.config.GuestConfig;
 final class ReplicationRules implements CollectionRules {
   private static boolean declares(@Nullable DesiredGuest guest) {
     return guest != null
-        && guest.power() != DesiredGuest.Power.ABSENT
-        && guest.replication().declared();
+        && guest.replication().declared()
+        && (guest.power() != DesiredGuest.Power.ABSENT || guest.replication().nodes().isEmpty());
   }
 
   @Override
@@ -48,6 +49,11 @@ final class ReplicationRules implements CollectionRules {
   @Override
   public boolean isDeclaredByGuest(String id, DesiredState guests) {
     return declares(guests.guest(ReplicationJob.guestOf(id)));
+  }
+
+  @Override
+  public boolean isWithdrawnBy(EntryEdit edit) {
+    return edit.path().isEmpty();
   }
 
   @Override

@@ -33,11 +33,16 @@ final class HostsRules implements CollectionRules {
   @Override
   public List<String> faults(DesiredObject entry) {
     String written = NodeRows.HOSTS.key(entry.id());
-    if (Subnet.address(written) == null) {
-      return List.of(written + " is not an IP address");
-    }
-    String address = Subnet.shortened(written);
-    return written.equals(address) ? List.of() : List.of("write the address as " + address);
+    return Subnet.address(written) == null ? List.of(written + " is not an IP address") : List.of();
+  }
+
+  @Override
+  public String normalId(String id) {
+    int start = id.indexOf('/') + 1;
+    String address = id.substring(start);
+    return Subnet.address(address) == null
+        ? id
+        : id.substring(0, start) + Subnet.shortened(address);
   }
 
   @Override

@@ -69,6 +69,7 @@ final class TargetRules extends NotificationRules {
       review.block(NO_RECIPIENT);
     }
     tokens(change, review);
+    secrets(change, review);
     if (change.changes("disable") && !ErrorRoutes.isEnabled(after)) {
       review
           .after()
@@ -96,6 +97,23 @@ final class TargetRules extends NotificationRules {
         review.risk("delete the credentials in its {}, which can't be undone", field);
       } else if (change.changes("url")) {
         review.risk("send the credentials in its {} to another URL", field);
+      }
+    }
+  }
+
+  /** The receiver may publish what it gets, so moving a secret within a text can reveal it too. */
+  private static void secrets(ObjectDifference change, ObjectReview review) {
+    for (String field : List.of("header", "body")) {
+      if (change.changes(field)) {
+        String before = change.before().getOrDefault(field, "");
+        String after = change.after().getOrDefault(field, "");
+        Stream<String> written =
+            field.equals("body")
+                ? Stream.of(after)
+                : after.lines().filter(line -> before.lines().noneMatch(line::equals));
+        if (written.anyMatch(WebhookText::readsSecrets)) {
+          review.risk("put its secrets into its {}", field);
+        }
       }
     }
   }

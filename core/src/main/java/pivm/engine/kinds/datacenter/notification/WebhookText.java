@@ -1,6 +1,7 @@
 package pivm.engine.kinds.datacenter.notification;
 
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.Base64Text;
@@ -63,6 +64,27 @@ final class WebhookText {
   /** True if something was hidden in a normalized value. */
   static boolean hasToken(String value) {
     return value.contains(HIDDEN);
+  }
+
+  /**
+   * True if a template names the secrets, or the whole context, which contains them: {@code {{ json
+   * this }}}.
+   */
+  static boolean readsSecrets(String text) {
+    return Pattern.compile("(?s)\\{{2,}(.*?)}}")
+        .matcher(text)
+        .results()
+        .map(found -> found.group(1))
+        .anyMatch(expression ->
+            expression.matches("(?s).*(\\b(secrets|this)\\b|@root|(?<![\\w\\]])\\.|\\[]).*")
+                || isCutShort(expression));
+  }
+
+  /** Quotes and brackets may contain the braces that otherwise end an expression. */
+  private static boolean isCutShort(String expression) {
+    return expression
+        .replaceAll("\"[^\"\\\\]*\"|'[^'\\\\]*'|\\[[^]]*]", "")
+        .matches("(?s).*[\"'\\[{].*");
   }
 
   static String withoutTokens(String url) {

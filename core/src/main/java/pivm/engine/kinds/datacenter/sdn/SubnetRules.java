@@ -88,6 +88,30 @@ final class SubnetRules implements CollectionRules {
     }
   }
 
+  @Override
+  public List<String> omissions(DesiredObject declared, ObjectDifference change) {
+    String gateway = change.after().getOrDefault("gateway", "");
+    boolean inRange =
+        Stream.of("gateway", "dhcp-range").anyMatch(name -> change.written().containsKey(name))
+            && change
+                .after()
+                .getOrDefault("dhcp-range", "")
+                .lines()
+                .map(CollectionField::parts)
+                .anyMatch(range ->
+                    ascends(range.getOrDefault("start-address", ""), gateway)
+                        && ascends(gateway, range.getOrDefault("end-address", "")));
+    return inRange
+        ? List.of("its dhcp-range contains the gateway " + gateway + ", which no guest can use")
+        : List.of();
+  }
+
+  private static boolean ascends(String low, String high) {
+    return Subnet.address(low) != null
+        && Subnet.address(high) != null
+        && AddressRange.number(low).compareTo(AddressRange.number(high)) <= 0;
+  }
+
   /** Proxmox keeps the spelling of an IPv6 network, but an absent entry means any of them. */
   @Override
   public SortedMap<String, DesiredObject> complete(

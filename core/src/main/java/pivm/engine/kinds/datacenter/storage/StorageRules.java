@@ -336,4 +336,14 @@ final class StorageRules implements CollectionRules {
           "/etc/pve/priv/storage/" + change.id() + ".enc");
     }
   }
+
+  @Override
+  public List<String> omissions(DesiredObject declared, ObjectDifference change) {
+    return change.written().get("encryption-key") instanceof Setting.Secret
+        ? List.of(
+            "keep a copy of /etc/pve/priv/storage/"
+                + change.id()
+                + ".enc outside the cluster; no backup can be restored without this key")
+        : List.of();
+  }
 }

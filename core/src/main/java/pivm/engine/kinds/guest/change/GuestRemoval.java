@@ -58,8 +58,12 @@ public final class GuestRemoval {
             "absent",
             disks(observed),
             observed.running() ? List.of("it is running and will be shut down first") : List.of());
+    boolean withReplicas = guest.replication().declared() && guest.replication().nodes().isEmpty();
     return new GuestPlan(
-        change.withMomentary(replicas(observed, inventory)), chain.steps(), List.of(), null);
+        change.withMomentary(withReplicas ? null : replicas(observed, inventory)),
+        chain.steps(),
+        List.of(),
+        null);
   }
 
   /** The volumes that are destroyed with the guest. */

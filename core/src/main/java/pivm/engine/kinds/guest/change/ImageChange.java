@@ -187,6 +187,9 @@ final class ImageChange {
         runs
             ? "if it doesn't stay running, it goes back"
             : "it stays stopped, so the image isn't checked");
+    if (offer instanceof ImageOffers.Current) {
+      notes.add("a temporary container with a free VMID unpacks the image");
+    }
     if (present == null) {
       notes.add(
           "its present image is unknown, so the new one's entrypoint and variables overwrite those that the entry doesn't declare");

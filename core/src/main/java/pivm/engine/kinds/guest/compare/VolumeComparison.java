@@ -6,6 +6,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.Size;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.proxmox.GuestType;
@@ -127,6 +128,10 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
     Long wanted = declared.bytes();
     Long currentBytes = present.bytes();
     if (wanted == null || currentBytes == null || FIXED_SIZE.contains(name)) {
+      return;
+    }
+    // Proxmox rounds a size such as 0.1 GiB: for a container, down to whole MiB.
+    if (wanted % Size.MIB != 0 && Math.abs(wanted - currentBytes) < Size.MIB) {
       return;
     }
     if (wanted < currentBytes) {
