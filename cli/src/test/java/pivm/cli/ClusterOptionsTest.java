@@ -255,7 +255,7 @@ class ClusterOptionsTest extends CollectionsFixture {
   @Test
   void aHostsEntryIsFoundUnderAnySpellingOfItsAddress() throws IOException {
     declare("hosts-entries", "{'id': 'pve-1/fe00::0', 'names': 'a'}");
-    assertThat(pivm("hosts-entry", "set", "pve-1/fe00::0", "names=b")).contains("Edited");
+    assertThat(pivm("hosts-entry", "set", "pve-1/fe00::", "names=b")).contains("Edited");
     applied(here().run("apply", "--yes"));
   }
 }

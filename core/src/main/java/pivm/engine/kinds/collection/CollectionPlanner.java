@@ -504,6 +504,11 @@ public final class CollectionPlanner implements KindPlanner {
         !difference.removes()
             ? (difference.action() == ChangeAction.CREATE ? "declared" : "drift")
             : entry != null ? "absent" : "undeclared";
+    List<String> all =
+        entry == null
+            ? notes
+            : Stream.concat(row.rules().omissions(entry, difference).stream(), notes.stream())
+                .toList();
     return new Change(
         kind(),
         row.asSubject(difference.id()),
@@ -511,10 +516,7 @@ public final class CollectionPlanner implements KindPlanner {
         difference.action(),
         reason,
         fields,
-        entry == null
-            ? notes
-            : Stream.concat(row.rules().omissions(entry, difference).stream(), notes.stream())
-                .toList(),
-        notes.stream().map(note -> MarkedNote.of(note, MarkedNote.Mark.PROMINENT)).toList());
+        all,
+        all.stream().map(note -> MarkedNote.of(note, MarkedNote.Mark.PROMINENT)).toList());
   }
 }

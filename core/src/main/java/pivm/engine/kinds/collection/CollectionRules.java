@@ -159,7 +159,7 @@ public interface CollectionRules {
     return false;
   }
 
-  /** Returns the notes on a change that doesn't write everything that its entry declares. */
+  /** Returns the notes on a change, such as what it leaves out or leaves to the user. */
   default List<String> omissions(DesiredObject declared, ObjectDifference change) {
     return List.of();
   }
