@@ -19,6 +19,6 @@ public record GuestReplication(boolean declared, List<String> nodes, String sche
 
   @Override
   public boolean asBefore() {
-    return !declared;
+    return !declared && nodes.isEmpty() && schedule.isEmpty();
   }
 }
