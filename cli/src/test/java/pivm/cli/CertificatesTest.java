@@ -178,4 +178,13 @@ class CertificatesTest extends CollectionsFixture {
     assertThat(here().confirmed("apply", "--yes").toString()).contains("validating challenge");
     assertThat(pivm("plan")).contains("default → real");
   }
+
+  @Test
+  void aTokenImportsEverythingButTheAccounts() {
+    registered("default");
+    InProcess.Result imported = here().run("import", "--all");
+    assertThat(imported.err()).contains("left out: ACME accounts");
+    applied(imported);
+    assertThat(here().run("import", "acme-accounts").exit()).isEqualTo(ExitCode.PARTLY_DONE);
+  }
 }

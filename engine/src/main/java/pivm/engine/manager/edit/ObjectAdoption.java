@@ -68,9 +68,10 @@ public record ObjectAdoption(
         continue;
       }
       RequiredPrivileges toSee = row.toSee();
+      // No token can read every kind, so that only fails an import that names the kind.
+      boolean optional = !updated.contains(row) && !ClusterCollections.BASIC.contains(row);
       if (!toSee.holds(rights)) {
-        if (!updated.contains(row) && !ClusterCollections.BASIC.contains(row)) {
-          // Neither PIVM's role from an earlier release nor a read-only one can list every kind.
+        if (optional) {
           leftOut.add(row.hidden());
           continue;
         }
@@ -87,7 +88,8 @@ public record ObjectAdoption(
           (updated.contains(row) ? unread : leftOut)
               .add(new UnreadPart(row.asSubject(), "this version of Proxmox has no API for them"));
         } else if (toSee.holds(rights)) {
-          unread.add(new UnreadPart(row.asSubject(), reason));
+          (optional && refused instanceof ProxmoxException.Forbidden ? leftOut : unread)
+              .add(new UnreadPart(row.asSubject(), reason));
         }
       }
       DesiredObjects declared =
