@@ -132,6 +132,8 @@ final class DemoCluster {
           cluster.catalogue().repositories().put(REGISTRY_IMAGE, List.of("2.8.3"));
           cluster.access().addUser(COLLEAGUE);
           cluster.access().grant(new Access.Entry("/", "user", COLLEAGUE, "Administrator", true));
+          cluster.ceph().install(Duration.ZERO);
+          cluster.ceph().addPool("ceph");
           backUp(cluster);
           age(cluster);
         });

@@ -200,7 +200,9 @@ public final class RandomGuestConfigs {
       if (part.alias() != null || part.createOnly() || (disk && values.saysVolume(part))) {
         continue;
       }
-      if (part.required() || random.nextDouble() < density) {
+      if (part.required()
+          || random.nextDouble() < density
+          || (key.base().equals("dev") && part.defaultKey())) {
         String text = values.of(part.constraint(), key.base(), part.name());
         if (!text.isEmpty()) {
           texts.add(part.defaultKey() && random.nextInt(4) > 0 ? text : written(key, part, text));

@@ -250,7 +250,7 @@ class ExecutorTest extends ExecutorFixture {
     assertThat(trial.run(step).succeeded()).isTrue();
     assertThat(guest.values).containsEntry("description", "canary-4711");
     assertThat(trial.records.toString() + trial.events).doesNotContain("canary");
-    assertThat(trial.events.toString()).contains("--description \"$MY_PASSWORD\"");
+    assertThat(trial.events.toString()).contains("--description \"$DESCRIPTION\"");
   }
 
   @Test

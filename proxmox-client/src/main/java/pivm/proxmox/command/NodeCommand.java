@@ -52,7 +52,10 @@ public final class NodeCommand {
   /** Returns the shortest command for a call. The command must be run on the call's target node. */
   public static NodeCommand of(ApiCall call) {
     boolean files = call.parameters().keySet().stream().anyMatch(FILES::contains);
-    NodeCommand direct = files && !call.hasSecret() ? null : direct(call);
+    boolean unprompted =
+        call.parameters().keySet().stream()
+            .anyMatch(name -> call.isSecret(name) && !name.endsWith("password"));
+    NodeCommand direct = unprompted || (files && !call.hasSecret()) ? null : direct(call);
     return direct == null ? pvesh(call) : direct;
   }
 
@@ -84,7 +87,7 @@ public final class NodeCommand {
           : guest(call, type, vmid, guest.group(4) == null ? "" : guest.group(4));
     }
     if (call.hasSecret()) {
-      // Only qm and pct ask for all of their secrets.
+      // Only qm and pct ask for their passwords.
       return null;
     }
     Matcher content = CONTENT.matcher(call.path());

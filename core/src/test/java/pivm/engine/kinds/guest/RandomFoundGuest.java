@@ -67,6 +67,11 @@ final class RandomFoundGuest {
       known.putIfAbsent("memory", "512");
       known.putIfAbsent("cores", "1");
     }
+    if (type == GuestType.LXC) {
+      // Proxmox creates a container's volumes in whole MiB.
+      values.replaceAll(
+          (_, value) -> value.replaceFirst("size=(\\d+)(\\.\\d+)?[KM]?(?=,|$)", "size=$1M"));
+    }
     ContradictionCheck.in(type, known).forEach(found -> values.remove(found.keys().getFirst()));
   }
 

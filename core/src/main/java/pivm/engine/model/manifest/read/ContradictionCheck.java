@@ -60,6 +60,7 @@ public record ContradictionCheck(List<String> keys, String message) {
           ContradictionCheck::path,
           "is mounted at the same path as %s and would hide its files; change its mp= option");
       hostManaged(settings, found);
+      devices(settings, found);
     }
     if (disks.size() > 1) {
       search.volumesTwice(disks);
@@ -144,6 +145,18 @@ public record ContradictionCheck(List<String> keys, String message) {
                 List.of(name),
                 name
                     + " has ip6=auto, which Proxmox refuses with host-managed=1; use ip6=dhcp or an address"));
+      }
+    });
+  }
+
+  /** The schema calls the path optional, but Proxmox requires it. */
+  private static void devices(Map<String, String> settings, List<ContradictionCheck> found) {
+    settings.forEach((name, text) -> {
+      if (name.startsWith("dev") && name.matches("dev\\d+") && !text.contains("/")) {
+        found.add(
+            new ContradictionCheck(
+                List.of(name),
+                name + " lacks the device's path; begin with one, such as /dev/ttyUSB0"));
       }
     });
   }
