@@ -77,8 +77,9 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
    *
    * @param client the assistant's own name
    */
-  ToolAnswer call(String client, String tool, Json.Obj arguments, CallerRights callerRights)
+  ToolAnswer call(String client, String tool, Json.Obj given, CallerRights callerRights)
       throws InterruptedException {
+    Json.Obj arguments = KindSchema.resolved(given);
     Json.Obj known =
         offer.accepted().stream()
             .filter(one -> one.text("name", "").equals(tool))

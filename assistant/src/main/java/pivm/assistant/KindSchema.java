@@ -2,9 +2,9 @@ package pivm.assistant;
 
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.proxmox.json.Json;
 
 /** Adds the datacenter's collections to the kinds that tools take. */
@@ -12,40 +12,50 @@ final class KindSchema {
   /** Marks a list of kinds in {@code tools.json}. */
   private static final Json MARK = Json.of("host_updates");
 
+  private static final String OTHER = "other";
+
   private KindSchema() {}
 
   /** Returns a tool with every kind that it accepts. */
   static Json.Obj accepted(Json.Obj tool) {
-    List<Json> rows =
-        ResourceKinds.COLLECTIONS.stream().map(kind -> Json.of(kind.entry())).toList();
+    return with(tool, entries(ClusterCollections.ALL));
+  }
+
+  /**
+   * Returns a tool as clients get it. Models read all tools with each request, so only one lists
+   * every collection.
+   */
+  static Json.Obj offered(Json.Obj tool) {
+    return "plan_change".equals(tool.text("name"))
+        ? accepted(tool)
+        : with(tool, Stream.concat(entries(ClusterCollections.BASIC), Stream.of(OTHER)));
+  }
+
+  /** Replaces the kind {@code other} with the one that {@code id} or {@code find} begins with. */
+  static Json.Obj resolved(Json.Obj arguments) {
+    String kind = arguments.has("topic") ? "topic" : "kind";
+    String detail = arguments.has("topic") ? "find" : "id";
+    if (!OTHER.equals(arguments.text(kind)) || !arguments.has(detail)) {
+      return arguments;
+    }
+    String[] words = arguments.text(detail, "").split("[/ ]", 2);
+    return arguments
+        .with(kind, Json.of(words[0]))
+        .with(detail, Json.of(words.length > 1 ? words[1] : ""));
+  }
+
+  private static Stream<String> entries(List<ClusterCollection> rows) {
+    return rows.stream().map(row -> row.kind().entry());
+  }
+
+  private static Json.Obj with(Json.Obj tool, Stream<String> kinds) {
+    List<Json> more = kinds.map(Json::of).toList();
     return changed(
         tool,
         field ->
             field.with(
                 "enum",
-                Json.array(Stream.concat(field.list("enum").stream(), rows.stream()).toList())));
-  }
-
-  /**
-   * Returns a tool as clients get it. Models read all tools with each request, so only one lists
-   * the collections.
-   */
-  static Json.Obj offered(Json.Obj tool) {
-    return "plan_change".equals(tool.text("name"))
-        ? accepted(tool)
-        : changed(
-            tool,
-            field ->
-                field
-                    .without("enum")
-                    .with(
-                        "description",
-                        Json.of(
-                            field.list("enum").stream()
-                                .map(Json::asText)
-                                .filter(word -> ResourceKinds.ofEntry(String.valueOf(word)) == null)
-                                .collect(
-                                    Collectors.joining(", ", "", " or a kind of plan_change")))));
+                Json.array(Stream.concat(field.list("enum").stream(), more.stream()).toList())));
   }
 
   private static Json.Obj changed(Json.Obj schema, UnaryOperator<Json.Obj> change) {

@@ -42,4 +42,11 @@ class DocumentedKindsTest {
           .contains(kind.format().fields().names().getFirst());
     }
   }
+
+  @Test
+  void otherStandsForTheKindInTheId() {
+    Json.Obj asked = Json.object().put("kind", "other").put("id", "sdn_subnet/shop").build();
+    assertThat(KindSchema.resolved(asked))
+        .isEqualTo(Json.object().put("kind", "sdn_subnet").put("id", "shop").build());
+  }
 }

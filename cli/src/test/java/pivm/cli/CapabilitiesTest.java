@@ -10,6 +10,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import pivm.cli.terminal.CommandEntry;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.assistant.Capabilities;
 import pivm.engine.model.action.Action;
 
@@ -45,7 +46,10 @@ class CapabilitiesTest {
         assertThat(names)
             .as(offer.command())
             .isNotEmpty()
-            .allMatch(name -> tools.contains('"' + name + '"') || Action.ofTask(name) != null);
+            .allMatch(name ->
+                tools.contains('"' + name + '"')
+                    || Action.ofTask(name) != null
+                    || ClusterCollections.ofEntry(name) != null);
       }
     }
   }
