@@ -54,7 +54,9 @@ public final class DatacenterPage {
       throw AccessRefused.noPage();
     }
     return page(
-        seen.lists(),
+        seen.lists().stream()
+            .sorted(Comparator.comparing(list -> list.objects().isEmpty()))
+            .toList(),
         ClusterCollections.selected(word, _ -> false).getFirst().kind().plural(),
         List.of());
   }

@@ -223,7 +223,7 @@ public final class ClusterCollection {
   /** Marks a secret that Proxmox never shows; see {@link SecretField}. */
   public ClusterCollection secret(
       String name, String description, Predicate<Json.Obj> used, String... sentWith) {
-    secrets.put(name, new SecretField(SecretForm.HIDDEN, used, List.of(sentWith)));
+    secrets.put(name, new SecretField(SecretForm.hidden(), used, List.of(sentWith)));
     return field(name, description);
   }
 

@@ -104,7 +104,7 @@ public record CollectionField(
               parameter.parts(),
               row.unset.get(name),
               row.unicode || row.prose.contains(name),
-              row.isSecret(name) ? row.secret(name).form() : SecretForm.HIDDEN));
+              row.isSecret(name) ? row.secret(name).form() : SecretForm.hidden()));
     }
     return fields;
   }

@@ -14,10 +14,14 @@ public interface SecretForm {
   String SET = "1";
 
   /** Proxmox doesn't even show whether it is set. */
-  SecretForm HIDDEN = new Plain(Shown.NOTHING);
+  static SecretForm hidden() {
+    return new Plain(Shown.NOTHING);
+  }
 
   /** Proxmox returns it as it was sent. */
-  SecretForm CLEAR = new Plain(Shown.SECRET);
+  static SecretForm clear() {
+    return new Plain(Shown.SECRET);
+  }
 
   /**
    * The field holds several secrets, of which Proxmox shows the names. Its value in an entry's

@@ -52,7 +52,8 @@ final class ChangeReach {
     if (step.operation() instanceof ObjectOperation write
         && write.isOfBackupJob()
         && write.action() == ChangeAction.CREATE) {
-      BackupSelection selection = BackupSelection.of(write.fields(Map.of())::get);
+      Map<String, String> fields = write.fields(Map.of());
+      BackupSelection selection = BackupSelection.of(fields::get);
       return selection.all() || selection.pool() != null ? null : selection.listed();
     }
     return null;

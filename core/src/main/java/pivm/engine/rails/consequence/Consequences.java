@@ -76,7 +76,8 @@ public final class Consequences {
           .forEach(vmid -> own.computeIfAbsent(vmid, _ -> new ArrayList<>()).add(step));
       if (PredictedState.isShared(step)) {
         changes.computeIfAbsent(step.unit(), _ -> new ArrayList<>()).add(step);
-        if (ChangeReach.listed(step) instanceof Set<String> vmids) {
+        Set<String> vmids = ChangeReach.listed(step);
+        if (vmids != null) {
           listed.put(step.id(), vmids);
         }
       } else if (step.operation().destroysGuest()) {

@@ -86,9 +86,11 @@ final class OperationPrivileges {
           all.addAll(
               work.privileges(step.node(), before.request().actor() instanceof Actor.Commit));
     }
-    if (step.operation() instanceof ContainerImageOperation.ReplaceRoot work
-        && before.guest(work.vmid()) instanceof ProjectedGuest container) {
-      replaceRoot(work, container.state(), all);
+    if (step.operation() instanceof ContainerImageOperation.ReplaceRoot work) {
+      ProjectedGuest container = before.guest(work.vmid());
+      if (container != null) {
+        replaceRoot(work, container.state(), all);
+      }
     }
     if (!step.onGuest()) {
       return all;

@@ -129,6 +129,7 @@ final class EditedTexts {
 
   /** Returns a file's new text; null if it wasn't edited. */
   @Nullable String editedText(Path file) {
-    return edited.get(file) instanceof Edited known ? known.after() : null;
+    Edited known = edited.get(file);
+    return known != null ? known.after() : null;
   }
 }

@@ -109,10 +109,11 @@ public final class ContainerImages implements OperationWorker {
           offers.put(entry.vmid(), new ImageOffers.Current(image, architecture, 0));
         } else {
           var wanted = new Wanted(image, architecture);
+          ImageReference has = ImageMark.imageOf(config);
           open.put(entry.vmid(), wanted);
           present
               .computeIfAbsent(wanted, _ -> new TreeSet<>())
-              .add(ImageMark.imageOf(config) instanceof ImageReference has ? has.digest() : "");
+              .add(has != null ? has.digest() : "");
         }
       }
     }

@@ -131,12 +131,14 @@ record PulledArchives(Store store, RootRecords roots, Supplier<DesiredState> dec
       if (config == null) {
         return null;
       }
-      if (ImageMark.imageOf(config) instanceof ImageReference image) {
+      ImageReference image = ImageMark.imageOf(config);
+      if (image != null) {
         used.add(image.digest());
       }
-      if (roots.previous(vmid, config) instanceof RootRecords.SpareRoot root
-          && root.mark().image() instanceof ImageReference image) {
-        used.add(image.digest());
+      RootRecords.SpareRoot root = roots.previous(vmid, config);
+      ImageReference former = root == null ? null : root.mark().image();
+      if (former != null) {
+        used.add(former.digest());
       }
     }
     return used;

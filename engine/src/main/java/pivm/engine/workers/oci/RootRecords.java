@@ -59,7 +59,8 @@ record RootRecords(Store store) {
   void replaced(int vmid, SpareRoot previous, GuestConfig config) {
     var older = new TreeMap<String, Json>();
     older(vmid, config).forEach((slot, volume) -> older.put(slot, Json.of(volume)));
-    if (previous(vmid, config) instanceof SpareRoot last) {
+    SpareRoot last = previous(vmid, config);
+    if (last != null) {
       older.put(last.slot(), Json.of(last.volume()));
     }
     older.remove(previous.slot());

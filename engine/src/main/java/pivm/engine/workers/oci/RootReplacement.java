@@ -203,7 +203,9 @@ final class RootReplacement {
     values
         .keySet()
         .removeIf(key ->
-            work.declared().contains(key)
+            // An undo takes what equals the next image's value for that image's, and drops it.
+            (work.declared().contains(key)
+                    && !Objects.equals(values.get(key), next.values().get(key)))
                 || (key.startsWith(ImageMark.ENV + ".") && !next.values().containsKey(key)));
     return known == null ? new ImageMark(null, values) : known;
   }

@@ -1,9 +1,5 @@
 package pivm.engine.kinds.guest.adopt;
 
-import pivm.engine.model.inventory.ImageMark;
-import pivm.engine.model.manifest.ImageReference;
-import pivm.engine.model.manifest.Origin;
-import pivm.engine.model.plan.ChangeEffect;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,15 +8,19 @@ import java.util.SequencedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestPlanner;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.ImageReference;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
@@ -120,8 +120,9 @@ public final class EntryUpdate {
             .map(Change::fields)
             .forEach(fields::addAll);
     // No registry is asked, so the image is pinned in case its tag has moved.
+    ImageReference runs = ImageMark.imageOf(guest.config());
     if (entry.origin() instanceof Origin.Image(ImageReference named, _)
-        && ImageMark.imageOf(guest.config()) instanceof ImageReference runs
+        && runs != null
         && !named.equals(named.pinned() ? runs : runs.at(""))) {
       fields.add(
           new FieldChange(Origin.Image.FIELD, runs.brief(), named.brief(), ChangeEffect.NONE, ""));
