@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.demo.DemoPage.Control;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.proxmox.command.CommandRunner;
 
 /** A user who opens every tab of {@code pivm demo --serve}, and presses every kind of button. */
@@ -153,7 +155,7 @@ class ServedDemoTest {
     pressed.add(control.kind());
     way.add(control.kind());
     String lastRun = control.form() == null ? "" : demo.open("/run").run();
-    DemoPage page = demo.press(control);
+    DemoPage page = demo.press(withValidId(control));
     if (page.status() != 200 || page.html().contains("class=\"refusal\"")) {
       return page;
     }
@@ -202,5 +204,23 @@ class ServedDemoTest {
 
   private DemoPage current(String path) throws Exception {
     return demo.await(path, page -> !page.html().contains("Refreshing."));
+  }
+
+  /** Types the example's id into the form of a new object whose id can't be a plain name. */
+  private static Control withValidId(Control control) {
+    String form = control.form();
+    for (ClusterCollection row : ClusterCollections.ALL) {
+      if (form != null
+          && form.contains("kind=" + row.word() + "&")
+          && !form.contains("state=")
+          && !row.isSingle()
+          && !"name".matches(row.ids())) {
+        return new Control(
+            control.label(),
+            control.address(),
+            form.replaceFirst("&id=[^&]*", "&id=" + row.example().split(" ", 2)[0]));
+      }
+    }
+    return control;
   }
 }

@@ -87,12 +87,15 @@ public record HostsFile(String text, String digest) {
   }
 
   /** Proxmox only reads whole lines of comments as UTF-8, and all others byte by byte. */
-private static String decoded(String comment) {
-String text = new String(comment.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
-return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1).equals(comment) ? text : comment;
-}
+  private static String decoded(String comment) {
+    String text = new String(comment.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)
+            .equals(comment)
+        ? text
+        : comment;
+  }
 
-/** Returns the reason why Proxmox wouldn't write this file; null if it would. */
+  /** Returns the reason why Proxmox wouldn't write this file; null if it would. */
   public @Nullable String problem() {
     return byAddress().entrySet().stream()
         .filter(one ->

@@ -150,7 +150,7 @@ public final class SchemaFields {
             new FieldShape.Template(),
             BOTH,
             "Source from which the guest is created: STORAGE:vztmpl/FILE, STORAGE:iso/FILE,"
-                + " STORAGE:import/FILE.qcow2, oci:REGISTRY/NAME:TAG (an image that the container follows), the VMID of a guest to clone, or EXISTING")
+                + " STORAGE:import/FILE.qcow2, oci:REGISTRY/NAME:TAG, the VMID of a guest to clone, or EXISTING")
         .add(
             "image_updates",
             new FieldShape.Choice(List.of("ask", "allowed", "window")),
