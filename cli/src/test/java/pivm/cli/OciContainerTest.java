@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -123,5 +124,23 @@ class OciContainerTest {
     done(pivm.confirmed("guest", "recreate", "210", "--yes"));
     assertThat(value("unused255")).isEmpty();
     done(pivm.run("drift"));
+  }
+
+  @Test
+  void anUndoKeepsTheDeclaredEntrypointOfAContainerWhoseImageWasUnknown() throws IOException {
+    String root = value("rootfs");
+    simulation
+        .cluster()
+        .change(all ->
+            Objects.requireNonNull(all.findGuest(210)).config().putAll(Map.of("env", "TZ=CET")));
+    Files.writeString(
+        manifest,
+        Files.readString(manifest).replace("\"env\"", "\"entrypoint\": \"/one\", \"env\""));
+    registry.push(simulation.cluster(), "1", "2", "/one", "");
+    done(pivm.confirmed("apply", "--yes"));
+    assertThat(value("rootfs")).isNotEqualTo(root);
+    InProcess.Result undone = pivm.confirmed("undo", "--yes");
+    assertThat(value("rootfs")).as("%s", undone).isEqualTo(root);
+    assertThat(value("entrypoint")).isEqualTo("/one");
   }
 }
