@@ -137,6 +137,10 @@
         <version>3.6.1</version>
         <configuration>
           <argLine>${test.jvm}</argLine>
+          <!-- As the launcher does: the locale decides how Java encodes file names and arguments. -->
+          <environmentVariables>
+            <LC_ALL>C.UTF-8</LC_ALL>
+          </environmentVariables>
           <properties>
             <configurationParameters>${test.parallel}</configurationParameters>
           </properties>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -152,6 +153,8 @@ class NounCommandsTest {
   @Test
   void aScriptStillTakesASnapshotOfAGuestNamedList() {
     done("guest set 100 name=list --direct --yes");
+    // The list of guests shows a new name after the node's next report.
+    simulation.cluster().advance(Duration.ofMinutes(1));
     done("snapshot list nightly --yes");
     assertThat(value(100, "parent")).isEqualTo("nightly");
   }
