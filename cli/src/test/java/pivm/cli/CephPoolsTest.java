@@ -122,4 +122,17 @@ class CephPoolsTest extends CollectionsFixture {
     String said = pivm("apply", "--yes") + pivm("resume");
     assertThat(pool("vms")).as(said).containsEntry("size", "6").containsEntry("min_size", "4");
   }
+
+  @Test
+  void anUndoRestoresTheAutoscalersMinimum() throws IOException {
+    install();
+    Map<String, String> before =
+        Map.of("pg_num", "32", "pg_num_min", "32", "pg_autoscale_mode", "on");
+    pool("vms").putAll(before);
+    declare(
+        "ceph-pools", "{'id': 'vms', 'pg_autoscale_mode': 'off', 'pg_num': 16, 'pg_num_min': 8}");
+    assertThat(pivm("apply", "--yes")).contains("pg_num 32 → 16");
+    applied(here().confirmed("undo", "--yes"));
+    assertThat(pool("vms")).containsAllEntriesOf(before);
+  }
 }

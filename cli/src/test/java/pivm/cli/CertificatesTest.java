@@ -187,4 +187,14 @@ class CertificatesTest extends CollectionsFixture {
     applied(imported);
     assertThat(here().run("import", "acme-accounts").exit()).isEqualTo(ExitCode.PARTLY_DONE);
   }
+
+  @Test
+  void anUndoSaysThatAnOrderedCertificateStays() throws IOException {
+    registered("default");
+    domains("", "'a.example.org', 'ordered': false");
+    applied(here().confirmed("apply", "--yes"));
+    domains("", "'a.example.org', 'ordered': true");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(pivm("undo", "--yes")).contains("Can't be undone", "the ordered certificate stays");
+  }
 }

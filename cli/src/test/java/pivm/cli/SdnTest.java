@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.json.Doc;
 import pivm.simulator.settings.Pending;
 import pivm.simulator.state.Access;
@@ -287,5 +288,19 @@ class SdnTest extends CollectionsFixture {
         "dhcp-range=start-address=192.0.2.1,end-address=192.0.2.9");
 
     assertThat(pivm("plan")).contains("contains the gateway 192.0.2.1");
+  }
+
+  @Test
+  void aVnetWaitsWhileItsSubnetsCannotBeRead() throws IOException {
+    sdn(LAN, SHOP, "{'id': 'shop/10.8.0.0/24'}");
+    applied(here().run("apply", "--yes"));
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().endsWith("/shop/subnets")
+                ? SimResponse.empty(500, "no answer")
+                : answer.apply(request));
+    sdn("", "{'id': 'shop', 'vlanaware': true}", "");
+    assertThat(pivm("plan")).contains("is blocked", "can't be read (no answer)");
   }
 }

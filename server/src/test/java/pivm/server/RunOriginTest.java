@@ -128,7 +128,8 @@ class RunOriginTest {
       assertThat(root.get("/plan?do=undo&of=").statusCode()).isEqualTo(403);
 
       assertThat(root.get(undo).body())
-          .contains("Undo the run of", "memory 640 → 512 MiB", "The manifest is reverted too");
+          .contains(
+              "Undo the run of", "memory 640 → 512 MiB", "Reverted in the manifest afterwards");
       assertThat(site.value(100, "memory")).isEqualTo("640");
       run(site, root, undo);
       site.hears(

@@ -34,7 +34,8 @@ final class UndoPrinter {
     }
     if (prepared.editsManifests()) {
       boolean merged = workspace.settings().text(GitKeys.URL) != null;
-      print(call, merged ? "\nProposed in git afterwards" : "\nThe manifest is reverted too");
+      print(
+          call, merged ? "\nProposed in git afterwards" : "\nReverted in the manifest afterwards");
       SequencedMap<String, TreeSet<Integer>> alike = new LinkedHashMap<>();
       for (EntryEdit edit : prepared.edits()) {
         alike.computeIfAbsent(edit.words(), _ -> new TreeSet<>()).add(edit.vmid());

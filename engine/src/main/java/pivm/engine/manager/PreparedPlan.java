@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -137,7 +138,9 @@ public record PreparedPlan(
 
   /** {@code storage nas: content=backup}. */
   public static String words(ManifestChange.SetObject edit) {
-    return subject(edit) + ": " + String.join(", ", edit.fields());
+    return subject(edit)
+        + ": "
+        + String.join(", ", edit.fields()).replace("\n", CollectionEditor.NEXT_LINE);
   }
 
   private static String subject(ManifestChange.SetObject edit) {

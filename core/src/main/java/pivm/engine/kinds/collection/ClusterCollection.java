@@ -65,6 +65,7 @@ public final class ClusterCollection {
   final Set<String> onlyRoot = new TreeSet<>();
 
   final Set<String> alwaysSent = new TreeSet<>();
+  final Set<String> changesByItself = new TreeSet<>();
   final Set<String> fixed = new TreeSet<>();
   final Set<String> details = new TreeSet<>();
   final Set<String> computed = new TreeSet<>(Set.of("type", "digest"));
@@ -168,6 +169,12 @@ public final class ClusterCollection {
    */
   public ClusterCollection details(String... names) {
     details.addAll(List.of(names));
+    return this;
+  }
+
+  /** Lists fields whose changes don't outdate a plan that leaves them alone. */
+  public ClusterCollection changesByItself(String... names) {
+    changesByItself.addAll(List.of(names));
     return this;
   }
 

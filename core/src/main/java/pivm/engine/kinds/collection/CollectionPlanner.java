@@ -285,7 +285,11 @@ public final class CollectionPlanner implements KindPlanner {
       if (blocked.remove(difference) != null
           || !review.equals(ObjectReview.of(row, difference, now))) {
         // The review assumes that the earlier changes to this collection have been made.
-        steps.forEach(earlier -> review.after().add(earlier.id()));
+        steps.stream()
+            .filter(earlier ->
+                !(row.scope() instanceof ObjectScope.EachNode)
+                    || earlier.node().equals(row.owner(difference.id())))
+            .forEach(earlier -> review.after().add(earlier.id()));
       }
       steps.add(step(difference, review, then));
       changes.add(change(difference, changes.isEmpty() ? commitNotes(now) : List.of()));

@@ -19,6 +19,7 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.json.Json;
 
 /**
@@ -242,5 +243,10 @@ public interface CollectionRules {
   /** Returns the id under which Proxmox lists the object that an entry names. */
   default String normalId(String id) {
     return id;
+  }
+
+  /** Returns the effects of a run's change that stay when its fields are reverted. */
+  default List<UndoRemainder> lasting(ObjectRunChanges done) {
+    return List.of();
   }
 }

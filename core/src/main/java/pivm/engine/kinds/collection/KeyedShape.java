@@ -68,10 +68,7 @@ public class KeyedShape extends ObjectShape {
       reader.call(call(ApiCall.Method.GET, path, key));
       return false;
     } catch (ProxmoxException refused) {
-      if (refused.concernsAllCalls()) {
-        throw refused;
-      }
-      return String.valueOf(refused.getMessage())
+      return ObjectReader.reason(refused)
           .matches("(?is).*(not exist|not found|not defined|no such).*");
     }
   }

@@ -131,7 +131,11 @@ public record ObjectDifference(
   public String basis(ClusterCollection row) {
     var compared = new TreeMap<>(before);
     // A plan may not have read the details that it doesn't write.
-    compared.keySet().removeIf(name -> row.details.contains(name) && !written.containsKey(name));
+    compared
+        .keySet()
+        .removeIf(name ->
+            (row.details.contains(name) || row.changesByItself.contains(name))
+                && !written.containsKey(name));
     return action == ChangeAction.CREATE ? "" : TextDigest.of(compared.toString(), 6);
   }
 

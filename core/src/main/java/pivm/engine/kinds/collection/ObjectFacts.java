@@ -82,7 +82,7 @@ public final class ObjectFacts {
 
   /**
    * Returns the same for any collection, after the plan. If it can't be read, the reviewed change
-   * is blocked.
+   * is blocked. A review that depends on every owner must also check {@link FoundObjects#unread}.
    */
   public SortedMap<String, SortedMap<String, String>> objects(ClusterCollection other) {
     var objects = known.computeIfAbsent(other, this::predicted);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.ProxmoxException;
@@ -40,6 +41,10 @@ public record ObjectReview(
   /** Blocks the change, because something that could forbid it is unknown. */
   public void unread(String subject, String reason) {
     block(subject + " can't be read (" + reason + ")");
+  }
+
+  public void unread(UnreadPart part) {
+    unread("the " + part.subject(), part.reason());
   }
 
   public void block(String reason) {

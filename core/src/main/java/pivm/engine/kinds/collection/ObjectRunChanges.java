@@ -51,7 +51,7 @@ public record ObjectRunChanges(ClusterCollection row, String id, List<FieldChang
     return new FieldChange(name, from, to, ChangeEffect.NONE, "");
   }
 
-  String subject() {
+  public String subject() {
     return row.subject(id);
   }
 

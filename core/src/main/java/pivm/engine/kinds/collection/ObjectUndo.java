@@ -51,6 +51,7 @@ public final class ObjectUndo {
       remain("it has been removed since the run", "");
     } else {
       change(now, guests);
+      remains.addAll(row.rules().lasting(done));
     }
     if (planned && row.rules().isDeclaredByGuest(done.id(), guests)) {
       edits.clear();

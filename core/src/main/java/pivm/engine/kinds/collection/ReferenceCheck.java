@@ -63,7 +63,7 @@ record ReferenceCheck(ClusterCollection row, ObjectFacts facts, ObjectReview rev
         other.isUnder(row)
             ? new FoundObjects(facts.reader().objects(other, id), new TreeMap<>())
             : facts.reader().objects(other);
-    users.unread().values().forEach(part -> review.unread("the " + part.subject(), part.reason()));
+    users.unread().values().forEach(review::unread);
     if (!other.isUnder(row) && !other.toSee().holds(facts.inventory().rights())) {
       review.unread("the " + other.kind().plural(), other.hidden().reason());
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
@@ -60,6 +61,17 @@ public interface KindPlanner {
   /** True if a step of another kind has to wait for one of this kind's steps. */
   default boolean precedes(Step own, Step other) {
     return false;
+  }
+
+  /** Makes a step of another kind wait for those of this kind's steps that precede it. */
+  default Step waiting(Step other, List<Step> own) {
+    List<String> first = own.stream().filter(one -> precedes(one, other)).map(Step::id).toList();
+    if (first.isEmpty()) {
+      return other;
+    }
+    var after = new TreeSet<>(other.after());
+    after.addAll(first);
+    return other.withAfter(after);
   }
 
   /**

@@ -96,17 +96,13 @@ public final class Planner {
    * Makes the steps for one kind of resource wait for the steps of other kinds that they depend on.
    */
   private KindPlanner.Fragment waiting(int kind, List<KindPlanner.Fragment> fragments) {
-    List<Step> steps = new ArrayList<>();
-    for (Step step : fragments.get(kind).steps()) {
-      var after = new TreeSet<>(step.after());
-      for (int i = 0; i < kinds.size(); i++) {
-        for (Step first : i == kind ? List.<Step>of() : fragments.get(i).steps()) {
-          if (kinds.get(i).precedes(first, step)) {
-            after.add(first.id());
-          }
-        }
+    List<Step> steps = new ArrayList<>(fragments.get(kind).steps());
+    for (int i = 0; i < kinds.size(); i++) {
+      KindPlanner other = kinds.get(i);
+      List<Step> first = fragments.get(i).steps();
+      if (i != kind && !first.isEmpty()) {
+        steps.replaceAll(step -> other.waiting(step, first));
       }
-      steps.add(step.withAfter(after));
     }
     return fragments.get(kind).withSteps(steps);
   }

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -132,13 +131,7 @@ public record CollectionsUndo(
     List<UnreadPart> unknown = new ArrayList<>(guests.unknown());
     for (CollectionPlanner planner : planners.reversed()) {
       KindPlanner.Fragment own = planner.among(then, List.copyOf(steps));
-      steps.replaceAll(other -> {
-        var after = new TreeSet<>(other.after());
-        own.steps().stream()
-            .filter(first -> planner.precedes(first, other))
-            .forEach(first -> after.add(first.id()));
-        return other.withAfter(after);
-      });
+      steps.replaceAll(other -> planner.waiting(other, own.steps()));
       changes.addAll(own.changes());
       steps.addAll(own.steps());
       obstacles.addAll(own.obstacles());

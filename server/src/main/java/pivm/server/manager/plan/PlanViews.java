@@ -100,7 +100,7 @@ public record PlanViews(
             new PlanView.NoteSection("Can’t be undone", remains),
             new PlanView.NoteSection(
                 seen.commit().isEmpty()
-                    ? "The manifest is reverted too"
+                    ? "Reverted in the manifest afterwards"
                     : "Proposed in git afterwards",
                 edits))
         .filter(one -> !one.lines().isEmpty())

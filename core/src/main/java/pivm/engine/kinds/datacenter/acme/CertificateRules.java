@@ -14,11 +14,13 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -73,6 +75,21 @@ final class CertificateRules implements CollectionRules {
         entry.settings().containsKey(ORDERED) ? "1".equals(entry.value(ORDERED)) : named;
     boolean kept = "1".equals(seen.get(ORDERED)) && names.equals(AcmeDomain.names(seen));
     return entry.with(ORDERED, Setting.of(!names.isEmpty() && (asked || kept) ? "1" : "0"));
+  }
+
+  @Override
+  public List<UndoRemainder> lasting(ObjectRunChanges done) {
+    boolean ordered =
+        done.fields().stream()
+            .anyMatch(one ->
+                one.path().equals(ORDERED) && "0".equals(one.from()) && "1".equals(one.to()));
+    return ordered
+        ? List.of(
+            new UndoRemainder(
+                done.subject(),
+                "the ordered certificate stays, because Proxmox doesn't keep the one that it replaced",
+                "to return to the cluster's own, run on the node: pvenode cert delete 1"))
+        : List.of();
   }
 
   @Override
@@ -172,7 +189,7 @@ final class CertificateRules implements CollectionRules {
     ClusterCollection row = AcmeRows.CERTIFICATES;
     Predicate<Map<String, String>> needs = uses.and(fields -> fields.containsKey("domains"));
     FoundObjects found = facts.reader().objects(row);
-    found.unread().values().forEach(part -> review.unread("the " + part.subject(), part.reason()));
+    found.unread().values().forEach(review::unread);
     found
         .values(row)
         .forEach((node, fields) -> {

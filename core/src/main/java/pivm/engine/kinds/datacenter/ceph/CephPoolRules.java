@@ -13,6 +13,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
@@ -26,6 +27,8 @@ final class CephPoolRules implements CollectionRules {
 
   /** The bytes of RBD's own records in each copy, which stay after the last image is gone. */
   private static final long RECORDS = 8192;
+
+  private static final int DEFAULT_GROUPS = 128;
 
   @Override
   public boolean isBuiltIn(String id, Json.Obj seen) {
@@ -44,7 +47,12 @@ final class CephPoolRules implements CollectionRules {
         .forEach((least, name) -> {
           if (number(values, least, 0) > number(values, name, Long.MAX_VALUE)) {
             problems.put(
-                least, "must not be greater than " + name + ", which is " + values.get(name));
+                least,
+                "must not be greater than "
+                    + name
+                    + ", which is "
+                    + values.get(name)
+                    + "; change both");
           }
         });
     return problems;
@@ -56,7 +64,21 @@ final class CephPoolRules implements CollectionRules {
       String seen = values.get(field);
       return seen != null && CollectionField.words(text).containsAll(CollectionField.words(seen));
     }
-    return field.equals("pg_num") && "on".equals(values.get("pg_autoscale_mode"));
+    // Ceph refuses a minimum above the present number, even while the autoscaler is on.
+    return field.equals("pg_num")
+        && isScaled(values)
+        && number(values, "pg_num_min", 0) <= number(values, field, Long.MAX_VALUE);
+  }
+
+  private static boolean isScaled(Map<String, String> values) {
+    return "on".equals(values.get("pg_autoscale_mode"));
+  }
+
+  @Override
+  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
+    if (isScaled(values) && number(values, "pg_num_min", 0) <= DEFAULT_GROUPS) {
+      values.remove("pg_num");
+    }
   }
 
   @Override
@@ -95,7 +117,7 @@ final class CephPoolRules implements CollectionRules {
       ObjectDifference change, CephPools pools, ObjectFacts facts, ObjectReview review) {
     SortedMap<String, String> after = change.after();
     if (change.action() == ChangeAction.CREATE) {
-      Map.of("size", "3", "min_size", "2", "pg_num", "128")
+      Map.of("size", "3", "min_size", "2", "pg_num", String.valueOf(DEFAULT_GROUPS))
           .forEach((name, value) -> after.putIfAbsent(name, value));
       CephPools.created(change.id(), after.containsKey(CephPools.CODING)).stream()
           .filter(name -> pools.listed().containsKey(name))
@@ -104,12 +126,6 @@ final class CephPoolRules implements CollectionRules {
                   "the pool "
                       + name
                       + " exists already; an erasure-coded pool is declared once, without -data or -metadata"));
-    }
-    if (change.changes("pg_num_min")) {
-      // The autoscaler's number is no field, but Ceph compares with it too.
-      after.computeIfAbsent(
-          "pg_num",
-          _ -> CephPools.groups(pools.pool(pools.names(change.id()).getFirst())).asText());
     }
     problems(change.id(), after).forEach((name, problem) -> review.block(name + " " + problem));
     if (Setting.of("1").equals(change.written().get("size"))) {

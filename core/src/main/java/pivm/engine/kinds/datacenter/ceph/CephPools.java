@@ -89,15 +89,13 @@ record CephPools(@Nullable String path, SortedMap<String, Json.Obj> listed) {
         data
             .only(List.of("pg_autoscale_mode", "pg_num_min", "target_size", "target_size_ratio"))
             .toBuilder()
+            .put("pg_num", groups(data))
             .put("size", copies.get("size"))
             .put("min_size", copies.get("min_size"))
             .put("crush_rule", copies.get("crush_rule_name"))
             .put(
                 "application",
                 String.join(",", data.get("application_metadata").asObject().members().keySet()));
-    if (!"on".equals(data.text("pg_autoscale_mode"))) {
-      object.put("pg_num", groups(data));
-    }
     // Proxmox doesn't show the profile, but size is k + m, and the overhead is size / k.
     double overhead = Double.parseDouble(scaling.text("raw_used_rate", "0"));
     if (isCoded(names(id).getFirst()) && overhead > 1) {
@@ -109,7 +107,7 @@ record CephPools(@Nullable String path, SortedMap<String, Json.Obj> listed) {
   }
 
   /** Returns the number of placement groups that a pool has, or is on its way to. */
-  static Json groups(Json.Obj pool) {
+  private static Json groups(Json.Obj pool) {
     Json.Obj scaling = pool.get("autoscale_status").asObject();
     return scaling.has("pg_num_target") ? scaling.get("pg_num_target") : pool.get("pg_num");
   }

@@ -28,6 +28,7 @@ public final class CephRows {
           .field("erasure-coding", "k=2,m=1 creates the pools ID-data and ID-metadata")
           .without("add_storages")
           .fixed("application")
+          .changesByItself("pg_num")
           .alwaysSet("size", "min_size", "pg_num", "pg_autoscale_mode", "crush_rule", "application")
           .unsetMeans("pg_num", "")
           .unsetMeans("pg_num_min", "0")
