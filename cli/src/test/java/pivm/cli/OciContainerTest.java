@@ -3,6 +3,7 @@ package pivm.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -142,5 +143,71 @@ class OciContainerTest {
     InProcess.Result undone = pivm.confirmed("undo", "--yes");
     assertThat(value("rootfs")).as("%s", undone).isEqualTo(root);
     assertThat(value("entrypoint")).isEqualTo("/one");
+  }
+
+  private void forgetImage(String env) {
+    simulation
+        .cluster()
+        .change(
+            all -> Objects.requireNonNull(all.findGuest(210)).config().putAll(Map.of("env", env)));
+  }
+
+  private void declareEntrypoint(String json) throws IOException {
+    Files.writeString(
+        manifest,
+        Files.readString(manifest).replace("\"env\"", "\"entrypoint\": " + json + ", \"env\""));
+  }
+
+  @Test
+  void anAdoptedContainerKeepsItsOldImagesSettingsAfterAnUndo() throws IOException {
+    forgetImage("TZ=CET\0VERSION=1");
+    declareEntrypoint("null");
+    registry.push(simulation.cluster(), "1", "2", "/two", "");
+    done(pivm.confirmed("apply", "--yes"));
+    assertThat(value("entrypoint")).isEqualTo("/two");
+    assertThat(pivm.confirmed("undo", "--yes").toString()).contains("still names the image");
+    pivm.run("apply", "--yes");
+    assertThat(value("entrypoint")).isEqualTo("/one");
+    assertThat(value("env")).isEqualTo("TZ=CET\0VERSION=1");
+  }
+
+  @Test
+  void anAdoptedContainersPasswordIsKeptAndNeverStored() throws IOException {
+    forgetImage("DB_PASSWORD=sesame");
+    registry.push(
+        simulation.cluster(), "1", "2", "/two", "lxc.environment.runtime: DB_PASSWORD=default\n");
+    assertThat(pivm.run("plan", "--json").out()).contains("leave env out").doesNotContain("sesame");
+    Files.writeString(manifest, Files.readString(manifest).replace(", \"env\": \"TZ=CET\"", ""));
+    done(pivm.confirmed("apply", "--yes"));
+    assertThat(value("env")).contains("DB_PASSWORD=sesame", "VERSION=2");
+    try (var files = Files.walk(folder)) {
+      assertThat(files.filter(Files::isRegularFile))
+          .allSatisfy(file ->
+              assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("sesame"));
+    }
+  }
+
+  @Test
+  void anUndoRevertsAnEntrypointThatChangedWithTheImage() throws IOException {
+    declareEntrypoint("\"/two\"");
+    registry.push(simulation.cluster(), "1", "2", "/two", "");
+    assertThat(pivm.run("plan").out())
+        .contains(
+            "overrides the image's entrypoint and env.TZ",
+            "set the key to null",
+            "VMID from 999000000");
+    done(pivm.confirmed("apply", "--yes"));
+    done(pivm.confirmed("undo", "--yes"));
+    assertThat(value("entrypoint")).isEqualTo("/one");
+    done(pivm.run("drift"));
+  }
+
+  @Test
+  void theOrderOfVariablesIsNoDifference() throws IOException {
+    forgetImage("TZ=CET\0A=1");
+    Files.writeString(manifest, "[]");
+    done(pivm.run("import", "210"));
+    forgetImage("A=1\0TZ=CET");
+    done(pivm.run("drift"));
   }
 }

@@ -166,7 +166,10 @@ final class ClusterParts {
             new GuestRoles(null, machine)::runsPivm);
     this.containerImages =
         images.ofContainers(
-            seen -> RecoveryRequests.unusedVmids(workspace, declared, seen), declared::guests);
+            seen ->
+                RecoveryRequests.unusedVmids(
+                    ContainerImageOperation.FIRST_TEMPORARY_VMID, declared, seen),
+            declared::guests);
     workers.put(ContainerImageOperation.KIND, containerImages);
     workers.put(VolumeDeletion.KIND, new VolumeWorker());
     workers.put(ReplicationRun.KIND, new ReplicationWorker());

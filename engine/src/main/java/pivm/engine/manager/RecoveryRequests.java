@@ -120,14 +120,14 @@ record RecoveryRequests(
   }
 
   private int spare(Inventory seen, int except) {
-    return unusedVmids(workspace, declared, seen)
+    return unusedVmids(workspace.settings().integer(SettingKeys.FIRST_VMID), declared, seen)
         .filter(id -> id != except)
         .findFirst()
         .orElseThrow();
   }
 
-  static IntStream unusedVmids(Workspace workspace, DeclaredResources declared, Inventory seen) {
-    return IntStream.iterate(workspace.settings().integer(SettingKeys.FIRST_VMID), id -> id + 1)
+  static IntStream unusedVmids(int first, DeclaredResources declared, Inventory seen) {
+    return IntStream.iterate(first, id -> id + 1)
         .filter(id ->
             seen.guest(id) == null
                 && declared.guests().guest(id) == null

@@ -5,6 +5,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.RedactedValue;
 
 /**
  * The image that a container runs, and the settings that came from it. Proxmox records neither, so
@@ -24,12 +26,13 @@ import pivm.proxmox.config.GuestConfig;
  */
 public record ImageMark(@Nullable ImageReference image, SortedMap<String, String> values) {
   public static final String ENV = "env";
+  public static final String ENTRYPOINT = "entrypoint";
 
   /**
    * Further keys that Proxmox takes from an image (pve-container, src/PVE/LXC/Create.pm {@code
    * restore_oci_archive}).
    */
-  public static final List<String> KEYS = List.of("entrypoint", "cmode", "ostype");
+  public static final List<String> KEYS = List.of(ENTRYPOINT, "cmode", "ostype");
 
   /** Raw LXC settings that Proxmox takes from an image. No API call can change them. */
   public static final List<String> RAW_KEYS =
@@ -79,10 +82,37 @@ public record ImageMark(@Nullable ImageReference image, SortedMap<String, String
    */
   public static List<String> unwritable(Map<String, String> settings) {
     return settings.keySet().stream()
-        .filter(key -> key.startsWith(VARIABLE))
+        .filter(ImageMark::isVariable)
         .map(key -> key.substring(VARIABLE.length()))
         .filter(name -> !name.matches("\\w+"))
         .toList();
+  }
+
+  public static boolean isVariable(String setting) {
+    return setting.startsWith(VARIABLE);
+  }
+
+  /** True if plans hide a part of this one of the {@link #settings}. */
+  public static boolean holdsPassword(Map.Entry<String, String> setting) {
+    String key = setting.getKey();
+    String text =
+        isVariable(key)
+            ? key.substring(VARIABLE.length()) + "=" + setting.getValue()
+            : setting.getValue();
+    return !RedactedValue.of(isVariable(key) ? ENV : key, text).equals(text);
+  }
+
+  /**
+   * Returns a container's variables that an entry's {@code env} leaves out; none if it has no
+   * {@code env}.
+   */
+  public static SortedMap<String, String> unlisted(
+      Map<String, Setting> declared, GuestConfig config) {
+    Set<String> listed = settings(Setting.values(declared)).keySet();
+    SortedMap<String, String> rest = settings(config.nextValues());
+    rest.keySet()
+        .removeIf(key -> !declared.containsKey(ENV) || !isVariable(key) || listed.contains(key));
+    return rest;
   }
 
   /** Returns the image that a container runs; null if it is unknown. */
@@ -150,6 +180,15 @@ public record ImageMark(@Nullable ImageReference image, SortedMap<String, String
 
   /** Returns a config without what belongs to its image, as an entry would declare it. */
   public static GuestConfig without(GuestConfig config) {
+    return without(config, Set.of());
+  }
+
+  /**
+   * Returns a config without what belongs to its image.
+   *
+   * @param own those of {@link #KEYS} that are the user's even if they have the image's value
+   */
+  public static GuestConfig without(GuestConfig config, Set<String> own) {
     ImageMark mark = in(config.next(ENV));
     if (mark == null) {
       return config;
@@ -158,7 +197,9 @@ public record ImageMark(@Nullable ImageReference image, SortedMap<String, String
     values
         .entrySet()
         .removeIf(one ->
-            KEYS.contains(one.getKey()) && one.getValue().equals(mark.values.get(one.getKey())));
+            KEYS.contains(one.getKey())
+                && !own.contains(one.getKey())
+                && one.getValue().equals(mark.values.get(one.getKey())));
     SLOTS.forEach(values::remove);
     values.compute(ENV, (_, env) -> ownEnv(env));
     values.computeIfPresent(
@@ -174,7 +215,7 @@ public record ImageMark(@Nullable ImageReference image, SortedMap<String, String
    * Returns what a declared setting means for a container from an image: variables are added to the
    * image's, and an unset key has the image's value.
    *
-   * @param follows true if the entry names an image. Until it is known which variables are the
+   * @param follows true if the entry names an image. Until it is known which settings are the
    *     image's, all stay
    */
   public static Setting effective(
@@ -184,14 +225,23 @@ public record ImageMark(@Nullable ImageReference image, SortedMap<String, String
     }
     String env = config.next(ENV);
     ImageMark mark = in(env);
-    if (env == null || (mark == null && !follows)) {
-      return declared;
+    if (mark == null && !follows) {
+      // The order of variables means nothing, and an update that was undone leaves them sorted.
+      return key.equals(ENV)
+              && env != null
+              && declared instanceof Setting.Value(String text)
+              && variables(text).equals(variables(env))
+          ? Setting.of(env)
+          : declared;
     }
-    SortedMap<String, String> present = settings(Map.of(ENV, env));
+    SortedMap<String, String> present = settings(config.nextValues());
     ImageMark base = mark == null ? new ImageMark(null, present) : mark;
     if (!key.equals(ENV)) {
       String value = base.values.get(key);
       return declared instanceof Setting.Unset && value != null ? Setting.of(value) : declared;
+    }
+    if (env == null) {
+      return declared;
     }
     String wanted = base.env(base.with(settings(Setting.values(Map.of(ENV, declared)))));
     return Setting.of(wanted.equals(base.env(present)) ? env : wanted);

@@ -24,6 +24,12 @@ public sealed interface ContainerImageOperation extends Work {
       new ObjectKind(
           "container-images", "container image", "guest", ObjectKind.CreationVerb.CREATED, false);
 
+  /**
+   * Temporary containers stay far from the usual VMIDs: destroying one also removes the permissions
+   * and firewall rules of its VMID, which may be waiting for a restore.
+   */
+  int FIRST_TEMPORARY_VMID = 999_000_000;
+
   /** The operation names used in journals. They must never change. */
   Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of(

@@ -1,5 +1,6 @@
 package pivm.engine.model.plan;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +36,9 @@ public record ImageOffers(String storage, Map<Integer, Offer> offers) {
    * The container's previous root disk, to which an undo goes back.
    *
    * @param image null if it is unknown
+   * @param settings the names of the settings that came from that image
    */
-  public record Previous(@Nullable ImageReference image) implements Offer {}
+  public record Previous(@Nullable ImageReference image, List<String> settings) implements Offer {}
 
   public ImageOffers {
     offers = Map.copyOf(offers);

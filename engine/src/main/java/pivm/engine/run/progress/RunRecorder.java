@@ -155,7 +155,7 @@ public final class RunRecorder {
    */
   private static Operation.Configure withoutPasswords(Operation.Configure change) {
     var set = new TreeMap<>(change.set());
-    set.keySet().removeAll(List.of(ImageMark.ENV, "entrypoint"));
+    set.keySet().removeAll(List.of(ImageMark.ENV, ImageMark.ENTRYPOINT));
     return new Operation.Configure(
         change.type(), change.vmid(), set, change.delete(), change.revert());
   }

@@ -154,7 +154,10 @@ public final class ContainerImages implements OperationWorker {
       ObservedGuest guest = inventory.guest(vmid);
       RootRecords.SpareRoot root = guest == null ? null : records.previous(vmid, guest.config());
       if (root != null) {
-        offers.put(vmid, new ImageOffers.Previous(root.mark().image()));
+        offers.put(
+            vmid,
+            new ImageOffers.Previous(
+                root.mark().image(), List.copyOf(root.mark().values().keySet())));
       }
     }
     return new ImageOffers(storage, offers);

@@ -35,6 +35,15 @@ record ImageContainer(int vmid, String node, WorkContext context) {
         GuestType.LXC, context.proxmox().call(ApiCall.get(path() + "/config")).asObject());
   }
 
+  /** Returns its entrypoint regardless of a pending one; empty for none. */
+  String activeEntrypoint() {
+    return context
+        .proxmox()
+        .call(ApiCall.get(path() + "/config").with("current", 1))
+        .asObject()
+        .text(ImageMark.ENTRYPOINT, "");
+  }
+
   /** Returns the seconds since its start; -1 if it isn't running. */
   long uptime() {
     Json.Obj status = context.proxmox().call(ApiCall.get(path() + "/status/current")).asObject();

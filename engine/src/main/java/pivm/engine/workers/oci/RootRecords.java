@@ -1,5 +1,6 @@
 package pivm.engine.workers.oci;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,10 @@ record RootRecords(Store store) {
    *
    * @param slot its config key
    * @param bytes its size
+   * @param shared the names of the user's settings that had the same value in the image that came
+   *     next, and so look like that image's
    */
-  record SpareRoot(String slot, String volume, long bytes, ImageMark mark) {
+  record SpareRoot(String slot, String volume, long bytes, ImageMark mark, List<String> shared) {
     boolean isIn(@Nullable GuestConfig config) {
       return config != null && volume.equals(config.value(slot));
     }

@@ -47,8 +47,15 @@ final class RootReplacement {
    * @param wasRunning true if the container ran before
    * @param checksHealth false if its health check already failed with the old disk, and so says
    *     nothing about the new one
+   * @param entrypoint the one that it ran with, if another was waiting for the restart; empty for
+   *     none
    */
-  record Exchange(SpareRoot old, SpareRoot next, boolean wasRunning, boolean checksHealth) {}
+  record Exchange(
+      SpareRoot old,
+      SpareRoot next,
+      boolean wasRunning,
+      boolean checksHealth,
+      @Nullable String entrypoint) {}
 
   /**
    * A checkpoint in the journal. Each part is recorded before the calls that it stands for.
@@ -147,14 +154,22 @@ final class RootReplacement {
         slot,
         Objects.requireNonNullElse(container.config().value(slot), ""),
         ImageContainer.rootSize(config),
-        mark);
+        mark,
+        List.of());
   }
 
   private void exchange(SpareRoot next) {
     GuestConfig config = container.config();
+    ImageMark mark = mark(config, next.mark());
+    SortedMap<String, String> shared = mark.own(ImageMark.settings(config.values()));
+    shared.entrySet().retainAll(next.mark().values().entrySet());
     var old =
         new SpareRoot(
-            next.slot(), root(config), ImageContainer.rootSize(config), mark(config, next.mark()));
+            next.slot(),
+            root(config),
+            ImageContainer.rootSize(config),
+            mark,
+            List.copyOf(shared.keySet()));
     SortedMap<String, String> settings = settings(config, old, next);
     raw.check(container, config, settings);
     ImageContainer.checkVariables(settings);
@@ -167,11 +182,24 @@ final class RootReplacement {
     }
     GuestHealth health = work.health();
     boolean checks = health != null && (!running || trial.diagnosis(health, Duration.ZERO).works());
-    note(new Progress(progress.unpacking(), new Exchange(old, next, running, checks), null));
+    note(
+        new Progress(
+            progress.unpacking(),
+            new Exchange(old, next, running, checks, replacedEntrypoint(config)),
+            null));
     if (running) {
       container.run(new Operation.Shutdown(GuestType.LXC, work.vmid(), work.shutdownSeconds()));
     }
-    swap(old, next);
+    swap(old, next, null);
+  }
+
+  /** The old image may lack the program that a new entrypoint names. */
+  private @Nullable String replacedEntrypoint(GuestConfig config) {
+    String active = container.activeEntrypoint();
+    return active.equals(config.values().getOrDefault(ImageMark.ENTRYPOINT, ""))
+            || ImageMark.holdsPassword(Map.entry(ImageMark.ENTRYPOINT, active))
+        ? null
+        : active;
   }
 
   /**
@@ -193,32 +221,35 @@ final class RootReplacement {
   }
 
   private static boolean hasInit(Map<String, String> settings) {
-    return settings.getOrDefault("entrypoint", "/sbin/init").equals("/sbin/init");
+    return settings.getOrDefault(ImageMark.ENTRYPOINT, "/sbin/init").equals("/sbin/init");
   }
 
-  /** Without a mark, only variables that the next image doesn't have count as the user's. */
+  /**
+   * Without a mark, the user's settings are the declared ones, variables that the next image
+   * doesn't have, and passwords. The rest is stored for the way back.
+   */
   private ImageMark mark(GuestConfig config, ImageMark next) {
     ImageMark known = ImageMark.in(config.value(ImageMark.ENV));
     SortedMap<String, String> values = ImageMark.settings(config.values());
     values
-        .keySet()
-        .removeIf(key ->
-            // An undo takes what equals the next image's value for that image's, and drops it.
-            (work.declared().contains(key)
-                    && !Objects.equals(values.get(key), next.values().get(key)))
-                || (key.startsWith(ImageMark.ENV + ".") && !next.values().containsKey(key)));
+        .entrySet()
+        .removeIf(one ->
+            work.declared().contains(one.getKey())
+                || ImageMark.holdsPassword(one)
+                || (ImageMark.isVariable(one.getKey())
+                    && !next.values().containsKey(one.getKey())));
     return known == null ? new ImageMark(null, values) : known;
   }
 
   private SortedMap<String, String> settings(GuestConfig config, SpareRoot from, SpareRoot to) {
     SortedMap<String, String> present = ImageMark.settings(config.values());
     SortedMap<String, String> own = from.mark().own(present);
-    present.keySet().retainAll(work.declared());
+    present.keySet().removeIf(key -> !work.declared().contains(key) && !to.shared().contains(key));
     own.putAll(present);
     return to.mark().with(own);
   }
 
-  private void swap(SpareRoot from, SpareRoot to) {
+  private void swap(SpareRoot from, SpareRoot to, @Nullable String entrypoint) {
     GuestConfig config = container.config();
     if (!to.isIn(config) || !root(config).equals(from.volume()) || container.running()) {
       throw ImageContainer.failure("somebody started it or changed its disks in the meantime");
@@ -227,11 +258,11 @@ final class RootReplacement {
         new DiskSetting.Attach(
                 to.volume(), to.bytes(), ImageContainer.disk(config, "rootfs").options())
             .text();
-    container.write(
-        config,
-        to.mark(),
-        settings(config, from, to),
-        Map.of("rootfs", root, to.slot(), from.volume()));
+    SortedMap<String, String> settings = settings(config, from, to);
+    if (entrypoint != null) {
+      settings.put(ImageMark.ENTRYPOINT, entrypoint);
+    }
+    container.write(config, to.mark(), settings, Map.of("rootfs", root, to.slot(), from.volume()));
   }
 
   /** Ends the replacement, from whichever point it has reached. */
@@ -244,7 +275,7 @@ final class RootReplacement {
       }
       reject(fault);
       stop();
-      swap(exchange.next(), exchange.old());
+      swap(exchange.next(), exchange.old(), exchange.entrypoint());
       writeRaw(exchange.next(), exchange.old());
     } else if (exchange != null
         && progress.fault() != null
@@ -300,7 +331,7 @@ final class RootReplacement {
    */
   private void stop() {
     ObservedGuest guest = context.observer().guest(work.vmid());
-    if (guest != null && guest.byHa()) {
+    if (guest != null && guest.byHa() && (work.runs() || guest.running())) {
       container.run(
           new Operation.SetHa(
               GuestType.LXC,

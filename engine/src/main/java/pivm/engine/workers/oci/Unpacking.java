@@ -90,7 +90,9 @@ record Unpacking(int temporary, String slot) {
     if (busy != null) {
       context.remark(busy + "; if it is the temporary container " + name(owner) + ", remove it");
     } else if (found != null && GuestDiff.nameOf(found).equals(name(owner))) {
-      owner.run(new Operation.Destroy(GuestType.LXC, temporary, true));
+      // The owner may have moved since an interruption.
+      new ImageContainer(temporary, found.node(), context)
+          .run(new Operation.Destroy(GuestType.LXC, temporary, true));
     }
   }
 

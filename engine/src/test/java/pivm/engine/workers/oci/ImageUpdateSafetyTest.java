@@ -260,4 +260,22 @@ class ImageUpdateSafetyTest {
     assertThat(world.config()).containsEntry("entrypoint", "/one");
     assertThat(world.running()).isTrue();
   }
+
+  @Test
+  void aTakeBackKeepsAnOwnVariableThatTheFailedImageHasToo() throws InterruptedException {
+    world.env = "";
+    world.set("env", world.config().get("env") + "\0DATA=/data");
+    world.push("2", "/bin/false", "lxc.environment.runtime: DATA=/data\n");
+    assertThat(world.apply().toString()).contains("taken back");
+    assertThat(world.config().get("env")).contains("DATA=/data", "VERSION=1");
+  }
+
+  @Test
+  void aTakeBackRestoresTheEntrypointThatItRanWith() throws InterruptedException {
+    world.set("entrypoint", "/bin/false");
+    world.push("2", "/two", "");
+    assertThat(world.apply().toString()).contains("taken back");
+    assertThat(world.config()).containsEntry("entrypoint", "/one");
+    assertThat(world.running()).isTrue();
+  }
 }

@@ -411,6 +411,11 @@ public final class GuestImport {
           "its raw LXC lines ("
               + String.join(", ", keys)
               + ") can't be declared: they only exist in its config file on the node");
+      // Proxmox gives every container from an OCI image a stop signal.
+      if (keys.contains("lxc.signal.halt") && ImageMark.imageOf(guest.config()) == null) {
+        notes.add(
+            "if it came from an OCI image, the entry now declares that image's entrypoint and env; remove what isn't yours before you set an oci: template, or it overrides the next image's");
+      }
     }
   }
 }

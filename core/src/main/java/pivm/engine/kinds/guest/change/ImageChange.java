@@ -2,7 +2,9 @@ package pivm.engine.kinds.guest.change;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.StepChain;
@@ -143,7 +145,7 @@ final class ImageChange {
             permission(),
             failures),
         effect);
-    notes(runs, failures)
+    notes(running, runs, failures)
         .forEach(note -> notes.accept(MarkedNote.of(note, MarkedNote.Mark.PROMINENT)));
   }
 
@@ -172,7 +174,7 @@ final class ImageChange {
     };
   }
 
-  private List<String> notes(boolean runs, int failures) {
+  private List<String> notes(boolean running, boolean runs, int failures) {
     List<String> mounts =
         config.values().keySet().stream()
             .filter(key -> key.matches("mp\\d+") && config.next(key) != null)
@@ -188,15 +190,56 @@ final class ImageChange {
             ? "if it doesn't stay running, it goes back"
             : "it stays stopped, so the image isn't checked");
     if (offer instanceof ImageOffers.Current) {
-      notes.add("a temporary container with a free VMID unpacks the image");
-    }
-    if (present == null) {
       notes.add(
-          "its present image is unknown, so the new one's entrypoint and variables overwrite those that the entry doesn't declare");
+          "a temporary container with a free VMID from "
+              + ContainerImageOperation.FIRST_TEMPORARY_VMID
+              + " unpacks the image");
+      noteSettings(notes);
+    }
+    String active = config.values().getOrDefault(ImageMark.ENTRYPOINT, "");
+    if (runs
+        && desired.settings().get(ImageMark.ENTRYPOINT) instanceof Setting.Value(String next)
+        && !next.equals(active)
+        && (!running || ImageMark.holdsPassword(Map.entry(ImageMark.ENTRYPOINT, active)))) {
+      notes.add("its new entrypoint stays even if the image is taken back");
     }
     if (failures > 0) {
       notes.add("this image was taken back before, so it is only tried again after approval");
     }
     return notes;
+  }
+
+  /** Says where the entry's settings and the image's compete. */
+  private void noteSettings(List<String> notes) {
+    ImageMark mark = ImageMark.in(config.next(ImageMark.ENV));
+    SortedMap<String, String> declared = ImageMark.settings(Setting.values(desired.settings()));
+    SortedMap<String, String> ofImage =
+        mark == null ? ImageMark.settings(config.nextValues()) : mark.values();
+    List<String> overriding =
+        declared.keySet().stream()
+            .filter(key ->
+                ofImage.containsKey(key)
+                    && (ImageMark.isVariable(key) || key.equals(ImageMark.ENTRYPOINT)))
+            .toList();
+    if (!overriding.isEmpty()) {
+      notes.add(
+          "the entry overrides the image's "
+              + SpelledNumbers.list(overriding)
+              + "; to follow the image, "
+              + (mark == null
+                  ? "first remove from the entry what isn't yours"
+                  : "take a variable out of env, or set the key to null"));
+    }
+    if (mark == null) {
+      notes.add(
+          "its present image is unknown, so the new one's entrypoint, user, working directory and variables overwrite those that the entry doesn't declare, except for passwords");
+      List<String> unlisted = List.copyOf(ImageMark.unlisted(desired.settings(), config).keySet());
+      if (!unlisted.isEmpty()) {
+        notes.add(
+            "the entry's env leaves out "
+                + SpelledNumbers.list(unlisted)
+                + ", so the next apply only keeps what the image sets");
+      }
+    }
   }
 }

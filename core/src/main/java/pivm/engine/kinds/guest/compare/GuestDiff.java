@@ -13,6 +13,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.ValueComparison;
@@ -113,6 +114,16 @@ public final class GuestDiff {
     if (isIdentical(name, declared) || disks.isAsAllocated(name, declared)) {
       return;
     }
+    List<String> passwords = name.equals(ImageMark.ENV) ? copiedPasswords(declared) : List.of();
+    if (!passwords.isEmpty()) {
+      found.add(
+          new KeyDifference.Impossible(
+              name,
+              "while its image is unknown, changing env would copy "
+                  + SpelledNumbers.list(passwords)
+                  + " into the plan and the journal; leave env out of the entry until its first update"));
+      return;
+    }
     GuestKey key = GuestKeys.of(desired.type()).find(name);
     if (key != null && FIXED.contains(name) && desired.type() == GuestType.LXC) {
       fixed(key, name, declared, found);
@@ -131,6 +142,20 @@ public final class GuestDiff {
     if (key != null && declared instanceof Setting.Value(String text)) {
       reportOmittedParts(key, name, text, found);
     }
+  }
+
+  /** Proxmox only takes all variables at once, so those that stay are written too. */
+  private List<String> copiedPasswords(Setting env) {
+    if (!(desired.origin() instanceof Origin.Image)
+        || ImageMark.imageOf(config) != null
+        || !(env instanceof Setting.Value(String text))
+        || text.equals(config.next(ImageMark.ENV))) {
+      return List.of();
+    }
+    return ImageMark.unlisted(desired.settings(), config).entrySet().stream()
+        .filter(ImageMark::holdsPassword)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Reports the undeclared parts of a config value that must not be removed without approval. */

@@ -20,6 +20,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.read.ManifestReader;
@@ -147,7 +148,7 @@ public final class UndoPlanner {
       }
       GuestConfig config = now.config();
       change(
-          config == null ? now : now.withConfig(ImageMark.without(config)),
+          config == null ? now : now.withConfig(ImageMark.without(config, done.fields().keySet())),
           done.without(Origin.Image.FIELD));
     }
   }
@@ -161,8 +162,8 @@ public final class UndoPlanner {
     if (Objects.equals(before, present)) {
       return;
     }
-    var previous = new ImageOffers.Previous(before);
-    if (!previous.equals(options.images().of(now.vmid()))) {
+    if (!(options.images().of(now.vmid()) instanceof ImageOffers.Previous previous)
+        || !Objects.equals(before, previous.image())) {
       remains.add(
           new UndoRemainder(
               now.subject(),
@@ -179,6 +180,15 @@ public final class UndoPlanner {
     images.put(now.vmid(), previous);
     DesiredGuest entry = declared.guest(now.vmid());
     if (entry != null && entry.origin() instanceof Origin.Image(ImageReference named, _)) {
+      if (before == null
+          && previous.settings().stream().anyMatch(name -> wouldRemove(entry, name))) {
+        remains.add(
+            new UndoRemainder(
+                now.subject(),
+                "its entry still names the image, since it would otherwise remove the old one's entrypoint or variables; the update waits for approval again",
+                ""));
+        return;
+      }
       String template =
           before == null
               ? "EXISTING"
@@ -188,6 +198,14 @@ public final class UndoPlanner {
                       : before.tagged());
       edits.add(new EntryEdit(now.vmid(), List.of("template"), Json.of(template)));
     }
+  }
+
+  /** True if the entry, once it names no image, removes this one of {@link ImageMark#settings}. */
+  private static boolean wouldRemove(DesiredGuest entry, String setting) {
+    String key = ImageMark.isVariable(setting) ? ImageMark.ENV : setting;
+    return !ImageMark.RAW_KEYS.contains(key)
+        && (entry.settings().containsKey(key) || entry.others() == DesiredGuest.Others.REMOVE)
+        && !ImageMark.settings(Setting.values(entry.settings())).containsKey(setting);
   }
 
   private void obstacle(Subject subject, String why) {
