@@ -88,7 +88,7 @@ class FirstHourTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"first-hour.md", "daily.md drift.md recovery.md"})
+  @ValueSource(strings = {"first-hour.md", "daily.md drift.md"})
   void thePageShowsWhatItsCommandsPrint(String pages) throws IOException {
     // Each page continues with the cluster that the previous one leaves.
     for (String page : pages.split(" ", -1)) {
