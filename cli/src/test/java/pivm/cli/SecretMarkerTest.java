@@ -3,14 +3,23 @@ package pivm.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.CookieManager;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -29,6 +38,7 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 import pivm.server.manager.ClusterApi;
 import pivm.server.service.PageRequest;
+import pivm.server.web.PageServer;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.ApiError;
 
@@ -98,7 +108,7 @@ class SecretMarkerTest extends CollectionsFixture {
   }
 
   @Test
-  void nobodyIsShownTheMarker() throws IOException, InterruptedException {
+  void nobodyIsShownTheMarker() throws Exception {
     var environment = new HashMap<>(InProcess.onNode(simulation, folder));
     environment.putAll(SECRETS);
     InProcess root = here().with(environment);
@@ -182,7 +192,7 @@ class SecretMarkerTest extends CollectionsFixture {
     }
   }
 
-  private void askPageAndAssistant(Map<String, String> environment) throws InterruptedException {
+  private void askPageAndAssistant(Map<String, String> environment) throws Exception {
     var workspace = new Workspace(folder, folder, folder, environment, Map.of(), shown::add);
     var api = new Workspace(folder, folder, folder, here().environment(), Map.of(), shown::add);
     try (var page =
@@ -197,6 +207,7 @@ class SecretMarkerTest extends CollectionsFixture {
       var visitor = Objects.requireNonNull(page.login("root@pam", "simulated", "").visitor());
       shown.add(page.plans().plan(visitor, PageRequest.ALL).toString());
       ROWS.forEach(row -> shown.add(page.datacenter(visitor, row.word()).toString()));
+      readHtml(page);
       for (List<String> words : OBJECTS) {
         shown.add(
             assistant
@@ -209,6 +220,43 @@ class SecretMarkerTest extends CollectionsFixture {
                         .build())
                 .text());
       }
+    }
+  }
+
+  private void readHtml(ClusterApi service) throws Exception {
+    var paths = new LinkedHashSet<>(List.of("/", "/plan", "/run", "/history", "/datacenter"));
+    for (ClusterCollection row : ROWS) {
+      paths.add("/datacenter/" + row.family().word());
+      OBJECTS.stream()
+          .filter(words -> words.getFirst().equals(ResourceKinds.of(row).command()))
+          .map(words -> isOnly(words) ? row.example().split(" ", 2)[0] : words.get(1))
+          .forEach(id -> paths.add("/datacenter/edit?kind=" + row.word() + "&id=" + id));
+    }
+    try (var server =
+            PageServer.start(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                null,
+                Set.of(),
+                service);
+        var browser = HttpClient.newBuilder().cookieHandler(new CookieManager()).build()) {
+      URI site = URI.create("http://127.0.0.1:" + server.port());
+      browser.send(
+          HttpRequest.newBuilder(site.resolve("/login"))
+              .header("Content-Type", "application/x-www-form-urlencoded")
+              .POST(HttpRequest.BodyPublishers.ofString("user=root@pam&password=simulated"))
+              .build(),
+          HttpResponse.BodyHandlers.discarding());
+      var html = new StringBuilder();
+      for (String path : paths) {
+        HttpResponse<String> page =
+            browser.send(
+                HttpRequest.newBuilder(site.resolve(path)).build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertThat(page.statusCode()).as(path).isEqualTo(200);
+        html.append(page.body());
+      }
+      assertThat(html).contains("value=\"c@pbs\"", "value=\"http://a.example:3128\"");
+      shown.add(html.toString());
     }
   }
 }
