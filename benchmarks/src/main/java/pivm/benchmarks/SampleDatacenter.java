@@ -14,7 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
+import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.workspace.SafeFile;
+import pivm.engine.workspace.Workspace;
 import pivm.simulator.PacedProxmox;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
@@ -22,7 +25,10 @@ import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.HaResource;
 
-/** A simulated cluster of eight nodes, and manifests with the objects in {@code datacenter.txt}. */
+/**
+ * A simulated cluster of eight nodes, and manifests with the objects in {@code datacenter.txt}. A
+ * collection without a line there gets its row's example.
+ */
 final class SampleDatacenter implements AutoCloseable {
   private static final int BEFORE_FIRST_VM = 5000;
   private final Simulation simulation;
@@ -106,8 +112,18 @@ final class SampleDatacenter implements AutoCloseable {
 
   /** Writes the families' manifests, with this number of objects in all. */
   static void declare(Path folder, List<Family> families, int objects) throws IOException {
-    List<Line> lines = lines(families);
-    int left = objects - lines.stream().filter(one -> !one.isShare()).mapToInt(Line::number).sum();
+    List<ClusterCollection> rows =
+        families.stream().flatMap(family -> family.rows().stream()).toList();
+    List<Line> lines = lines(rows);
+    List<ManifestChange> examples =
+        rows.stream()
+            .filter(row -> lines.stream().noneMatch(line -> line.row().equals(row)))
+            .map(SampleDatacenter::example)
+            .toList();
+    int left =
+        objects
+            - examples.size()
+            - lines.stream().filter(one -> !one.isShare()).mapToInt(Line::number).sum();
     int shares = lines.stream().filter(Line::isShare).mapToInt(Line::number).sum();
     var lists = new TreeMap<String, List<String>>();
     for (Line line : lines) {
@@ -132,28 +148,32 @@ final class SampleDatacenter implements AutoCloseable {
       SafeFile.write(
           folder.resolve(manifest.getKey()), "{" + String.join(",\n", manifest.getValue()) + "}\n");
     }
+    var environment = Map.of("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
+    ManifestTexts.write(
+        new Workspace(folder, folder, folder, environment, Map.of(), _ -> {}), examples);
   }
 
-  private static List<Line> lines(List<Family> families) throws IOException {
+  private static ManifestChange example(ClusterCollection row) {
+    List<String> words = List.of(row.example().split(" "));
+    return new ManifestChange.SetObject(
+        row.word(), words.getFirst(), words.subList(1, words.size()));
+  }
+
+  private static List<Line> lines(List<ClusterCollection> rows) throws IOException {
     try (InputStream table =
         Objects.requireNonNull(SampleDatacenter.class.getResourceAsStream("datacenter.txt"))) {
       String text = new String(table.readAllBytes(), StandardCharsets.UTF_8);
-      return families.stream()
-          .flatMap(family -> family.rows().stream())
-          .map(row -> line(row, text))
+      return rows.stream()
+          .flatMap(row ->
+              text.lines()
+                  .filter(one -> one.startsWith(row.word() + " "))
+                  .map(one -> line(row, one)))
           .toList();
     }
   }
 
-  private static Line line(ClusterCollection row, String table) {
-    String[] words =
-        table
-            .lines()
-            .filter(one -> one.startsWith(row.word() + " "))
-            .findFirst()
-            .orElseThrow(
-                () -> new IllegalStateException("add a line for " + row + " to datacenter.txt"))
-            .split(" ", 3);
+  private static Line line(ClusterCollection row, String text) {
+    String[] words = text.split(" ", 3);
     return new Line(
         row, Integer.parseInt(words[1].replace("%", "")), words[1].endsWith("%"), words[2]);
   }

@@ -12,20 +12,21 @@ import pivm.proxmox.json.Json;
 /** Makes {@code api-calls.tsv} from the recorded schema of the API. */
 final class ApiCallTable {
 
-  /** The part of the API that PIVM calls. */
+  /**
+   * The part of the API that PIVM calls, and all of the datacenter's, so that a new row finds its
+   * calls.
+   */
   private static final Pattern IN_USE =
       Pattern.compile(
           "/version|/pools.*|/storage.*|/nodes"
-              + "|/access/(ticket|permissions|users.*|roles.*|acl)"
-              + "|/cluster/(resources|status|nextid|options|tasks|backup.*|ha/.*|replication.*"
-              + "|qemu/custom-cpu-models.*"
-              + "|config/(nodes|join)|log|mapping/.*|metrics/server.*|sdn.*|notifications/.*|acme/.*)"
+              + "|/access/.*|/cluster/.*"
               + "|/nodes/\\{node\\}/(status|version|tasks.*|storage.*|vzdump.*|network.*|dns|hosts"
               + "|apt/(update|versions|repositories)|certificates/.*|ceph/pool.*|sdn/.*|rrddata|replication.*|time|services.*|config|lxc.*|qemu.*"
               + "|query-url-metadata|query-oci-repo-tags|aplinfo|capabilities/.*|hardware/.*)");
 
   private static final Pattern LEFT_OUT =
-      Pattern.compile(".*(/firewall.*|mtunnel.*|websocket|dbus-vmstate|/rrd|file-restore.*)");
+      Pattern.compile(
+          "/nodes/.*(/firewall.*|mtunnel.*|websocket|dbus-vmstate|/rrd|file-restore.*)");
 
   private ApiCallTable() {}
 
