@@ -28,7 +28,7 @@ final class KindSchema {
   static Json.Obj offered(Json.Obj tool) {
     return "plan_change".equals(tool.text("name"))
         ? accepted(tool)
-        : with(tool, Stream.concat(entries(ClusterCollections.BASIC), Stream.of(OTHER)));
+        : with(tool, Stream.concat(entries(ClusterCollections.featured()), Stream.of(OTHER)));
   }
 
   /** Replaces the kind {@code other} with the one that {@code id} or {@code find} begins with. */

@@ -143,7 +143,7 @@ final class HelpText {
                 .collect(Collectors.joining(", "))));
     return "Usage: pivm NOUN list|show|add|set|remove\n\n"
         + rows(nouns)
-        + "\nOptions, DNS and certificates always exist, so they have no add or remove.\nTo declare what exists: pivm import --all\nHelp and examples: pivm NOUN --help\n";
+        + "\nObjects that always exist, such as options, have no add or remove.\nTo declare what exists: pivm import --all\nHelp and examples: pivm NOUN --help\n";
   }
 
   String overview() {

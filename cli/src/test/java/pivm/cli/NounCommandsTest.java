@@ -72,7 +72,7 @@ class NounCommandsTest {
 
   @Test
   void objectsAreAddedShownAndRemoved() {
-    for (ClusterCollection row : ClusterCollections.BASIC) {
+    for (ClusterCollection row : ClusterCollections.featured()) {
       String noun = ResourceKinds.of(row).command();
       List<String> example = List.of(row.example().split(" "));
       String id = example.getFirst();

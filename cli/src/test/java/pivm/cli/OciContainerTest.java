@@ -5,144 +5,104 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.ExitCode;
-import pivm.engine.workspace.GuestManifests;
-import pivm.engine.workspace.SafeFile;
 import pivm.simulator.LocalRegistry;
-import pivm.simulator.Simulation;
 
 /** The commands for a container that follows an image. */
-class OciContainerTest {
-  @TempDir Path folder;
+class OciContainerTest extends GuestsFixture {
   private final LocalRegistry registry = new LocalRegistry();
-  private Simulation simulation;
-  private InProcess pivm;
-  private Path manifest;
 
   @BeforeEach
   void create() throws IOException {
-    simulation = Simulation.start(Simulation.Options.standard().withSpeed(200));
-    pivm =
-        InProcess.in(folder)
-            .with(
-                InProcess.over(
-                    simulation,
-                    "PIVM_SETUP_STATE_DIR",
-                    folder.resolve("state").toString(),
-                    "PIVM_ACTOR",
-                    "human"));
-    manifest = folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
-    SafeFile.write(
-        manifest,
+    declare(
         """
         [{"type": "lxc", "vmid": 210, "hostname": "web", "template": "oci:%s", "storage": "local-lvm:2",
           "state": "running", "options": {"mp0": "local-lvm:1,mp=/data", "env": "TZ=CET"}}]
         """
             .formatted(registry.image("1")));
     registry.push(simulation.cluster(), "1", "1", "/one", "");
-    done(pivm.run("apply", "--yes"));
+    done("apply", "--yes");
   }
 
   @AfterEach
-  void end() {
-    simulation.close();
+  void closeRegistry() {
     registry.close();
-  }
-
-  private static void done(InProcess.Result result) {
-    assertThat(result.exit()).as("%s", result).isEqualTo(ExitCode.DONE);
-  }
-
-  private String value(String key) {
-    return simulation
-        .cluster()
-        .with(all -> Objects.requireNonNull(all.findGuest(210)).config().get(key, ""));
   }
 
   @Test
   void anUndoBringsBackThePreviousRootDiskAndPinsItsImage() throws IOException {
-    String root = value("rootfs");
-    String env = value("env");
+    String root = value(210, "rootfs");
+    String env = value(210, "env");
     registry.push(simulation.cluster(), "1", "2", "/two", "");
-    Files.writeString(manifest, Files.readString(manifest).replace("CET", "EST"));
+    declare(Files.readString(manifest()).replace("CET", "EST"));
     assertThat(pivm.run("plan").out())
         .contains("needs approval", "image 1@", "root disk is replaced");
-    done(pivm.confirmed("apply", "--yes"));
-    assertThat(value("env")).contains("VERSION=2", "TZ=EST");
+    done("apply", "--yes");
+    assertThat(value(210, "env")).contains("VERSION=2", "TZ=EST");
     registry.refuse(503);
     assertThat(pivm.run("plan").out())
         .contains("image can't be compared")
         .doesNotContainIgnoringCase("no differences.");
-    done(pivm.confirmed("undo", "--yes"));
-    assertThat(value("rootfs")).isEqualTo(root);
-    assertThat(value("env")).isEqualTo(env);
-    assertThat(manifest).content().contains(LocalRegistry.digest("1"), "TZ=CET");
-    done(pivm.run("drift"));
+    done("undo", "--yes");
+    assertThat(value(210, "rootfs")).isEqualTo(root);
+    assertThat(value(210, "env")).isEqualTo(env);
+    assertThat(manifest()).content().contains(LocalRegistry.digest("1"), "TZ=CET");
+    done("drift");
   }
 
   @Test
   void aRecreatedContainerIsImportedWithItsImageAndItsOwnVariables() throws IOException {
     registry.push(simulation.cluster(), "1", "2", "/two", "lxc.init.uid: 1000\n");
-    done(pivm.confirmed("guest", "recreate", "210", "--yes"));
-    assertThat(value("lxc.init.uid")).isEqualTo("1000");
-    Files.writeString(manifest, "[]");
-    done(pivm.run("import", "210"));
-    assertThat(manifest)
+    done("guest", "recreate", "210", "--yes");
+    assertThat(value(210, "lxc.init.uid")).isEqualTo("1000");
+    declare("[]");
+    done("import", "210");
+    assertThat(manifest())
         .content()
         .contains(LocalRegistry.digest("2"), "\"TZ=CET\"")
         .doesNotContain("entrypoint");
-    done(pivm.run("drift"));
+    done("drift");
   }
 
   @Test
   void aContainerIsAddedByItsImage() {
-    done(pivm.confirmed("guest", "add", "wiki", "--image", "oci:" + registry.image("1"), "--yes"));
-    assertThat(manifest).content().containsPattern("(?s)oci:.*wiki.*oci:");
-    done(pivm.run("drift"));
+    done("guest", "add", "wiki", "--image", "oci:" + registry.image("1"), "--yes");
+    assertThat(manifest()).content().containsPattern("(?s)oci:.*wiki.*oci:");
+    done("drift");
   }
 
   @Test
   void anEntryTakesOverTheImageThatRuns() throws IOException {
     registry.push(simulation.cluster(), "2", "2", "/two", "");
-    Files.writeString(
-        manifest, Files.readString(manifest).replace("web:1", "web:2").replace("CET", "EST"));
-    done(pivm.run("import", "210"));
-    assertThat(manifest).content().contains("web:1", "TZ=CET").doesNotContain("PIVM_IMAGE");
-    done(pivm.run("drift"));
+    declare(Files.readString(manifest()).replace("web:1", "web:2").replace("CET", "EST"));
+    done("import", "210");
+    assertThat(manifest()).content().contains("web:1", "TZ=CET").doesNotContain("PIVM_IMAGE");
+    done("drift");
   }
 
   @Test
   void anUpdatedContainerIsRecreatedWithoutItsPreviousRootDisk() {
     registry.push(simulation.cluster(), "1", "2", "/two", "");
-    done(pivm.confirmed("apply", "--yes"));
-    done(pivm.confirmed("guest", "recreate", "210", "--yes"));
-    assertThat(value("unused255")).isEmpty();
-    done(pivm.run("drift"));
+    done("apply", "--yes");
+    done("guest", "recreate", "210", "--yes");
+    assertThat(value(210, "unused255")).isEqualTo("unset");
+    done("drift");
   }
 
   @Test
   void anUndoKeepsTheDeclaredEntrypointOfAContainerWhoseImageWasUnknown() throws IOException {
-    String root = value("rootfs");
-    simulation
-        .cluster()
-        .change(all ->
-            Objects.requireNonNull(all.findGuest(210)).config().putAll(Map.of("env", "TZ=CET")));
-    Files.writeString(
-        manifest,
-        Files.readString(manifest).replace("\"env\"", "\"entrypoint\": \"/one\", \"env\""));
+    String root = value(210, "rootfs");
+    change(210, guest -> guest.config().putAll(Map.of("env", "TZ=CET")));
+    declare(Files.readString(manifest()).replace("\"env\"", "\"entrypoint\": \"/one\", \"env\""));
     registry.push(simulation.cluster(), "1", "2", "/one", "");
-    done(pivm.confirmed("apply", "--yes"));
-    assertThat(value("rootfs")).isNotEqualTo(root);
+    done("apply", "--yes");
+    assertThat(value(210, "rootfs")).isNotEqualTo(root);
     InProcess.Result undone = pivm.confirmed("undo", "--yes");
-    assertThat(value("rootfs")).as("%s", undone).isEqualTo(root);
-    assertThat(value("entrypoint")).isEqualTo("/one");
+    assertThat(value(210, "rootfs")).as("%s", undone).isEqualTo(root);
+    assertThat(value(210, "entrypoint")).isEqualTo("/one");
   }
 
   private void forgetImage(String env) {

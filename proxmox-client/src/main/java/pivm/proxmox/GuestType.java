@@ -29,4 +29,9 @@ public enum GuestType {
   public String command() {
     return command;
   }
+
+  /** Returns the API path of a guest of this type. */
+  public String path(String node, int vmid) {
+    return "/nodes/" + node + "/" + apiName() + "/" + vmid;
+  }
 }

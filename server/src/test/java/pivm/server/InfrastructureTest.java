@@ -36,7 +36,9 @@ class InfrastructureTest {
               + " \"alpine-3.22-default_.*\", \"node\": \"pve-1\"}]");
       Visitor root = site.root();
       assertThat(root.get("/images").body()).contains("1 file to fetch", "alpine", "missing");
-      assertThat(root.get("/datacenter").body()).contains("<h1>1 image is missing</h1>");
+      assertThat(root.get("/datacenter").body())
+          .contains("<h1>1 image is missing</h1>")
+          .containsSubsequence(">Overview</a>", ">Storages</a>", ">Ceph pools</a>");
       assertThat(site.user("viewer", "/vms", "PVEAuditor").get("/datacenter").body())
           .doesNotContain("is missing");
       String plan = "/plan?do=fetch-images";

@@ -40,7 +40,8 @@ public final class ValidateCommand implements Command {
       Json.Builder form = Json.object().put("valid", !wrong);
       for (AllManifests.Manifest<?> one : all.manifests()) {
         Integer count = one.count();
-        if (count != null && (!one.file().files().isEmpty() || ResourceKinds.isBasic(one.kind()))) {
+        if (count != null
+            && (!one.file().files().isEmpty() || ResourceKinds.isShipped(one.kind()))) {
           form.put(one.kind().word(), count);
         }
       }

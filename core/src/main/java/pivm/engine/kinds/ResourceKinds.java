@@ -13,6 +13,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionReader;
 import pivm.engine.kinds.collection.CollectionSchema;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.model.manifest.ContainerUpdates;
@@ -160,9 +161,9 @@ public final class ResourceKinds {
    * True if every new manifest folder has the kind's manifest. The others are created at their
    * first use.
    */
-  public static boolean isBasic(ResourceKind<?> kind) {
+  public static boolean isShipped(ResourceKind<?> kind) {
     ClusterCollection row = ClusterCollections.find(kind.word());
-    return row == null || ClusterCollections.BASIC.contains(row);
+    return row == null || row.family().is(Trait.SHIPPED);
   }
 
   /** Returns one kind for each manifest, since the rows of a family share theirs. */
@@ -275,7 +276,7 @@ public final class ResourceKinds {
   private static boolean hasOnlyListsOf(ResourceKind<?> kind, JsonTree tree) {
     ClusterCollection row = ClusterCollections.find(kind.word());
     return row == null
-        || ClusterCollections.BASIC.contains(row)
+        || row.family().is(Trait.RESERVED_NAME)
         || (tree instanceof JsonTree.Obj top
             && top.members().stream()
                 .allMatch(one ->

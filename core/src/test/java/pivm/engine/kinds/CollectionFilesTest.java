@@ -7,6 +7,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.collection.CollectionSchema;
+import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 
 /** The files that come from the rows are up to date; {@code -Dpivm.docs.write=true} writes them. */
@@ -16,7 +17,7 @@ class CollectionFilesTest {
   @ParameterizedTest
   @FieldSource("ALL")
   void itsManifestAndSchemaAreShipped(ClusterCollection row) throws IOException {
-    if (ClusterCollections.BASIC.contains(row)) {
+    if (row.family().is(Trait.SHIPPED)) {
       GeneratedFile.expect(row.manifest(), CollectionImport.empty(row));
     }
     GeneratedFile.expect(

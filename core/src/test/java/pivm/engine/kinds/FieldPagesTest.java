@@ -23,7 +23,7 @@ class FieldPagesTest {
     GeneratedFile.expect(
         "docs/reference/datacenter-fields.md",
         title("Fields of the datacenter's objects")
-            + ClusterCollections.ALL.stream()
+            + ClusterCollections.shown().stream()
                 .map(FieldPagesTest::collection)
                 .collect(Collectors.joining()));
   }

@@ -52,14 +52,7 @@ public final class AddressReader {
 
   public static ApiCall question(ObservedGuest guest) {
     boolean vm = guest.type() == GuestType.QEMU;
-    return ApiCall.get(
-        "/nodes/"
-            + guest.node()
-            + "/"
-            + guest.type().apiName()
-            + "/"
-            + guest.vmid()
-            + (vm ? "/agent/network-get-interfaces" : "/interfaces"));
+    return ApiCall.get(guest.path() + (vm ? "/agent/network-get-interfaces" : "/interfaces"));
   }
 
   /** Returns the addresses at which the guest is reachable. */

@@ -6,7 +6,7 @@ import pivm.proxmox.GuestType;
 public record GuestLocation(GuestType type, int vmid, String node) {
   /** The guest's API path. */
   public String path() {
-    return "/nodes/" + node + "/" + type.apiName() + "/" + vmid;
+    return type.path(node, vmid);
   }
 
   /** The guest's HA service ID. */

@@ -61,7 +61,7 @@ public final class LoadReader {
    * @param guest the guest with its configuration, which tells if the guest agent is enabled
    */
   public GuestLoad guest(ObservedGuest guest) {
-    String path = "/nodes/" + guest.node() + "/" + guest.type().apiName() + "/" + guest.vmid();
+    String path = guest.path();
     List<UnreadPart> unread = new ArrayList<>();
     List<Json.Obj> rows = rows(path, "day", "load of " + guest.subject(), unread);
     LoadSeries series = rows == null ? null : series(rows);

@@ -43,6 +43,20 @@ public record Subnet(String address, int prefix) {
     }
   }
 
+  /**
+   * True if Proxmox accepts an IP address. Unlike {@link #address}, it refuses {@code 10.0.0.01}.
+   */
+  public static boolean isValidAddress(String text) {
+    return address(text) != null && !text.matches("(.*\\.)?0\\d[\\d.]*");
+  }
+
+  /** True if Proxmox accepts {@code ADDRESS/PREFIX}. */
+  public static boolean isValid(String text) {
+    return parse(text) != null
+        && !text.matches(".*/0\\d+")
+        && isValidAddress(text.substring(0, text.indexOf('/')));
+  }
+
   /** Returns an IP address as people write it (RFC 5952); any other text is returned unchanged. */
   public static String shortened(String text) {
     String full = address(text);

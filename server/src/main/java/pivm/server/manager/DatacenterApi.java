@@ -14,13 +14,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
-import pivm.engine.kinds.collection.FoundObjects;
+import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
@@ -29,6 +28,7 @@ import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.ClusterQueries;
+import pivm.engine.manager.query.CollectionListing;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.BackupJob;
@@ -43,7 +43,6 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.report.StorageContent;
-import pivm.engine.workers.collection.CollectionReading;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 import pivm.server.manager.cache.ClusterCache;
@@ -65,21 +64,28 @@ record DatacenterApi(ClusterCache cache) {
   /**
    * The objects of one kind that are visible to PIVM's own account.
    *
-   * @param unread the nodes or parents whose objects are unknown
    * @param problem why it couldn't be read; empty if it could
    */
-  private record Listing(
-      DesiredObjects declared,
-      SortedMap<String, Json.Obj> objects,
-      Set<String> unread,
-      String problem) {}
+  private record Listing(CollectionListing read, String problem) {
+    DesiredObjects declared() {
+      return read.declared();
+    }
 
-  /** Lists the basic collections, and those that the manifests declare. */
+    SortedMap<String, Json.Obj> objects() {
+      return read.found().objects();
+    }
+
+    Set<String> unread() {
+      return read.found().unread().keySet();
+    }
+  }
+
+  /** Lists the featured collections, and those that the manifests declare. */
   DatacenterView overview(AccessRights rights, boolean followed) {
     Set<ObjectKind> declared = cache.view().planned().plan().coverage().byKind().keySet();
     return of(
-        ClusterCollections.ALL.stream()
-            .filter(row -> ClusterCollections.BASIC.contains(row) || declared.contains(row.kind()))
+        ClusterCollections.shown().stream()
+            .filter(row -> row.family().is(Trait.FEATURED) || declared.contains(row.kind()))
             .toList(),
         rights,
         followed);
@@ -197,29 +203,19 @@ record DatacenterApi(ClusterCache cache) {
       ClusterCollection row, Listing listing, PlanningResult planned, AccessRights rights) {
     var ids = new TreeSet<>(listing.objects().keySet());
     ids.addAll(listing.declared().objects().keySet());
-    // If the collection couldn't be read, omit its declared objects, since they would wrongly
-    // appear to be missing.
     ids.removeIf(id ->
-        !listing.problem().isEmpty()
-            || row.rules().isOwn(id)
-            || !new Visibility(rights).sees(row.asSubject(id).address())
+        !new Visibility(rights).sees(row.asSubject(id).address())
             || !row.toSee(id).holds(planned.inventory().rights()));
     return ids;
   }
 
   private static Listing read(ClusterCollection row, ClusterManager manager, Inventory inventory) {
-    DesiredObjects declared =
-        manager.declared().of(ResourceKinds.of(row)).onNodes(row, inventory.nodes().keySet());
     try {
-      FoundObjects found =
-          new CollectionReading(manager.connection().proxmox(), inventory).objects(row);
-      return new Listing(declared, found.objects(), found.unread().keySet(), "");
+      return new Listing(CollectionListing.read(manager, inventory, row), "");
     } catch (ProxmoxException refused) {
+      // The declared objects are omitted too, since they would wrongly appear to be missing.
       return new Listing(
-          declared,
-          new TreeMap<>(),
-          Set.of(),
-          "They can't be read: " + ObjectReader.reason(refused));
+          CollectionListing.empty(), "They can't be read: " + ObjectReader.reason(refused));
     }
   }
 

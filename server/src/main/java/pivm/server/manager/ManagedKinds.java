@@ -3,6 +3,7 @@ package pivm.server.manager;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
@@ -46,7 +47,10 @@ record ManagedKinds(List<Source> sources) {
     List<Source> all = new ArrayList<>(List.of(pages));
     ClusterCollections.ALL.forEach(row -> all.add(new CollectionSummary(datacenter, row)));
     return new ManagedKinds(
-        ResourceKinds.ALL.stream()
+        Stream.<ResourceKind<?>>concat(
+                ResourceKinds.ALL.stream()
+                    .filter(kind -> ClusterCollections.find(kind.word()) == null),
+                ClusterCollections.shown().stream().map(ResourceKinds::of))
             .flatMap(kind -> all.stream().filter(source -> source.shows(kind)))
             .distinct()
             .toList());

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.plan.ObjectKind;
@@ -13,6 +14,19 @@ public final class Family {
   private final List<ClusterCollection> rows;
   private FamilyCommit commit = FamilyCommit.IMMEDIATE;
   private Check check = _ -> List.of();
+  private Set<Trait> traits = Set.of();
+
+  /** Special treatment that a family can ask for. */
+  public enum Trait {
+    /** Every new manifest folder gets its empty manifest. Others are created at their first use. */
+    SHIPPED,
+    /** Its name never means a guest, and a file with its list is always taken for its manifest. */
+    RESERVED_NAME,
+    /** An import of everything is incomplete if it lacks the privileges to read this family. */
+    REQUIRED_IN_IMPORT,
+    /** It is listed first, shown in the overview even if undeclared, and named in every tool. */
+    FEATURED
+  }
 
   /** Compares a manifest's entries with each other, without a cluster. */
   public interface Check {
@@ -48,6 +62,16 @@ public final class Family {
   public Family checkedBy(Check own) {
     check = own;
     return this;
+  }
+
+  /** Only called where the family is defined. */
+  public Family with(Trait... own) {
+    traits = Set.of(own);
+    return this;
+  }
+
+  public boolean is(Trait trait) {
+    return traits.contains(trait);
   }
 
   public Check check() {

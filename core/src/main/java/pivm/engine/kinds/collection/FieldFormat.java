@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.Retention;
 import pivm.engine.text.calendar.ProxmoxSchedule;
 import pivm.proxmox.config.BooleanText;
-import pivm.proxmox.config.ValueCheck;
-import pivm.proxmox.schema.ValueConstraint;
-import pivm.proxmox.schema.ValueKind;
+import pivm.proxmox.config.Subnet;
 
 /**
  * A format that Proxmox checks in its code, so that the API's schema has at most its name ({@code
@@ -83,8 +81,6 @@ public record FieldFormat(
   private static final String LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
   public static final String DNS_NAME = LABEL + "(?:\\." + LABEL + ")*+";
   private static final String STORAGE_ID = "[a-zA-Z][a-zA-Z0-9._-]*[a-zA-Z0-9]";
-  private static final String OCTET = "(25[0-5]|(2[0-4]|1\\d|[1-9])?\\d)";
-  private static final String IPV4 = OCTET + "(\\." + OCTET + "){3}";
   private static final String PATH = "/[^;()].*";
   private static final List<String> CONTENT =
       List.of("backup", "images", "import", "iso", "none", "rootdir", "snippets", "vztmpl");
@@ -95,8 +91,6 @@ public record FieldFormat(
       Pattern.compile("(\\d\\d?) +(\\d\\d?) +\\* +\\* +(?:\\*|([0-7])(?:-([0-7]))?)");
   private static final Pattern TEMPLATE = Pattern.compile("\\\\(.)|\\{\\{([^\\s{}]+)}}");
   private static final int LONGEST_COMMENT = 512;
-  private static final ValueConstraint IPV6 =
-      new ValueConstraint(ValueKind.TEXT, "ipv6", null, null, null, null, null, List.of());
 
   /** Accepts every value. */
   public static final FieldFormat ANY = new FieldFormat("", _ -> null);
@@ -132,19 +126,18 @@ public record FieldFormat(
 
   public static final FieldFormat JOB_COMMENT = new FieldFormat("text", FieldFormat::jobComment);
 
-  private static final FieldFormat IP =
-      of(value -> value.matches(IPV4) || isIpv6(value), "an IP address");
+  private static final FieldFormat IP = of(Subnet::isValidAddress, "an IP address");
 
   private static final FieldFormat ADDRESS =
       of(
-          value -> value.matches(DNS_NAME) || isIpv6(value),
+          value -> value.matches(DNS_NAME) || Subnet.isValidAddress(value),
           "a host name or an IP address, without a port");
 
   private static final FieldFormat PORTAL =
       of(
           value ->
               value.matches("([\\p{Alnum}.-]+|\\[[\\p{Alnum}.:-]+])(:\\d+)?")
-                  || isIpv6(value.replaceFirst("^([^.]*)\\.\\d+$", "$1")),
+                  || Subnet.isValidAddress(value.replaceFirst("^([^.]*)\\.\\d+$", "$1")),
           "a host name or an IP address, with an optional port");
 
   private static final FieldFormat PERFORMANCE =
@@ -172,8 +165,7 @@ public record FieldFormat(
       case "pve-storage-portal-dns-list" -> PORTAL.each();
       case "ip" -> IP;
       case "ip-list" -> IP.each();
-      case "CIDR" ->
-          of(FieldFormat::isNetwork, "an address with a prefix length, such as 10.0.0.0/24");
+      case "CIDR" -> of(Subnet::isValid, "an address with a prefix length, such as 10.0.0.0/24");
       case "pve-node" -> matching(LABEL, "the name of a node");
       case "pve-node-list" -> matching(LABEL, "the name of a node").each();
       case "pve-storage-id-list" -> matching(STORAGE_ID, "the id of a storage").each();
@@ -354,15 +346,5 @@ public record FieldFormat(
     int unit = "km".indexOf(Character.toLowerCase(value.charAt(value.length() - 1))) + 1;
     long bytes = Long.parseLong(value.replaceFirst("\\D", "")) << (10 * unit);
     return bytes >= 512 && bytes <= 16 << 20 && Long.bitCount(bytes) == 1;
-  }
-
-  private static boolean isIpv6(String value) {
-    return ValueCheck.problem(IPV6, value) == null;
-  }
-
-  private static boolean isNetwork(String value) {
-    return value.matches(IPV4 + "/([12]?\\d|3[0-2])")
-        || (value.matches(".*/(\\d\\d?|1[01]\\d|12[0-8])")
-            && isIpv6(value.substring(0, value.lastIndexOf('/'))));
   }
 }

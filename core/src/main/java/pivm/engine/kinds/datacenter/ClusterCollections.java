@@ -1,10 +1,12 @@
 package pivm.engine.kinds.datacenter;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.datacenter.acme.AcmeRows;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.kinds.datacenter.ceph.CephRows;
@@ -24,7 +26,7 @@ import pivm.engine.kinds.datacenter.storage.StorageRows;
  */
 public final class ClusterCollections {
 
-  public static final List<Family> FAMILIES =
+  private static final List<Family> TABLE =
       List.of(
           CephRows.FAMILY,
           StorageRows.FAMILY,
@@ -43,15 +45,20 @@ public final class ClusterCollections {
   public static final String EVERY = "cluster/";
 
   public static final List<ClusterCollection> ALL =
-      FAMILIES.stream().flatMap(family -> family.rows().stream()).toList();
+      TABLE.stream().flatMap(family -> family.rows().stream()).toList();
 
-  /**
-   * The collections whose empty manifests a new manifest folder gets. Their names never mean a
-   * guest.
-   */
-  public static final List<ClusterCollection> BASIC =
-      List.of(
-          StorageRows.STORAGES, PoolRows.POOLS, BackupRows.BACKUP_JOBS, MetricRows.METRIC_SERVERS);
+  /** The families in the order in which they are shown. */
+  public static final List<Family> FAMILIES =
+      TABLE.stream().sorted(Comparator.comparing(family -> !family.is(Trait.FEATURED))).toList();
+
+  /** Returns the collections in the order in which they are shown. */
+  public static List<ClusterCollection> shown() {
+    return FAMILIES.stream().flatMap(family -> family.rows().stream()).toList();
+  }
+
+  public static List<ClusterCollection> featured() {
+    return ALL.stream().filter(row -> row.family().is(Trait.FEATURED)).toList();
+  }
 
   /**
    * Returns the collections that a word on the command line selects, as the name of a collection or
@@ -67,7 +74,8 @@ public final class ClusterCollections {
         ALL.stream()
             .filter(row -> row.word().equals(word) || row.family().word().equals(word))
             .toList();
-    return BASIC.containsAll(rows) || !isGuest.test(word) ? rows : List.of();
+    boolean reserved = rows.stream().allMatch(row -> row.family().is(Trait.RESERVED_NAME));
+    return reserved || !isGuest.test(word) ? rows : List.of();
   }
 
   /**

@@ -208,4 +208,9 @@ public record ObservedGuest(
   public boolean migrates() {
     return "migrate".equals(lock);
   }
+
+  /** Returns the guest's API path. */
+  public String path() {
+    return type().path(node(), vmid());
+  }
 }

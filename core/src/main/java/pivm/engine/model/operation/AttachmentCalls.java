@@ -17,7 +17,7 @@ public record AttachmentCalls(GuestType type, int vmid, String node) {
   public static final String HA_RULES = "/cluster/ha/rules";
 
   public String firewall() {
-    return "/nodes/" + node + "/" + type.apiName() + "/" + vmid + "/firewall";
+    return type.path(node, vmid) + "/firewall";
   }
 
   public String service() {

@@ -13,6 +13,7 @@ import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.EveryNode;
+import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -69,7 +70,7 @@ public record ObjectAdoption(
       }
       RequiredPrivileges toSee = row.toSee();
       // No token can read every kind, so that only fails an import that names the kind.
-      boolean optional = !updated.contains(row) && !ClusterCollections.BASIC.contains(row);
+      boolean optional = !updated.contains(row) && !row.family().is(Trait.REQUIRED_IN_IMPORT);
       if (!toSee.holds(rights)) {
         if (optional) {
           leftOut.add(row.hidden());

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
 import pivm.engine.kinds.network.NodeNetwork;
@@ -21,7 +20,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.workers.collection.CollectionReading;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
@@ -60,16 +58,10 @@ public record ObjectListing(
   }
 
   private void addObjects(ClusterManager manager, Inventory seen, ClusterCollection row) {
-    manager
-        .declared()
-        .of(ResourceKinds.of(row))
-        .onNodes(row, seen.nodes().keySet())
-        .objects()
-        .forEach((id, entry) -> declared.put(id, !entry.absent()));
-    FoundObjects found = new CollectionReading(manager.connection().proxmox(), seen).objects(row);
-    existing.putAll(found.values(row));
-    unread.addAll(found.unread().values());
-    existing.keySet().removeIf(row.rules()::isOwn);
+    CollectionListing listing = CollectionListing.read(manager, seen, row);
+    listing.declared().objects().forEach((id, entry) -> declared.put(id, !entry.absent()));
+    existing.putAll(listing.found().values(row));
+    unread.addAll(listing.found().unread().values());
     if (!row.toSee().holds(seen.rights())) {
       unread.add(row.hidden());
     }

@@ -19,7 +19,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.observe.AddressReader;
-import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.GuestRole;
 import pivm.engine.rails.Preflight;
@@ -69,7 +68,7 @@ public final class PreflightReader {
    * @throws InterruptedException if the thread is interrupted
    */
   public Preflight read(ObservedGuest guest, Inventory inventory) throws InterruptedException {
-    Reply status = ask(ApiCall.get(path(guest) + "/status/current"));
+    Reply status = ask(ApiCall.get(guest.path() + "/status/current"));
     // Record when the uptime was read, because a guest agent may be slow to answer the other calls.
     Instant at = time.now();
     Json.Obj now = status.data().asObject();
@@ -185,10 +184,6 @@ public final class PreflightReader {
     }
   }
 
-  static String path(ObservedGuest guest) {
-    return new GuestLocation(guest.type(), guest.vmid(), guest.node()).path();
-  }
-
   private static PowerState power(Json.Obj status) {
     if ("suspended".equals(status.text("lock"))) {
       return PowerState.SUSPENDED;
@@ -213,7 +208,7 @@ public final class PreflightReader {
     if (read != null) {
       return Reading.of(read.stream().map(Snapshot::name).toList());
     }
-    Reply answer = ask(ApiCall.get(path(guest) + "/snapshot"));
+    Reply answer = ask(ApiCall.get(guest.path() + "/snapshot"));
     if (answer.refusal() != null) {
       return Reading.unreadable("snapshots", guest.subject(), answer.refusal());
     }
@@ -241,7 +236,7 @@ public final class PreflightReader {
       output =
           guest.type() == GuestType.LXC
               ? shell.run(guest.node(), guest.vmid(), ServiceListing.SCRIPT)
-              : new AgentShell(proxmox, time).run(path(guest), ServiceListing.SCRIPT).output();
+              : new AgentShell(proxmox, time).run(guest.path(), ServiceListing.SCRIPT).output();
     } catch (IOException failed) {
       String message = failed.getMessage();
       return Services.unreadable(guest, message == null ? "no reason given" : message);

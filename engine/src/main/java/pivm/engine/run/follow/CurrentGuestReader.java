@@ -77,6 +77,6 @@ public final class CurrentGuestReader {
   }
 
   public static String path(GuestType type, String node, int vmid) {
-    return "/nodes/" + node + "/" + type.apiName() + "/" + vmid;
+    return type.path(node, vmid);
   }
 }

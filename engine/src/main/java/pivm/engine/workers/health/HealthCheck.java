@@ -7,7 +7,6 @@ import java.util.function.Function;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.AddressReader;
-import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.proxmox.ApiCall;
@@ -56,7 +55,7 @@ public final class HealthCheck {
       throws InterruptedException {
     try {
       if (health.agent()) {
-        proxmox.call(ApiCall.post(path(guest) + "/agent/ping"));
+        proxmox.call(ApiCall.post(guest.path() + "/agent/ping"));
       }
       if (health.command() != null) {
         run(guest, health.command());
@@ -87,16 +86,12 @@ public final class HealthCheck {
         String.valueOf(refused.getMessage()).strip());
   }
 
-  private static String path(ObservedGuest guest) {
-    return new GuestLocation(guest.type(), guest.vmid(), guest.node()).path();
-  }
-
   private void run(ObservedGuest guest, String command) throws IOException, InterruptedException {
     if (guest.type() == GuestType.LXC) {
       shell.run(guest.node(), guest.vmid(), command);
       return;
     }
-    long exit = new AgentShell(proxmox, time).run(path(guest), command).exitCode();
+    long exit = new AgentShell(proxmox, time).run(guest.path(), command).exitCode();
     if (exit != 0) {
       throw new IOException("'" + command + "' exits with " + exit);
     }

@@ -8,10 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.rails.Actor;
@@ -20,21 +17,7 @@ import pivm.proxmox.ApiCall;
 import pivm.simulator.LocalRegistry;
 
 /** Containers follow their image under a timer. */
-class ContainerImagesTest {
-  @TempDir Path folder;
-  private final LocalRegistry registry = new LocalRegistry();
-  private ImageWorld world;
-
-  @BeforeEach
-  void create() throws InterruptedException {
-    world = new ImageWorld(registry, folder);
-  }
-
-  @AfterEach
-  void end() {
-    registry.close();
-  }
-
+class ContainerImagesTest extends ImageFixture {
   private void inSync() throws InterruptedException {
     var plan = world.plan().plan();
     assertThat(plan.changes()).isEmpty();

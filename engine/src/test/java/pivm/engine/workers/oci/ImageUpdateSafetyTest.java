@@ -4,15 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
@@ -27,21 +23,7 @@ import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.ApiError;
 
 /** Updates of a container's image next to other changes, people and machines. */
-class ImageUpdateSafetyTest {
-  @TempDir Path folder;
-  private final LocalRegistry registry = new LocalRegistry();
-  private ImageWorld world;
-
-  @BeforeEach
-  void create() throws InterruptedException {
-    world = new ImageWorld(registry, folder);
-  }
-
-  @AfterEach
-  void end() {
-    registry.close();
-  }
-
+class ImageUpdateSafetyTest extends ImageFixture {
   private void update(String... versions) throws InterruptedException {
     for (String version : versions) {
       world.push(version, "/run", "");

@@ -2,6 +2,7 @@ package pivm.engine.kinds.datacenter.backup;
 
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
@@ -45,7 +46,8 @@ public final class BackupRows {
           .rules(new BackupJobRules());
 
   public static final Family FAMILY =
-      Family.of("backup-jobs", "Backup jobs", "docs/datacenter.md", BACKUP_JOBS);
+      Family.of("backup-jobs", "Backup jobs", "docs/datacenter.md", BACKUP_JOBS)
+          .with(Trait.SHIPPED, Trait.RESERVED_NAME, Trait.REQUIRED_IN_IMPORT, Trait.FEATURED);
 
   private BackupRows() {}
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import pivm.engine.kinds.collection.Base64Secret;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectType;
 import pivm.engine.kinds.collection.SecretForm;
@@ -53,7 +54,8 @@ public final class MetricRows {
                           + " otel-verify-ssl otel-max-body-size otel-resource-attributes otel-compression")));
 
   public static final Family FAMILY =
-      Family.of("metric-servers", "Metric servers", "docs/datacenter.md", METRIC_SERVERS);
+      Family.of("metric-servers", "Metric servers", "docs/datacenter.md", METRIC_SERVERS)
+          .with(Trait.SHIPPED, Trait.RESERVED_NAME, Trait.REQUIRED_IN_IMPORT, Trait.FEATURED);
 
   private MetricRows() {}
 }

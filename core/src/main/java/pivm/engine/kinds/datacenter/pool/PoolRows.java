@@ -3,6 +3,7 @@ package pivm.engine.kinds.datacenter.pool;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.proxmox.schema.ValueKind;
@@ -30,7 +31,9 @@ public final class PoolRows {
           .details(PoolShape.STORAGE)
           .rules(new PoolRules());
 
-  public static final Family FAMILY = Family.of("pools", "Pools", "docs/datacenter.md", POOLS);
+  public static final Family FAMILY =
+      Family.of("pools", "Pools", "docs/datacenter.md", POOLS)
+          .with(Trait.SHIPPED, Trait.RESERVED_NAME, Trait.REQUIRED_IN_IMPORT, Trait.FEATURED);
 
   private PoolRows() {}
 }

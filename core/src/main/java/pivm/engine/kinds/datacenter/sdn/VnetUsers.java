@@ -44,19 +44,7 @@ record VnetUsers(ObjectFacts facts, ObjectReview review) {
   }
 
   private List<Use> uses(ObservedGuest guest, Collection<String> vnets) {
-    List<Json.Obj> keys =
-        facts
-            .reader()
-            .call(
-                ApiCall.get(
-                    "/nodes/"
-                        + guest.node()
-                        + "/"
-                        + guest.type().apiName()
-                        + "/"
-                        + guest.vmid()
-                        + "/pending"))
-            .objects();
+    List<Json.Obj> keys = facts.reader().call(ApiCall.get(guest.path() + "/pending")).objects();
     List<Use> uses = new ArrayList<>();
     for (String state : List.of("value", "pending")) {
       var values = new TreeMap<String, String>();

@@ -3,6 +3,7 @@ package pivm.engine.kinds.datacenter.storage;
 import pivm.engine.kinds.collection.Base64Secret;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.SecretForm;
@@ -53,7 +54,8 @@ public final class StorageRows {
           .rules(new StorageRules());
 
   public static final Family FAMILY =
-      Family.of("storages", "Storages", "docs/datacenter.md", STORAGES);
+      Family.of("storages", "Storages", "docs/datacenter.md", STORAGES)
+          .with(Trait.SHIPPED, Trait.RESERVED_NAME, Trait.REQUIRED_IN_IMPORT, Trait.FEATURED);
 
   private StorageRows() {}
 }

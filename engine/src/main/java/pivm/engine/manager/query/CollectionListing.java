@@ -1,0 +1,34 @@
+package pivm.engine.manager.query;
+
+import java.util.TreeMap;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.FoundObjects;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.workers.collection.CollectionReading;
+
+/**
+ * A collection's entries and its objects in Proxmox, for the commands and the web page.
+ *
+ * @param declared the entries, with a separate one for each node
+ * @param found the objects, without PIVM's own
+ */
+public record CollectionListing(DesiredObjects declared, FoundObjects found) {
+  public static CollectionListing empty() {
+    return new CollectionListing(
+        DesiredObjects.NONE, new FoundObjects(new TreeMap<>(), new TreeMap<>()));
+  }
+
+  public static CollectionListing read(
+      ClusterManager manager, Inventory inventory, ClusterCollection row) {
+    DesiredObjects declared =
+        manager.declared().of(ResourceKinds.of(row)).onNodes(row, inventory.nodes().keySet());
+    FoundObjects found =
+        new CollectionReading(manager.connection().proxmox(), inventory).objects(row);
+    var objects = new TreeMap<>(found.objects());
+    objects.keySet().removeIf(row.rules()::isOwn);
+    return new CollectionListing(declared, new FoundObjects(objects, found.unread()));
+  }
+}
