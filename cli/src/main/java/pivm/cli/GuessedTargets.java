@@ -16,7 +16,7 @@ import pivm.engine.model.inventory.VolumeName;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 
-/** Keeps a guessed command from acting on other things than its noun says. */
+/** Keeps a guessed command from acting on objects that don't match its noun. */
 record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandOptions options) {
   private record KnownGuest(int vmid, String name, GuestType type) {
     boolean isNamedBy(String word) {

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What must stay secret about a call.
+ * The secrets of a call.
  *
  * @param parameters the parameters that must not be a command's arguments
  * @param texts what Proxmox's messages must not show

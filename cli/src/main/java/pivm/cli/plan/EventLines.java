@@ -24,8 +24,8 @@ public final class EventLines implements RunEventListener {
   private final Map<Address, Set<String>> reasons = new HashMap<>();
 
   /**
-   * The lines of objects that were skipped because of another step; printed at the end if no better
-   * reason was.
+   * The lines of objects that were skipped because of another step; printed at the end unless a
+   * better reason has been printed.
    */
   private final Map<Address, String> dependent = new LinkedHashMap<>();
 

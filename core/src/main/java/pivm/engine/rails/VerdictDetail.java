@@ -34,7 +34,7 @@ public sealed interface VerdictDetail {
    */
   record NewVmid(String state, boolean unused) implements VerdictDetail {}
 
-  /** A destructive step that needs nobody's approval, for example because a manifest allows it. */
+  /** A destructive step that needs no approval, for example because a manifest allows it. */
   record Permitted() implements VerdictDetail {}
 
   /** A declared change that can't be planned. */

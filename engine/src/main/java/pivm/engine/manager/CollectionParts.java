@@ -79,7 +79,7 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
           objects = objects.besides(network);
         }
       }
-      // A request for guests also covers what their entries say about a collection.
+      // A request for guests also covers the objects that their entries declare.
       DesiredState guests =
           requested
               ? declared.guests()

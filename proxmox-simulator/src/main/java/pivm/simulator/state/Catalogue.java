@@ -39,7 +39,7 @@ public final class Catalogue {
     return repositories;
   }
 
-  /** Returns an invented size in bytes. Clients tell by the size that an archive was replaced. */
+  /** Returns an invented size in bytes. Clients detect a replaced archive by its size. */
   public long imageSize(String reference) {
     return (48L << 20)
         + 512L * Math.floorMod(Objects.hash(reference, images.get(reference)), 1 << 15);

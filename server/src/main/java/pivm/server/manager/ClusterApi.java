@@ -451,7 +451,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
         ifReadable(() -> images.shortly(rights)));
   }
 
-  /** Returns null after an error, which the part's own page shows. */
+  /** Returns null after an error, since the part's own page reports it. */
   private static <T> @Nullable T ifReadable(Supplier<@Nullable T> part) {
     try {
       return part.get();

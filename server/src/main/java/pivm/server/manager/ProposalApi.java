@@ -262,10 +262,7 @@ public final class ProposalApi implements ProposalService {
     };
   }
 
-  /**
-   * A preview asks the image's registry before anybody has reviewed it, so a form can't introduce
-   * one.
-   */
+  /** A preview would contact the registry of an unreviewed image, so a form can't introduce one. */
   private static void checkImage(
       DesiredState declared, AccessRights rights, EntryEditRequest request) {
     for (String field : request.fields()) {

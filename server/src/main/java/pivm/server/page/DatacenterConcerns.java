@@ -13,7 +13,7 @@ import pivm.server.service.NetworksView;
 import pivm.server.service.NetworksView.Node;
 import pivm.server.service.Overview.Fact;
 
-/** What is wrong with the networks and images, for the datacenter's overview. */
+/** The problems of networks and images, for the datacenter's overview. */
 final class DatacenterConcerns {
   /** Returns the known problems first, then what wasn't checked. */
   static List<Fact> of(DatacenterOverview seen) {

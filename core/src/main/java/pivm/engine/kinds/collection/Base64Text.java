@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import pivm.proxmox.json.Json;
 
-/** Text that Proxmox keeps in Base64, and that manifests have as it is read. */
+/** Text that Proxmox stores in Base64, and that manifests declare as plain text. */
 public final class Base64Text {
   /** Begins a value that Proxmox has stored, but can't decode. No declared value is equal to it. */
   private static final String DAMAGED = "(not Base64) ";
@@ -34,7 +34,7 @@ public final class Base64Text {
     }
   }
 
-  /** Decodes one member of an object, if it is there. */
+  /** Decodes an optional member of an object. */
   public static Json.Obj decoded(Json.Obj object, String member) {
     String stored = object.text(member);
     return stored == null ? object : object.with(member, Json.of(decoded(stored)));

@@ -53,7 +53,7 @@ public final class CollectionEditor {
   }
 
   /**
-   * Sets a secret, and adds the entry if there is none.
+   * Sets a secret, and adds the entry if it is missing.
    *
    * @throws IllegalArgumentException if the id or the field is wrong
    */

@@ -143,8 +143,8 @@ public interface CollectionRules {
   }
 
   /**
-   * Returns an error for whatever is declared both in a guest's entry and in the collection's
-   * manifest.
+   * Returns an error for each value that both a guest's entry and the collection's manifest
+   * declare.
    */
   default List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
     return List.of();
@@ -188,7 +188,7 @@ public interface CollectionRules {
     return Map.of();
   }
 
-  /** True if a request includes what a guest's entry says about the collection. */
+  /** True if a request includes the fields of a guest's entry that concern the collection. */
   default boolean isRequested(DesiredGuest guest, RequestedObjects requested) {
     return true;
   }
@@ -235,7 +235,7 @@ public interface CollectionRules {
     return Map.of();
   }
 
-  /** True if a guest's entry says nothing about the collection after an undo's edit. */
+  /** True if a guest's entry no longer refers to the collection after an undo's edit. */
   default boolean isWithdrawnBy(EntryEdit edit) {
     return false;
   }

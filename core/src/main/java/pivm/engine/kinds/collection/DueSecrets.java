@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a planner knows about a collection's secrets.
+ * The facts that a planner needs about a collection's secrets.
  *
  * @param settings the secrets that existing objects lack or have in another version, by id
  * @param fromGit true if the manifests' authors may not know the secrets that they refer to

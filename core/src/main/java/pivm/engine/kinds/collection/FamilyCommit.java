@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Step;
 
-/** How the changes to a family's objects take effect. Free of side effects. */
+/** Determines how the changes to a family's objects take effect. Free of side effects. */
 public interface FamilyCommit {
   /** Each call takes effect at once. */
   FamilyCommit IMMEDIATE = new FamilyCommit() {};
@@ -16,7 +16,7 @@ public interface FamilyCommit {
     return false;
   }
 
-  /** Returns what a plan says once about all its covered changes. */
+  /** Returns the notes that a plan shows once for all its covered changes. */
   default List<String> notes() {
     return List.of();
   }
@@ -39,7 +39,7 @@ public interface FamilyCommit {
     return planned;
   }
 
-  /** Adds the shared steps to all steps of a plan, unless they are there already. */
+  /** Adds the shared steps to a plan's steps, unless the plan already has them. */
   default List<Step> arrange(Family family, List<Step> steps, ObjectReader reader) {
     return steps;
   }

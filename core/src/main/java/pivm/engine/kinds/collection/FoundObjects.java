@@ -6,7 +6,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.json.Json;
 
 /**
- * What could be read of a collection.
+ * The readable part of a collection.
  *
  * @param objects the visible objects as Proxmox returns them, by id
  * @param unread the owners whose objects are unknown, such as a node that is offline

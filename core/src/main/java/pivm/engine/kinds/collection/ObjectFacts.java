@@ -135,7 +135,7 @@ public final class ObjectFacts {
     }
   }
 
-  /** Takes a change as made, without reading anything. */
+  /** Updates the facts as if a change had been made, without reading anything. */
   public void assume(ObjectDifference change) {
     assumed.add(change);
   }

@@ -19,8 +19,8 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
- * One look at the cluster's collections. It only reads what is asked for, and gives the same answer
- * each time. Its methods throw a {@link ProxmoxException} if a call fails.
+ * A cached view of the cluster's collections. It only reads what is asked for, and gives the same
+ * answer each time. Its methods throw a {@link ProxmoxException} if a call fails.
  */
 public interface ObjectReader {
   /** Returns the answer to a call that only reads. */
@@ -37,14 +37,14 @@ public interface ObjectReader {
   Inventory inventory();
 
   /**
-   * What PIVM's own connection expects of a certificate: one of its pinned fingerprints, or else
-   * its host names.
+   * The requirements of PIVM's own connection for a certificate: one of its pinned fingerprints, or
+   * else its host names.
    */
   default Set<String> trusted() {
     return Set.of();
   }
 
-  /** All collections that there are. */
+  /** Returns all collections. */
   List<ClusterCollection> rows();
 
   /** Returns the objects of all owners. */

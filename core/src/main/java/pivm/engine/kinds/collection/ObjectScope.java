@@ -1,8 +1,8 @@
 package pivm.engine.kinds.collection;
 
 /**
- * What the objects of a collection belong to. Unless that is the cluster, the owner's name is the
- * variable in the collection's path, and begins each id: {@code pve-1/no-subscription}.
+ * The owner of a collection's objects. Unless that is the cluster, the owner's name is the variable
+ * in the collection's path, and the prefix of each id: {@code pve-1/no-subscription}.
  */
 public sealed interface ObjectScope {
   /** Stands for every node in an entry's id. */

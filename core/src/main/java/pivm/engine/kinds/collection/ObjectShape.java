@@ -14,7 +14,7 @@ import pivm.proxmox.schema.ApiTable;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * How the API reads and writes the objects at one path. An object's key is its id without its
+ * The API calls that read and write the objects at one path. An object's key is its id without its
  * owner. A row whose API is irregular extends {@link KeyedShape} or {@link SingleShape}.
  */
 public abstract class ObjectShape {
@@ -119,14 +119,14 @@ public abstract class ObjectShape {
   }
 
   /**
-   * Says what has to happen before Proxmox accepts a change, to follow the word "waiting"; null if
-   * nothing.
+   * Describes the condition that a change must wait for, to follow the word "waiting"; null if it
+   * can be sent.
    */
   public @Nullable String awaitedBefore(ObjectOperation write, ObjectReader reader) {
     return null;
   }
 
-  /** Says in the same way what Proxmox is still doing for a change, without a task. */
+  /** Like {@link #awaitedBefore}, for work that Proxmox continues after a change without a task. */
   public @Nullable String awaitedAfter(ObjectOperation write, ObjectReader reader) {
     return null;
   }

@@ -7,7 +7,7 @@ import pivm.engine.model.manifest.SecretReference;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
-/** How Proxmox takes a secret, and what it shows of it. */
+/** The forms in which Proxmox accepts and returns a secret. */
 public interface SecretForm {
 
   /** Stands for a secret that is set, in an object's normalized fields. */
@@ -34,7 +34,7 @@ public interface SecretForm {
   /** A secret that is sent as it is. Java's startup cache can't hold this interface's lambdas. */
   record Plain(Shown shows) implements SecretForm {}
 
-  /** What Proxmox shows of a secret. */
+  /** The part of a secret that Proxmox returns. */
   enum Shown {
     NOTHING,
     PRESENCE,

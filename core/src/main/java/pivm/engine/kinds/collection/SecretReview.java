@@ -10,7 +10,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.proxmox.json.Json;
 
-/** Asks a person before a secret reaches a server that somebody else may have chosen. */
+/** Requires approval before a secret reaches a server that another user may have chosen. */
 record SecretReview(ClusterCollection row, ObjectDifference change) {
 
   /** Proxmox keeps an object's secrets when its address changes, and uses them there. */
@@ -42,7 +42,7 @@ record SecretReview(ClusterCollection row, ObjectDifference change) {
     });
   }
 
-  /** Whoever can commit could otherwise name a secret together with a server of their own. */
+  /** Otherwise, any committer could have a secret sent to their own server. */
   void sending(ObjectReview review) {
     change
         .written()
@@ -65,7 +65,7 @@ record SecretReview(ClusterCollection row, ObjectDifference change) {
     return values.isEmpty() ? "" : " with " + String.join(", ", values);
   }
 
-  /** Returns what it takes to record the versions of the secrets that are sent. */
+  /** Returns the privileges needed to record the versions of the secrets that are sent. */
   List<RequiredPrivileges> privileges() {
     boolean recorded =
         change.written().entrySet().stream()

@@ -62,7 +62,7 @@ public abstract class StagedCommit implements FamilyCommit {
     return all;
   }
 
-  /** Adds the step that commits the selected ones; returns null if there are none. */
+  /** Adds the step that commits the selected changes; returns null if no change is selected. */
   private @Nullable CommitOperation gather(
       String id, Predicate<Step> selected, List<Step> all, Family family, ObjectReader reader) {
     List<Step> members = all.stream().filter(selected).toList();

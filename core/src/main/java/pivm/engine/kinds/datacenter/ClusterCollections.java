@@ -64,7 +64,7 @@ public final class ClusterCollections {
    * Returns the collections that a word on the command line selects, as the name of a collection or
    * a family.
    *
-   * @param isGuest tells whether a guest has such a name; the word then means the guest
+   * @param isGuest tests if a guest has this name; the word then means the guest
    */
   public static List<ClusterCollection> selected(String word, Predicate<String> isGuest) {
     if (word.equals(EVERY)) {

@@ -48,7 +48,7 @@ public record Cluster(
   /** The pool whose comment says that the cluster follows git. */
   public static final String SOURCE_POOL = "pivm-source";
 
-  /** The pool whose comment says which versions of secrets have been sent. */
+  /** The pool whose comment records which versions of secrets have been sent. */
   public static final String SECRETS_POOL = "pivm-secret-versions";
 
   public Cluster {

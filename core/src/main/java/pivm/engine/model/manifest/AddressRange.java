@@ -44,7 +44,7 @@ public record AddressRange(BigInteger first, BigInteger last, boolean v6) {
     return new AddressRange(first.max(other.first), last.min(other.last), v6);
   }
 
-  /** Returns the lowest address that isn't taken; null if there is none. */
+  /** Returns the lowest free address; null if all are taken. */
   public @Nullable String lowest(Collection<AddressRange> taken) {
     BigInteger next = first;
     for (AddressRange one :

@@ -3,7 +3,7 @@ package pivm.engine.model.manifest;
 import java.util.List;
 
 /**
- * What a guest's entry says about its replication.
+ * The replication that a guest's entry declares.
  *
  * @param declared false if the entry leaves the guest's jobs alone
  * @param nodes the nodes that must have the guest or a replica, sorted

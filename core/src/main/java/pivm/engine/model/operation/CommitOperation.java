@@ -22,7 +22,7 @@ import pivm.proxmox.command.NodeCommand;
  * @param writes in the order of their calls
  * @param activation the call that puts them into effect
  * @param bridges the nodes that have each affected bridge afterwards
- * @param changing the guests that the same plan changes, whose health says nothing about this step
+ * @param changing the guests that the same plan changes; this step doesn't check their health
  */
 public record CommitOperation(
     ObjectKind kind,

@@ -83,7 +83,7 @@ public final class HaConflicts {
               .filter(service -> rule.services().contains(service))
               .distinct()
               .count();
-      // How many nodes a negative rule leaves is unknown here.
+      // The number of nodes that a negative rule leaves is unknown here.
       if (nodes < guests && placing.values().stream().noneMatch(HaRule::negative)) {
         conflict(id, placing.keySet(), "guests that are kept apart need a node each");
       }

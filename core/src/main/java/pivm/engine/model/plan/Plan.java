@@ -138,7 +138,7 @@ public record Plan(
         basis);
   }
 
-  /** A commit writes all objects of its transaction, so it stays exactly if they all do. */
+  /** A commit writes all objects of its transaction, so it is only kept if all their steps are. */
   private void keepTransactionsWhole(Set<String> gone, List<Obstacle> reasons) {
     for (Step step : steps) {
       if (step.operation() instanceof CommitOperation commit) {

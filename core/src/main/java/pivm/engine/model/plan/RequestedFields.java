@@ -52,7 +52,7 @@ public record RequestedFields(
 
   /**
    * Returns a copy that names those commits of a larger request that concern its objects. An id
-   * with a star stands for several objects, so it may concern any.
+   * with a star matches several objects, so it may concern any of them.
    */
   public RequestedFields withCommitsOf(RequestedFields whole) {
     List<CommitPart> parts = new ArrayList<>();

@@ -116,7 +116,7 @@ public record ObjectAdoption(
     return new ObjectAdoption(changes, unread, leftOut);
   }
 
-  /** Leaves to the guests that get complete new entries what those entries declare. */
+  /** Omits the values that the new entries of the imported guests already declare. */
   public ObjectAdoption besides(List<ObservedGuest> imported) {
     List<ManifestChange.DeclareObjects> rest = new ArrayList<>();
     for (ManifestChange.DeclareObjects change : changes) {

@@ -44,7 +44,7 @@ public record CollectionKind(
         row.family().commit().ineffective(row, reader);
       }
     } catch (ProxmoxException refused) {
-      // The reader gives the same answer again.
+      // The reader remembers the error, and throws it again later.
     }
   }
 

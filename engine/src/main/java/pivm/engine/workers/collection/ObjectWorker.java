@@ -39,7 +39,7 @@ public final class ObjectWorker implements OperationWorker {
   private final ClusterCollection row;
   private final SecretSender secrets;
 
-  /** Each step takes it, and only a successful creation leaves one. */
+  /** The current series. Each step clears it, and only a successful creation sets it again. */
   private final AtomicReference<@Nullable CreationSeries> open = new AtomicReference<>();
 
   public ObjectWorker(ClusterCollection row, SecretSender secrets) {

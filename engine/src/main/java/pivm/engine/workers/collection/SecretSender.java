@@ -75,8 +75,8 @@ public record SecretSender(ClusterCollection row, SecretReader secrets, SecretVe
   }
 
   /**
-   * Returns what hides secrets in the output of a step's tasks; it hides everything if one can't be
-   * read.
+   * Returns a filter that hides secrets in the output of a step's tasks; it hides everything if one
+   * can't be read.
    */
   UnaryOperator<String> redaction(
       ObjectOperation write, Json.@Nullable Obj seen, ObjectReader reader) {

@@ -19,7 +19,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Records which version of each secret was sent last. The record is a pool's comment, which every
- * manager of the cluster can read. It holds hashes of what the manifests say, never of a secret.
+ * manager of the cluster can read. It holds hashes of the manifests' references, never of a secret.
  */
 public final class SecretVersions {
   private static final String POOL = Cluster.SECRETS_POOL;

@@ -46,8 +46,8 @@ final class SdnLock {
   }
 
   /**
-   * True if anybody holds the lock. No call reads it, but a release without a token only succeeds
-   * if it is free.
+   * True if the lock is taken. No call reads it, but a release without a token only succeeds if it
+   * is free.
    */
   boolean isTaken() {
     return !isAccepted(ApiCall.delete(PATH));
@@ -68,7 +68,7 @@ final class SdnLock {
     return proxmox.call(withToken(call));
   }
 
-  /** Leaves somebody else's lock alone. */
+  /** Never releases another user's lock. */
   void release() {
     if (hasToken()) {
       isAccepted(withToken(ApiCall.delete(PATH)));

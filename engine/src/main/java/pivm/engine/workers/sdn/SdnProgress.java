@@ -7,7 +7,7 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.JsonText;
 
-/** How far a transaction has come, as checkpoints in the journal. */
+/** The progress of a transaction, as checkpoints in the journal. */
 final class SdnProgress {
   /** Journals contain these names. */
   enum Mark {

@@ -11,7 +11,9 @@ import pivm.simulator.settings.Table;
 import pivm.simulator.settings.Tables;
 import pivm.simulator.state.ApiError;
 
-/** What mappings do beyond storing their settings (pve-manager, PVE/API2/Cluster/Mapping). */
+/**
+ * The behaviour of mappings beyond storing their settings (pve-manager, PVE/API2/Cluster/Mapping).
+ */
 final class MappingApi {
   private static final String DIRECTORIES = "/cluster/mapping/dir";
 

@@ -27,7 +27,7 @@ public final class SdnApi {
     NodeVnets.register(router);
   }
 
-  /** Any token is accepted while nobody holds the lock. */
+  /** Any token is accepted while the lock is free. */
   static void checkLock(Call call, String failure) {
     call.cluster().checkQuorum();
     var held = call.cluster().settings().rows(LOCK).get("");
@@ -62,7 +62,7 @@ public final class SdnApi {
     }
   }
 
-  /** The configuration counts as running at once, and the task succeeds whatever the nodes do. */
+  /** The configuration counts as running at once, and the task succeeds even if the nodes fail. */
   private static String apply(Call call) {
     checkLock(call, "could not commit SDN config");
     Cluster cluster = call.cluster();

@@ -14,7 +14,7 @@ import pivm.simulator.settings.Plugin;
 import pivm.simulator.state.ApiError;
 
 /**
- * What SDN's plugins check when an object is written or deleted (their hooks in
+ * The checks that SDN's plugins run when an object is written or deleted (their hooks in
  * src/PVE/Network/SDN).
  *
  * @param failure starts each error message

@@ -36,8 +36,8 @@ import pivm.engine.model.plan.FieldSelection;
 import pivm.proxmox.json.Json;
 
 /**
- * Blocks the HA rules that Proxmox would refuse. What HA does because of a rule is among the plan's
- * consequences.
+ * Blocks the HA rules that Proxmox would refuse. The moves that a rule causes are reported as
+ * consequences of the plan.
  */
 final class AffinityRules implements CollectionRules {
   @Override

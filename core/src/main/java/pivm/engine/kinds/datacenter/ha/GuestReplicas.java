@@ -16,9 +16,9 @@ import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
 
 /**
- * Matches what is declared about a guest's replication with its jobs. When a guest moves to a job's
- * target, the node that it left becomes the target, so a declared target that is the guest's own
- * node stands for any one other node.
+ * Matches what is declared about a guest's replication with its jobs. After a guest moves to a
+ * job's target, its former node becomes the target. A declared target that is the guest's own node
+ * therefore matches any one other node.
  */
 final class GuestReplicas {
   private final int vmid;
@@ -53,7 +53,7 @@ final class GuestReplicas {
     return targets.containsValue(target);
   }
 
-  /** Returns a job's own entry with the target that it stands for now. */
+  /** Returns a job's own entry with its target resolved to the current one. */
   DesiredObject turned(DesiredObject job) {
     String target = job.value("target");
     Map<String, String> seen = facts.objects().get(job.id());

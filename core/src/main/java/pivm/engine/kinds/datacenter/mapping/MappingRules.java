@@ -19,8 +19,8 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /**
- * Blocks what Proxmox accepts in a mapping, but refuses when a VM starts. What a lost node means
- * for the guests is among the plan's consequences.
+ * Blocks what Proxmox accepts in a mapping, but refuses when a VM starts. The effect of a dropped
+ * node on the guests is reported as a consequence of the plan.
  *
  * @param type {@code pci}, {@code usb} or {@code dir}
  */

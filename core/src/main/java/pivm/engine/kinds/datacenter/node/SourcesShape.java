@@ -44,10 +44,7 @@ final class SourcesShape extends ObjectShape {
     return Map.of();
   }
 
-  /**
-   * Some releases add a source again although it is there, so an existing one is addressed by its
-   * position.
-   */
+  /** Some releases would add an existing source twice, so it is addressed by its position. */
   @Override
   public List<ApiCall> calls(ClusterCollection row, ObjectDifference change, ObjectFacts facts) {
     String id = change.id();

@@ -61,7 +61,7 @@ final class MatchRule {
             : Stream.ofNullable(pattern(rule)).anyMatch(pattern -> pattern.matcher(actual).find()));
   }
 
-  /** Returns job ids that the rule tells from others; for a regular expression, the words in it. */
+  /** Returns the job ids that the rule distinguishes; for a regular expression, the words in it. */
   static List<String> jobs(String rule) {
     return field(rule).equals("job-id") ? List.of(value(rule).split("[^\\w:-]+", -1)) : List.of();
   }

@@ -15,7 +15,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 
-/** Finds matchers that can never match, and changes after which errors reach nobody. */
+/** Finds matchers that can never match, and changes after which errors reach no target. */
 final class MatcherRules extends NotificationRules {
   MatcherRules() {
     super("default-matcher");

@@ -11,8 +11,8 @@ import pivm.engine.kinds.collection.SecretForm;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * Where Proxmox sends its notifications (pve-manager, {@code PVE/API2/Cluster/Notifications.pm};
- * proxmox-rs, {@code proxmox-notify}).
+ * Proxmox's notification targets and matchers (pve-manager, {@code
+ * PVE/API2/Cluster/Notifications.pm}; proxmox-rs, {@code proxmox-notify}).
  */
 public final class NotificationRows {
   private static final String MAIL = "mailto mailto-user author comment disable ";

@@ -10,7 +10,9 @@ import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.json.Json;
 
-/** What targets and matchers have in common: their names, and one built-in object each. */
+/**
+ * The rules shared by targets and matchers, which have one namespace and one built-in object each.
+ */
 abstract class NotificationRules implements CollectionRules {
   private static final String STAYS =
       "Proxmox never removes this built-in object; declare it, with \"disable\": true to turn it off";
@@ -21,7 +23,7 @@ abstract class NotificationRules implements CollectionRules {
     this.builtIn = builtIn;
   }
 
-  /** A built-in object that somebody has edited has another origin, and is imported. */
+  /** An edited built-in object has another origin, and is imported. */
   @Override
   public boolean isBuiltIn(String id, Json.Obj seen) {
     return "builtin".equals(seen.text("origin"));

@@ -14,7 +14,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.RequiredPrivileges;
 
-/** Keeps targets usable, and asks before errors reach nobody. */
+/** Keeps targets usable, and requires approval if errors would no longer be delivered. */
 final class TargetRules extends NotificationRules {
   private static final String NO_RECIPIENT = "it needs a recipient; set mailto or mailto-user";
 

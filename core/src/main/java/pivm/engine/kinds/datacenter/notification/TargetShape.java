@@ -68,7 +68,7 @@ final class TargetShape extends ObjectShape {
     return ofType.call(method, path, key);
   }
 
-  /** What a new target needs depends on its type, so no parameter is required here. */
+  /** The required parameters depend on a target's type, so all are optional here. */
   @Override
   public Map<String, ApiTable.Parameter> parameters(ApiCall.Method method, String path) {
     var all = new TreeMap<String, ApiTable.Parameter>();

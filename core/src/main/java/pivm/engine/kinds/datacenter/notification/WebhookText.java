@@ -13,13 +13,13 @@ import pivm.engine.kinds.collection.SecretForm;
 final class WebhookText {
   private static final String HIDDEN = "(hidden)";
 
-  /** What comes before a token in the URLs of well-known services, or in a query. */
+  /** Matches the text before a token in the URLs of well-known services, or in a query. */
   private static final String BEFORE_TOKEN =
       "hooks\\.slack\\.com/services/\\w+/\\w+/|/api/webhooks/\\d+/|api\\.telegram\\.org/bot\\d+:"
           + "|/IncomingWebhook/|hc-ping\\.com/|/api/(?:push|webhook)/|/hooks/(?=[a-z0-9]{26}$)"
           + "|[?&](?:\\w*token|(?:api_?)?key|auth|sig|secret|password)=";
 
-  /** What comes before a token in JSON or in a form. */
+  /** Matches the text before a token in JSON or in a form. */
   private static final String BODY_TOKEN =
       "(?<!\\w)(?:\\w*token|(?:api|routing|service)_?key|secret|password)(?:\"\\s*:\\s*\"|=)";
 

@@ -1,4 +1,4 @@
-/** Where Proxmox sends its notifications. */
+/** Proxmox's notification targets and matchers. */
 @NullMarked
 package pivm.engine.kinds.datacenter.notification;
 

@@ -50,7 +50,7 @@ public final class SdnCommit extends StagedCommit {
   public List<String> obstacles(ObjectReader reader) {
     try {
       var state = new SdnState(reader);
-      // Later questions about these lists can't fail.
+      // Once these lists are cached, later reads of them can't fail.
       Stream.of(SdnRows.ZONES, SdnRows.VNETS).forEach(reader::objects);
       List<String> pending = state.pending();
       return pending.isEmpty()

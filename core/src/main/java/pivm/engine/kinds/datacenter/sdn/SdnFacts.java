@@ -43,7 +43,7 @@ record SdnFacts(ObjectFacts facts) {
         && !facts.reader().objects(SdnRows.SUBNETS, vnet).isEmpty();
   }
 
-  /** Returns the nodes that a zone's field {@code nodes} stands for. */
+  /** Returns the nodes that a zone's field {@code nodes} selects. */
   static List<String> nodes(@Nullable String listed, Inventory inventory) {
     Set<String> named = CollectionField.words(listed);
     return inventory.nodes().keySet().stream()

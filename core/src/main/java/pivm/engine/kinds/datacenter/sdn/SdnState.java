@@ -12,8 +12,8 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads how far the configured objects are in effect. Proxmox's plain lists show edits that nobody
- * has applied.
+ * Reads how far the configured objects are in effect. Proxmox's plain lists include unapplied
+ * edits.
  */
 public record SdnState(ObjectReader reader) {
   static ApiCall withPending(String path) {
@@ -56,7 +56,7 @@ public record SdnState(ObjectReader reader) {
         .toList();
   }
 
-  /** Explains why somebody else's {@link #pending()} changes prevent PIVM's. */
+  /** Explains why another user's {@link #pending()} changes prevent PIVM's. */
   public static String foreign(List<String> pending) {
     return "somebody has edited "
         + pending.getFirst()
@@ -68,7 +68,7 @@ public record SdnState(ObjectReader reader) {
   /**
    * Returns the reasons why the nodes' networks must not be reloaded now.
    *
-   * @param edited tells whether a node has pending changes to its interfaces
+   * @param edited tests if a node has pending changes to its interfaces
    */
   public List<String> unreadyNodes(Predicate<String> edited) {
     List<String> reasons = new ArrayList<>();
