@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import pivm.engine.ExitCode;
 import pivm.simulator.LocalRegistry;
 
 /** The commands for a container that follows an image. */
@@ -24,7 +26,7 @@ class OciContainerTest extends GuestsFixture {
         """
             .formatted(registry.image("1")));
     registry.push(simulation.cluster(), "1", "1", "/one", "");
-    done("apply", "--yes");
+    assertThat(pivm.run("apply", "--yes").exit()).isEqualTo(ExitCode.DONE);
   }
 
   @AfterEach
@@ -113,9 +115,8 @@ class OciContainerTest extends GuestsFixture {
   }
 
   private void declareEntrypoint(String json) throws IOException {
-    Files.writeString(
-        manifest,
-        Files.readString(manifest).replace("\"env\"", "\"entrypoint\": " + json + ", \"env\""));
+    declare(
+        Files.readString(manifest()).replace("\"env\"", "\"entrypoint\": " + json + ", \"env\""));
   }
 
   @Test
@@ -123,12 +124,12 @@ class OciContainerTest extends GuestsFixture {
     forgetImage("TZ=CET\0VERSION=1");
     declareEntrypoint("null");
     registry.push(simulation.cluster(), "1", "2", "/two", "");
-    done(pivm.confirmed("apply", "--yes"));
-    assertThat(value("entrypoint")).isEqualTo("/two");
+    done("apply", "--yes");
+    assertThat(value(210, "entrypoint")).isEqualTo("/two");
     assertThat(pivm.confirmed("undo", "--yes").toString()).contains("still names the image");
     pivm.run("apply", "--yes");
-    assertThat(value("entrypoint")).isEqualTo("/one");
-    assertThat(value("env")).isEqualTo("TZ=CET\0VERSION=1");
+    assertThat(value(210, "entrypoint")).isEqualTo("/one");
+    assertThat(value(210, "env")).isEqualTo("TZ=CET\0VERSION=1");
   }
 
   @Test
@@ -137,9 +138,9 @@ class OciContainerTest extends GuestsFixture {
     registry.push(
         simulation.cluster(), "1", "2", "/two", "lxc.environment.runtime: DB_PASSWORD=default\n");
     assertThat(pivm.run("plan", "--json").out()).contains("leave env out").doesNotContain("sesame");
-    Files.writeString(manifest, Files.readString(manifest).replace(", \"env\": \"TZ=CET\"", ""));
-    done(pivm.confirmed("apply", "--yes"));
-    assertThat(value("env")).contains("DB_PASSWORD=sesame", "VERSION=2");
+    declare(Files.readString(manifest()).replace(", \"env\": \"TZ=CET\"", ""));
+    done("apply", "--yes");
+    assertThat(value(210, "env")).contains("DB_PASSWORD=sesame", "VERSION=2");
     try (var files = Files.walk(folder)) {
       assertThat(files.filter(Files::isRegularFile))
           .allSatisfy(file ->
@@ -156,18 +157,18 @@ class OciContainerTest extends GuestsFixture {
             "overrides the image's entrypoint and env.TZ",
             "set the key to null",
             "VMID from 999000000");
-    done(pivm.confirmed("apply", "--yes"));
-    done(pivm.confirmed("undo", "--yes"));
-    assertThat(value("entrypoint")).isEqualTo("/one");
-    done(pivm.run("drift"));
+    done("apply", "--yes");
+    done("undo", "--yes");
+    assertThat(value(210, "entrypoint")).isEqualTo("/one");
+    done("drift");
   }
 
   @Test
   void theOrderOfVariablesIsNoDifference() throws IOException {
     forgetImage("TZ=CET\0A=1");
-    Files.writeString(manifest, "[]");
-    done(pivm.run("import", "210"));
+    declare("[]");
+    done("import", "210");
     forgetImage("A=1\0TZ=CET");
-    done(pivm.run("drift"));
+    done("drift");
   }
 }
