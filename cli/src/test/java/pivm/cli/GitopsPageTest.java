@@ -83,16 +83,6 @@ class GitopsPageTest {
     } catch (IOException | InterruptedException failed) {
       throw new UncheckedIOException(new IOException(failed));
     }
-    if (command.startsWith("pvesh set ")) {
-      String[] words = command.split("[ /]");
-      simulation
-          .cluster()
-          .change(cluster ->
-              cluster.guests().stream()
-                  .filter(guest -> words[6].equals(String.valueOf(guest.vmid())))
-                  .forEach(guest -> guest.config().put("memory", words[words.length - 1])));
-      return "";
-    }
     String place = git.folder().toString();
     List<String> words = Arrays.asList(command.replace(REPOSITORY, place).split(" "));
     InProcess.Result result =
