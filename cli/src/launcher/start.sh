@@ -81,6 +81,8 @@ quick=(-XX:TieredStopAtLevel=1 -Xmn16m -Djdk.reflect.useNativeAccessorOnly=true
   -XX:C1MaxInlineSize=8 -XX:Tier3BackEdgeThreshold=5000 -XX:Tier3LoadFeedback=1000 -XX:-LogEvents
   -XX:+AlwaysTenure -XX:SurvivorRatio=100)
 [[ $cache != pivm || ! -d /sys/kernel/mm/transparent_hugepage ]] || quick+=(-XX:+UseTransparentHugePages)
+# With this much space, a timer compares 1,000 guests without collecting garbage.
+[[ ${PIVM_ACTOR-} != timer* ]] || quick+=(-Xmn64m)
 case "$* " in
   # These run for months. Garbage would fill whatever heap they start with, a 64th of the machine's
   # memory by default, and the C library would keep what the second compiler has freed.

@@ -58,6 +58,10 @@ final class AotTraining {
               // Unlike imported guests, those that are only declared have their parts recorded.
               timer.put("PIVM_SETUP_STATE_DIR", folder.resolve("timer-state").toString());
               run(folder, timer, onNode(folder.resolve(FILES).toString()));
+              run(
+                  folder,
+                  Map.of("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()),
+                  List.of(List.of("plan", "--pmxcfs", folder.resolve(FILES).toString())));
               run(objects, environment, withObjects());
             });
       }

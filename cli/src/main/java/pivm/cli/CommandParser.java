@@ -28,7 +28,8 @@ final class CommandParser {
   CommandParser(CommandEntry entry) {
     this.entry = entry;
     command = entry.command().get();
-    CommandSpec spec = CommandSpec.create().name("pivm " + entry.name());
+    CommandSpec spec =
+        CommandSpec.create().interpolateVariables(false).name("pivm " + entry.name());
     options = CommandOptions.of(command, spec);
     line = new CommandLine(spec);
   }

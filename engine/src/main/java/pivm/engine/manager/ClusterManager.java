@@ -54,6 +54,7 @@ public final class ClusterManager implements AutoCloseable {
   private final ManagerCaller caller;
   private final ClusterConnection connection;
   private final DeclaredResources declared;
+  private volatile @Nullable String identity;
   private @Nullable ClusterParts parts;
   private @Nullable RequestPlanner planner;
   private @Nullable Turn kept;
@@ -185,8 +186,11 @@ public final class ClusterManager implements AutoCloseable {
       // Reads the manifests and the cluster in parallel, since both take about as long.
       try (BackgroundObservation observation =
           BackgroundObservation.begin(
-              connection.observer(), ObservationRequest.of(wanted(reconcile)).since(earlier))) {
+              connection.observer(),
+              ObservationRequest.of(wanted(reconcile)).since(earlier),
+              this::identify)) {
         declared.guests();
+        observation.awaitPreparation();
         return planner().reconcile(reconcile, answers.get(), observation);
       }
     }
@@ -468,8 +472,17 @@ public final class ClusterManager implements AutoCloseable {
   private synchronized ClusterParts parts() {
     ClusterParts known = parts;
     if (known == null) {
-      known = new ClusterParts(workspace, connection, caller, declared);
+      known = new ClusterParts(workspace, connection, identify(), caller, declared);
       parts = known;
+    }
+    return known;
+  }
+
+  private String identify() {
+    String known = identity;
+    if (known == null) {
+      known = connection.cluster();
+      identity = known;
     }
     return known;
   }

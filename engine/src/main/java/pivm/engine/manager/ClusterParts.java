@@ -97,10 +97,10 @@ final class ClusterParts {
   ClusterParts(
       Workspace workspace,
       ClusterConnection connection,
+      String cluster,
       ManagerCaller caller,
       DeclaredResources declared) {
     this.workspace = workspace;
-    String cluster = connection.cluster();
     Store store = connection.store(workspace, cluster);
     NodeAccess node = connection.node();
     NodeShell shell = connection.shell();

@@ -131,7 +131,7 @@ public final class FileTrust {
       return path + " belongs to " + Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).getName();
     }
     int mode = number(path, "unix:mode");
-    boolean sticky = Files.isDirectory(path) && (mode & STICKY) != 0;
+    boolean sticky = (mode & STICKY) != 0 && Files.isDirectory(path);
     return link || sticky || !writtenByOthers(path, mode, owner)
         ? null
         : path + " can be modified by other users (to prevent this: chmod go-w)";

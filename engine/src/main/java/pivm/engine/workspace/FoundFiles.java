@@ -35,6 +35,9 @@ record FoundFiles(Workspace workspace, boolean ownTree) {
   }
 
   private @Nullable String problem(Path file) {
+    if (new FileTrust(List.of()).problem(file) == null) {
+      return null;
+    }
     List<Path> named =
         new ArrayList<>(FileTrust.allowed(workspace.environment(), workspace.directory()));
     Stream.concat(

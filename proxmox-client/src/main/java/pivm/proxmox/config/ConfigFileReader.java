@@ -64,7 +64,7 @@ final class ConfigFileReader {
         : null;
   }
 
-  GuestConfigFile file(String digest) {
+  GuestConfigFile file(ConfigDigest digest) {
     return new GuestConfigFile(
         type,
         current.section(),

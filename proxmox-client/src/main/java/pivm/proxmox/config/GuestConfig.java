@@ -15,14 +15,12 @@ import pivm.proxmox.json.Json;
  * @param values current values by key, in the API's spelling; a container's raw LXC settings, if
  *     the source has them, are under {@link #RAW} as one {@code key: value} per line
  * @param pending pending changes by key
- * @param digest the digest of the configuration file, which is sent with a change so that Proxmox
- *     rejects the change after a concurrent edit; null if unknown
  */
 public record GuestConfig(
     GuestType type,
+    ConfigDigest fileDigest,
     SortedMap<String, String> values,
-    SortedMap<String, Pending> pending,
-    @Nullable String digest) {
+    SortedMap<String, Pending> pending) {
 
   /** The key of a container's raw LXC settings. */
   public static final String RAW = "lxc";
@@ -43,6 +41,14 @@ public record GuestConfig(
   public GuestConfig {
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
     pending = Collections.unmodifiableSortedMap(new TreeMap<>(pending));
+  }
+
+  public GuestConfig(
+      GuestType type,
+      SortedMap<String, String> values,
+      SortedMap<String, Pending> pending,
+      @Nullable String digest) {
+    this(type, ConfigDigest.of(digest), values, pending);
   }
 
   /** A configuration without pending changes. */
@@ -103,6 +109,14 @@ public record GuestConfig(
       }
     }
     return lines.isEmpty() ? null : lines.toString();
+  }
+
+  /**
+   * The digest of the configuration file, which is sent with a change so that Proxmox rejects the
+   * change after a concurrent edit; null if unknown.
+   */
+  public @Nullable String digest() {
+    return fileDigest.text();
   }
 
   /** The current value; null if not set. */

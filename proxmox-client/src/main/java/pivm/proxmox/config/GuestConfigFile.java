@@ -1,10 +1,7 @@
 package pivm.proxmox.config;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +19,6 @@ import pivm.proxmox.json.ReadValues;
  * @param pending changes that wait for the guest to stop; null if the file has no such section
  * @param special Proxmox's internal sections by name, such as {@code cloudinit}; VMs only
  * @param snapshots the snapshots, by name
- * @param digest SHA-1 of the file in hexadecimal, equal to the API's {@code digest}
  */
 public record GuestConfigFile(
     GuestType type,
@@ -30,13 +26,9 @@ public record GuestConfigFile(
     @Nullable ConfigSection pending,
     SortedMap<String, ConfigSection> special,
     SortedMap<String, ConfigSection> snapshots,
-    String digest) {
+    ConfigDigest digest) {
 
   private static final String HIDDEN = "**********";
-
-  /** Looking the algorithm up takes longer than hashing a file. */
-  private static final ThreadLocal<MessageDigest> SHA_1 =
-      ThreadLocal.withInitial(GuestConfigFile::sha1);
 
   public GuestConfigFile {
     special = Collections.unmodifiableSortedMap(new TreeMap<>(special));
@@ -47,15 +39,7 @@ public record GuestConfigFile(
   public static GuestConfigFile read(GuestType type, byte[] content) {
     var reader = new ConfigFileReader(type);
     new String(content, StandardCharsets.UTF_8).lines().forEach(reader::line);
-    return reader.file(HexFormat.of().formatHex(SHA_1.get().digest(content)));
-  }
-
-  private static MessageDigest sha1() {
-    try {
-      return MessageDigest.getInstance("SHA-1");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every Java runtime has SHA-1", impossible);
-    }
+    return reader.file(ConfigDigest.ofFile(content));
   }
 
   /** Returns the file content in Proxmox's format. */
@@ -100,12 +84,13 @@ public record GuestConfigFile(
         }
       });
     }
-    return new GuestConfig(type, values, waiting, digest);
+    return new GuestConfig(type, digest, values, waiting);
   }
 
   /** Returns the values of a section as the API shows them. */
   public SortedMap<String, String> shown(ConfigSection section) {
-    var shown = new TreeMap<String, String>();
+    // Most values are shown as they are written, and a copy needs no sorting.
+    var shown = new TreeMap<>(section.values());
     section.values().forEach((key, value) -> show(shown, key, value));
     String description = section.description();
     if (description != null) {
@@ -125,8 +110,16 @@ public record GuestConfigFile(
   private void show(SortedMap<String, String> shown, String key, String written) {
     String value = written.strip();
     String name = type == GuestType.QEMU && key.equals("cdrom") ? "ide2" : key;
-    if (!value.isEmpty()) {
-      shown.put(name, name.equals("cipassword") ? HIDDEN : ValueSpelling.shown(type, name, value));
+    String spelled = name.equals("cipassword") ? HIDDEN : ValueSpelling.shown(type, name, value);
+    if (value.isEmpty()) {
+      shown.remove(key, written);
+    } else if (!name.equals(key)) {
+      shown.remove(key);
+      if (shown.getOrDefault(name, "").isBlank()) {
+        shown.put(name, spelled);
+      }
+    } else if (!spelled.equals(written)) {
+      shown.put(key, spelled);
     }
   }
 }

@@ -19,7 +19,7 @@ import pivm.proxmox.schema.ValueKind;
  * print_property_string}).
  *
  * @param values the values by part name, with aliases resolved, in the original order; booleans are
- *     0 and 1
+ *     0 and 1. The map isn't copied, so the caller must not change it
  */
 public record PropertyString(
     SequencedMap<String, SubKey> parts, SequencedMap<String, String> values) {
@@ -37,7 +37,7 @@ public record PropertyString(
   }
 
   public PropertyString {
-    values = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(values));
+    values = Collections.unmodifiableSequencedMap(values);
   }
 
   /**
@@ -178,7 +178,7 @@ public record PropertyString(
     }
 
     private void named(String name, String value) {
-      if (parts.containsKey("media") && DROPPED.contains(name)) {
+      if (DROPPED.contains(name) && parts.containsKey("media")) {
         return;
       }
       SubKey part = parts.get(name);

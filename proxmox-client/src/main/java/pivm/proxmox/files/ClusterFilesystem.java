@@ -22,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.Digits;
 import pivm.proxmox.config.GuestConfigFile;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.json.Json;
@@ -36,7 +37,7 @@ public record ClusterFilesystem(Path root) {
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----");
   private static final int USUAL_SIZE = 1024;
-  private static final Pattern CONFIG = Pattern.compile("([1-9]\\d{2,8})\\.conf");
+  private static final String CONFIG = ".conf";
 
   /** The location of a guest's config file. */
   public record GuestFile(GuestType type, int vmid, String node, Path path) {}
@@ -49,11 +50,7 @@ public record ClusterFilesystem(Path root) {
    * the cluster.
    */
   public SortedSet<String> nodes() {
-    var names = new TreeSet<String>();
-    for (Path folder : entries(root.resolve("nodes"))) {
-      names.add(folder.getFileName().toString());
-    }
-    return names;
+    return new TreeSet<>(entries(root.resolve("nodes")));
   }
 
   /**
@@ -73,10 +70,12 @@ public record ClusterFilesystem(Path root) {
     List<GuestFile> files = new ArrayList<>();
     for (String node : nodes()) {
       for (GuestType type : GuestType.values()) {
-        for (Path path : entries(folder(node, type))) {
-          Matcher name = CONFIG.matcher(path.getFileName().toString());
-          if (name.matches()) {
-            files.add(new GuestFile(type, Integer.parseInt(name.group(1)), node, path));
+        Path folder = folder(node, type);
+        for (String name : entries(folder)) {
+          String vmid =
+              name.endsWith(CONFIG) ? name.substring(0, name.length() - CONFIG.length()) : "";
+          if (vmid.length() >= 3 && vmid.charAt(0) != '0' && Digits.only(vmid, 9)) {
+            files.add(new GuestFile(type, Integer.parseInt(vmid), node, folder.resolve(name)));
           }
         }
       }
@@ -88,7 +87,7 @@ public record ClusterFilesystem(Path root) {
   public @Nullable GuestFile guestFile(int vmid) {
     for (String node : nodes()) {
       for (GuestType type : GuestType.values()) {
-        Path path = folder(node, type).resolve(vmid + ".conf");
+        Path path = folder(node, type).resolve(vmid + CONFIG);
         if (Files.exists(path)) {
           return new GuestFile(type, vmid, node, path);
         }
@@ -218,10 +217,15 @@ public record ClusterFilesystem(Path root) {
     }
   }
 
-  private static List<Path> entries(Path folder) {
-    List<Path> entries = new ArrayList<>();
+  /** As in {@link #read}, the faster way doesn't tell why it fails. */
+  private static List<String> entries(Path folder) {
+    String[] names = folder.toFile().list();
+    if (names != null) {
+      return Arrays.asList(names);
+    }
+    List<String> entries = new ArrayList<>();
     try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder)) {
-      stream.forEach(entries::add);
+      stream.forEach(entry -> entries.add(entry.getFileName().toString()));
     } catch (NoSuchFileException | NotDirectoryException absent) {
       return entries;
     } catch (IOException unreadable) {

@@ -84,7 +84,7 @@ public final class StatusFile {
 
   /** Returns the status of a node; null if unknown. */
   public @Nullable NodeStatus node(String name) {
-    String[] fields = fields("node/" + name);
+    String[] fields = fields("node/" + name, 16);
     return fields == null
         ? null
         : new NodeStatus(
@@ -99,7 +99,7 @@ public final class StatusFile {
 
   /** Returns the status of a guest; null if unknown. */
   public @Nullable GuestStatus guest(int vmid) {
-    String[] fields = fields("vm/" + vmid);
+    String[] fields = fields("vm/" + vmid, 10);
     return fields == null
         ? null
         : new GuestStatus(
@@ -115,13 +115,13 @@ public final class StatusFile {
 
   /** Returns the status of a storage on a node; null if unknown. */
   public @Nullable StorageStatus storage(String node, String id) {
-    String[] fields = fields("storage/" + node + "/" + id);
+    String[] fields = fields("storage/" + node + "/" + id, 2);
     return fields == null ? null : new StorageStatus(integer(fields, 1), integer(fields, 2));
   }
 
-  private String @Nullable [] fields(String object) {
+  private String @Nullable [] fields(String object, int lastNeeded) {
     String line = lines.get(object);
-    return line == null ? null : line.split(":", -1);
+    return line == null ? null : line.split(":", lastNeeded + 2);
   }
 
   private static @Nullable String text(String[] fields, int place) {

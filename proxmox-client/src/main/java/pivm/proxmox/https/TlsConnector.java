@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -50,6 +51,16 @@ public final class TlsConnector {
   private static final String[] QUICK_GROUPS = {"x25519"};
 
   /**
+   * The ciphers to offer: the one that TLS 1.3 requires of every server, and its equivalents in TLS
+   * 1.2. They are as strong as the key exchange, and spare a new process the start of SHA-384.
+   */
+  private static final Set<String> QUICK_CIPHERS =
+      Set.of(
+          "TLS_AES_128_GCM_SHA256",
+          "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+          "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256");
+
+  /**
    * Connectors with the same pins share their TLS sessions, so that a process which runs many
    * commands can skip most of each handshake.
    */
@@ -71,8 +82,8 @@ public final class TlsConnector {
   }
 
   /**
-   * @param quick true to offer only the fast key exchange; a server restricted to approved curves
-   *     may refuse it
+   * @param quick true to offer only the fast key exchange and ciphers; a restricted server may
+   *     refuse them
    */
   SSLSocket wrap(Socket plain, String host, int port, boolean quick) throws IOException {
     var socket = (SSLSocket) factory().createSocket(plain, host, port, true);
@@ -82,6 +93,10 @@ public final class TlsConnector {
     }
     if (quick) {
       parameters.setNamedGroups(QUICK_GROUPS);
+      parameters.setCipherSuites(
+          Stream.of(parameters.getCipherSuites())
+              .filter(QUICK_CIPHERS::contains)
+              .toArray(String[]::new));
     }
     socket.setSSLParameters(parameters);
     return socket;

@@ -3,6 +3,8 @@ package pivm.proxmox.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -103,7 +105,7 @@ class GuestConfigFileTest {
 
   @Test
   void theDigestIsTheFilesSha1() {
-    assertThat(read(GuestType.QEMU, "name: a\n").digest())
+    assertThat(read(GuestType.QEMU, "name: a\n").config().digest())
         .isEqualTo("52727e27895c147e0e1a1e961e63f59d3cc7fdb5");
   }
 
@@ -148,6 +150,20 @@ class GuestConfigFileTest {
         assertThat(written(file)).as("seed %d", seed).isEqualTo(text.toString());
         assertThat(file.current().values()).as("seed %d", seed).isEqualTo(config);
       }
+    }
+  }
+
+  @Test
+  void cdromStandsForIde2UnlessThatHasAValue() {
+    for (String text :
+        List.of(
+            "cdrom: none\n",
+            "cdrom: none\nide2: \n",
+            "cdrom: cdrom\nide2: none \n",
+            "cdrom: \nide2: none\n")) {
+      assertThat(read(GuestType.QEMU, text).config().values())
+          .as(text)
+          .isEqualTo(Map.of("ide2", "none"));
     }
   }
 }

@@ -118,6 +118,16 @@ class HttpsProxmoxTest {
   }
 
   @Test
+  void aServerThatRefusesTheQuickCiphersIsOfferedTheOthers() {
+    try (var server =
+            ScriptedServer.withCipherOnly(
+                "TLS_AES_256_GCM_SHA384", request -> ScriptedServer.data("1"));
+        var proxmox = new HttpsProxmox(server.settings())) {
+      assertThat(proxmox.call(READ).asText()).isEqualTo("1");
+    }
+  }
+
+  @Test
   void theFirstReadTakesTheConnectionThatWasBegunForIt() {
     try (var server = new ScriptedServer(request -> ScriptedServer.data("1"));
         var proxmox = new HttpsProxmox(server.settings())) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -53,12 +54,16 @@ final class ScriptedServer implements AutoCloseable {
   private final AtomicInteger connections = new AtomicInteger();
 
   ScriptedServer(Function<Request, String> script) {
-    this(script, null);
+    this(script, _ -> {});
   }
 
   /** As a server answers whose keys have to be of an approved curve. */
   static ScriptedServer withApprovedCurvesOnly(Function<Request, String> script) {
-    return new ScriptedServer(script, new String[] {"secp256r1"});
+    return new ScriptedServer(script, tls -> tls.setNamedGroups(new String[] {"secp256r1"}));
+  }
+
+  static ScriptedServer withCipherOnly(String cipher, Function<Request, String> script) {
+    return new ScriptedServer(script, tls -> tls.setCipherSuites(new String[] {cipher}));
   }
 
   /** Writes an answer piece by piece, until the client hangs up. */
@@ -73,7 +78,7 @@ final class ScriptedServer implements AutoCloseable {
     return server;
   }
 
-  private ScriptedServer(Function<Request, String> script, String @Nullable [] groups) {
+  private ScriptedServer(Function<Request, String> script, Consumer<SSLParameters> restriction) {
     this.script = script;
     try {
       KeyStore keys = KeyStore.getInstance(KeyFile.PATH.toFile(), PASSWORD);
@@ -94,11 +99,9 @@ final class ScriptedServer implements AutoCloseable {
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
     }
-    if (groups != null) {
-      SSLParameters parameters = listener.getSSLParameters();
-      parameters.setNamedGroups(groups);
-      listener.setSSLParameters(parameters);
-    }
+    SSLParameters parameters = listener.getSSLParameters();
+    restriction.accept(parameters);
+    listener.setSSLParameters(parameters);
     Thread.ofVirtual().start(this::accept);
   }
 

@@ -208,7 +208,7 @@ public record ImageMark(@Nullable ImageReference image, SortedMap<String, String
             raw.lines().allMatch(line -> RAW_KEYS.contains(line.split(":", 2)[0])) ? null : raw);
     var pending = new TreeMap<>(config.pending());
     pending.computeIfPresent(ENV, (_, next) -> new GuestConfig.Pending(ownEnv(next.value())));
-    return new GuestConfig(config.type(), values, pending, config.digest());
+    return new GuestConfig(config.type(), config.fileDigest(), values, pending);
   }
 
   /**

@@ -2,7 +2,6 @@ package pivm.engine.model.settings;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record SettingKey(
     String section, String name, SettingType value, @Nullable String otherwise, String help) {
-  private static final Pattern HUMP = Pattern.compile("([a-z0-9])([A-Z])");
-
   /** The full name: {@code rails.ramHeadroomPercent}. */
   public String path() {
     return section + "." + name;
@@ -30,7 +27,16 @@ public record SettingKey(
   }
 
   private static String separated(String camel) {
-    return HUMP.matcher(camel).replaceAll("$1_$2");
+    var words = new StringBuilder();
+    boolean inWord = false;
+    for (char letter : camel.toCharArray()) {
+      if (inWord && letter >= 'A' && letter <= 'Z') {
+        words.append('_');
+      }
+      words.append(letter);
+      inWord = (letter >= 'a' && letter <= 'z') || (letter >= '0' && letter <= '9');
+    }
+    return words.toString();
   }
 
   /** Returns true if the value is secret and must not be shown. */

@@ -63,7 +63,7 @@ public final class Settings {
     var values = new LinkedHashMap<SettingKey, Value>();
     for (SettingKey key : SettingKeys.ALL) {
       Value value = value(key, options, environment, variables);
-      String fault = fault(value);
+      String fault = value.source() instanceof SettingSource.Default ? null : fault(value);
       if (fault != null) {
         findings.add(finding(Finding.Severity.ERROR, value.source(), key, value, fault));
       }

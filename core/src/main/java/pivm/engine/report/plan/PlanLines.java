@@ -1,7 +1,6 @@
 package pivm.engine.report.plan;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -89,7 +88,7 @@ public final class PlanLines {
     var builder = new PlanLines(report, dates);
     report.changes().forEach(builder::change);
     builder.lines.addAll(new UnplannedLines(report, dates).all());
-    builder.lines.sort(Comparator.comparing(PlanLine::category));
+    builder.lines.sort((one, other) -> one.category().compareTo(other.category()));
     return builder.lines;
   }
 

@@ -10,6 +10,7 @@ import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.manifest.read.ContradictionCheck;
 import pivm.engine.testing.RandomGuestConfigs;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.ConfigDigest;
 import pivm.proxmox.config.ConfigSection;
 import pivm.proxmox.config.GuestConfigFile;
 
@@ -102,7 +103,9 @@ final class RandomFoundGuest {
             environment == null ? List.of() : List.of(environment.split("\0", -1)),
             List.of());
     return new String(
-        new GuestConfigFile(type, section, null, new TreeMap<>(), new TreeMap<>(), "").write(),
+        new GuestConfigFile(
+                type, section, null, new TreeMap<>(), new TreeMap<>(), ConfigDigest.of(null))
+            .write(),
         UTF_8);
   }
 }

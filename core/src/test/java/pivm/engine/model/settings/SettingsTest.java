@@ -137,4 +137,14 @@ class SettingsTest {
     assertThat(ofFile("{}").railPolicy())
         .isEqualTo(pivm.engine.model.settings.RailPolicy.defaults());
   }
+
+  @Test
+  void everyDefaultIsValid() {
+    for (SettingKey key : SettingKeys.ALL) {
+      String otherwise = key.otherwise();
+      if (otherwise != null) {
+        assertThat(key.value().fault(otherwise)).as(key.path()).isNull();
+      }
+    }
+  }
 }

@@ -44,17 +44,22 @@ public final class ManifestEdits {
     boolean ofCommit = workspace.settings().text(GitKeys.URL) != null;
     List<EntryEdit> edits =
         applied.edits().stream().filter(edit -> !ofCommit && !left.contains(edit.vmid())).toList();
-    List<ManifestChange> changes = new ArrayList<>(List.of(new ManifestChange.EditEntries(edits)));
+    List<ManifestChange> changes = new ArrayList<>();
+    if (!edits.isEmpty()) {
+      changes.add(new ManifestChange.EditEntries(edits));
+    }
     if (!ofCommit) {
       changes.addAll(applied.objectEdits(result));
     }
     try {
-      ManifestTexts.write(workspace, changes)
-          .files()
-          .forEach(file ->
-              workspace.remark(
-                  workspace.relative(file)
-                      + " was reverted too. Commit it, so that git agrees with the cluster."));
+      if (!changes.isEmpty()) {
+        ManifestTexts.write(workspace, changes)
+            .files()
+            .forEach(file ->
+                workspace.remark(
+                    workspace.relative(file)
+                        + " was reverted too. Commit it, so that git agrees with the cluster."));
+      }
       if (applied.request() instanceof Request.Undo) {
         new OpenUndo(store).end();
       }

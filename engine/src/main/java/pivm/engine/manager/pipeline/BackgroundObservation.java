@@ -18,6 +18,7 @@ import pivm.engine.observe.Observer;
 public final class BackgroundObservation implements AutoCloseable {
   private final Observer observer;
   private final ObservationRequest request;
+  private final FutureTask<Boolean> preparation;
   private final FutureTask<Result> seen;
   private final CountDownLatch outlined = new CountDownLatch(1);
   private volatile @Nullable Inventory outline;
@@ -25,14 +26,18 @@ public final class BackgroundObservation implements AutoCloseable {
   /** The observed cluster, and the time it took to read it. */
   record Result(Inventory inventory, Duration took) {}
 
-  private BackgroundObservation(Observer observer, ObservationRequest request) {
+  private BackgroundObservation(
+      Observer observer, ObservationRequest request, Runnable preparation) {
+    this.preparation = new FutureTask<>(preparation, true);
     this.observer = observer;
     this.request = request;
     this.seen = new FutureTask<>(this::read);
   }
 
-  private Result read() {
+  private Result read() throws InterruptedException {
     try {
+      preparation.run();
+      awaitPreparation();
       return at(
           observer,
           request,
@@ -68,7 +73,17 @@ public final class BackgroundObservation implements AutoCloseable {
 
   /** Starts an observation, and returns immediately. */
   public static BackgroundObservation begin(Observer observer, ObservationRequest request) {
-    var observation = new BackgroundObservation(observer, request);
+    return begin(observer, request, () -> {});
+  }
+
+  /**
+   * Starts an observation, and returns immediately.
+   *
+   * @param preparation a read to make first, which would otherwise need a connection of its own
+   */
+  public static BackgroundObservation begin(
+      Observer observer, ObservationRequest request, Runnable preparation) {
+    var observation = new BackgroundObservation(observer, request, preparation);
     Thread.ofPlatform().daemon().name("looking").start(observation.seen);
     return observation;
   }
@@ -82,8 +97,17 @@ public final class BackgroundObservation implements AutoCloseable {
       close();
       return at(observer, ObservationRequest.of(wanted).since(request.earlier()), _ -> {});
     }
+    return await(seen);
+  }
+
+  /** Waits for the preparation, and throws its failure. */
+  public void awaitPreparation() throws InterruptedException {
+    await(preparation);
+  }
+
+  private static <T> T await(FutureTask<T> task) throws InterruptedException {
     try {
-      return seen.get();
+      return task.get();
     } catch (ExecutionException failed) {
       if (failed.getCause() instanceof RuntimeException reason) {
         throw reason;

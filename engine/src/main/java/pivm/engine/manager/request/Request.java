@@ -27,11 +27,9 @@ public sealed interface Request {
    * one-off action is not repeated.
    */
   default boolean isRepeatable() {
-    return switch (this) {
-      case Reconcile reconcile -> !reconcile.network().stageOnly();
-      case ChangeOnce _, Undo _ -> true;
-      default -> false;
-    };
+    return this instanceof Reconcile reconcile
+        ? !reconcile.network().stageOnly()
+        : this instanceof ChangeOnce || this instanceof Undo;
   }
 
   /**

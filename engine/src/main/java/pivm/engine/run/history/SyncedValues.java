@@ -32,6 +32,10 @@ import pivm.proxmox.json.Json;
 public final class SyncedValues {
   private static final String DOCUMENT = "synced-values";
   private static final String NEVER = "?";
+
+  /** A large factor, so that small changes of two values don't cancel each other out. */
+  private static final int SPREAD = 0x9e3779b1;
+
   private static final List<String> NO_CONFIG_KEYS =
       List.of(
           "power", "node", "pool", "ha.state", "ha.failback", "ha.max_restart", "ha.max_relocate");
@@ -106,7 +110,7 @@ public final class SyncedValues {
       }
       String vmid = Integer.toString(guest.vmid());
       List<FieldChange> fields = differing.getOrDefault(guest.vmid(), List.of());
-      String stamp = fields.isEmpty() && config.digest() != null ? stamp(guest, config) : "";
+      String stamp = fields.isEmpty() && config.pending().isEmpty() ? stamp(guest, config) : "";
       if (stamp.isEmpty() || !known.text(vmid, "").startsWith(stamp)) {
         changed.put(vmid, stamp + updated(guest, config, fields));
       }
@@ -123,9 +127,12 @@ public final class SyncedValues {
    * Changes with any of a guest's values, so that timers needn't hash those of unchanged guests.
    */
   private static String stamp(ObservedGuest guest, GuestConfig config) {
-    int hash = Objects.hashCode(config.digest()) + config.values().size();
+    int hash = 0;
+    for (Map.Entry<String, String> value : config.values().entrySet()) {
+      hash = SPREAD * (SPREAD * hash + value.getKey().hashCode()) + value.getValue().hashCode();
+    }
     for (String key : NO_CONFIG_KEYS) {
-      hash = 31 * hash + Objects.hashCode(guest.value(key));
+      hash = SPREAD * hash + Objects.hashCode(guest.value(key));
     }
     return hash + " ";
   }

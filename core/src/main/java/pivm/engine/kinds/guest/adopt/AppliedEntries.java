@@ -58,7 +58,11 @@ public final class AppliedEntries {
         parts.remove(guest.vmid());
       } else if (observed != null) {
         SortedSet<String> named = declaredParts(guest);
-        for (String part : parts.getOrDefault(guest.vmid(), new TreeSet<>())) {
+        SortedSet<String> earlier = parts.get(guest.vmid());
+        if (named.equals(earlier)) {
+          continue;
+        }
+        for (String part : earlier == null ? Set.<String>of() : earlier) {
           if (!named.contains(part) && stillExists(part, observed)) {
             named.add(part);
           }

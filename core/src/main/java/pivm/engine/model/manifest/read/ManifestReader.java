@@ -81,15 +81,16 @@ public final class ManifestReader {
   }
 
   private void top(JsonTree tree, Findings found) {
-    switch (tree) {
-      case JsonTree.Arr list -> entries.read(list, SharedFields.NONE, found);
-      case JsonTree.Obj object -> object(object, found);
-      default ->
-          found.error(
-              tree.start(),
-              "the manifest is "
-                  + tree.describe()
-                  + "; it must be a list of guests, or {\"defaults\": {…}, \"guests\": […]}");
+    if (tree instanceof JsonTree.Arr list) {
+      entries.read(list, SharedFields.NONE, found);
+    } else if (tree instanceof JsonTree.Obj object) {
+      object(object, found);
+    } else {
+      found.error(
+          tree.start(),
+          "the manifest is "
+              + tree.describe()
+              + "; it must be a list of guests, or {\"defaults\": {…}, \"guests\": […]}");
     }
   }
 
