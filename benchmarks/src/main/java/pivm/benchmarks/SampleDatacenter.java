@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -99,6 +100,18 @@ final class SampleDatacenter implements AutoCloseable {
   /** Answers at a real node's pace from now on, and stops counting. */
   void pace() {
     simulation.cluster().intercept(new PacedProxmox());
+  }
+
+  /** Stops counting, and returns a list that gets each further call's path and parameters. */
+  List<String> recordCalls() {
+    List<String> sent = new CopyOnWriteArrayList<>();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          sent.add(request.path() + request.parameters());
+          return answer.apply(request);
+        });
+    return sent;
   }
 
   long calls() {

@@ -32,7 +32,7 @@ class DatacenterGrowthTest {
   @TempDir Path folder;
 
   @Test
-  void theCallsForCreatingObjectsOfAllKindsGrowLinearly() throws Exception {
+  void theCallsForCreatingObjectsGrowLinearlyAndTheNextPlanRepeatsNoCall() throws Exception {
     assertThat(calls(200)).isLessThanOrEqualTo(2 * calls(100));
   }
 
@@ -52,8 +52,13 @@ class DatacenterGrowthTest {
             Objects.requireNonNull(
                 manager.apply(Request.Reconcile.usual(), List.of(), new Unattended()).run());
         assertThat(run.steps()).hasSize(objects).allMatch(step -> step.status() == StepStatus.DONE);
+        long calls = cluster.calls();
+        List<String> reads = cluster.recordCalls();
+        assertThat(manager.plan(Request.Reconcile.usual()).planned().reviewed().plan().steps())
+            .isEmpty();
+        assertThat(reads).contains("/cluster/ha/rules{}").doesNotHaveDuplicates();
+        return calls;
       }
-      return cluster.calls();
     }
   }
 

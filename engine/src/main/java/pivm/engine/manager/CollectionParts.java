@@ -13,7 +13,6 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredElsewhere;
 import pivm.engine.kinds.collection.DesiredObjects;
-import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.request.Request;
@@ -57,7 +56,7 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
   /** Returns the comparisons for one plan, which share what they read. */
   List<KindObserver> observers(Request.Reconcile request, DeclaredResources declared) {
     var shared = new AtomicReference<@Nullable CollectionReading>();
-    Function<Inventory, ObjectReader> reading =
+    Function<Inventory, CollectionReading> reading =
         inventory -> {
           if (shared.get() == null) {
             shared.compareAndSet(

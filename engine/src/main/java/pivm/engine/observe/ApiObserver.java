@@ -49,7 +49,7 @@ final class ApiObserver implements Observer {
   }
 
   @Override
-  public Inventory observe(ObservationRequest request, Consumer<Inventory> outline) {
+  public Inventory observe(ObservationRequest request, Consumer<ClusterOutline> outline) {
     ClusterAnswers answers = ClusterAnswers.from(proxmox);
     var reading = new ClusterReading(answers);
     var resources = new ResourceReading(answers.rows(ClusterQuestion.RESOURCES));
@@ -66,8 +66,8 @@ final class ApiObserver implements Observer {
     var cluster = reading.cluster(new TreeSet<>(guests.keySet()), rights);
     var storages = resources.storages(answers.rows(ClusterQuestion.STORAGES), nodes);
     outline.accept(
-        new Inventory(
-            cluster, nodes, new TreeMap<>(guests), storages, rights, List.copyOf(unknown)));
+        new ClusterOutline(
+            new Inventory(cluster, nodes, guests, storages, rights, unknown), answers.byPath()));
     var reader = new GuestConfigReader(proxmox, nodes, ha, request.everyConfig());
     reader.read(wanted, guests, unknown);
     reader.readNames(guests);

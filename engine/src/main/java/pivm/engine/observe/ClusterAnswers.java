@@ -2,6 +2,7 @@ package pivm.engine.observe;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,5 +99,11 @@ record ClusterAnswers(Map<ClusterQuestion, Json> given, List<UnreadPart> unknown
   Json.Obj object(ClusterQuestion question) {
     Json answer = given.get(question);
     return answer == null ? Json.Null.NULL.asObject() : answer.asObject();
+  }
+
+  Map<String, Json> byPath() {
+    var answers = new HashMap<String, Json>();
+    given.forEach((question, answer) -> answers.put(question.call().path(), answer));
+    return answers;
   }
 }

@@ -12,10 +12,8 @@ public interface KindObserver {
   /**
    * Reads for {@link #observe} while the guests are still being read, and leaves Proxmox's errors
    * to it.
-   *
-   * @param outline the inventory without the guests' configurations
    */
-  default void readAhead(Inventory outline) {}
+  default void readAhead(ClusterOutline outline) {}
 
   /**
    * Reads the current state. Reading must take no more than a few seconds. Anything that can't be

@@ -28,9 +28,9 @@ public interface Observer {
   /**
    * Variant that lets other reads begin while the guests' configurations are being read.
    *
-   * @param outline gets the inventory without those configurations, if reading them takes a while
+   * @param outline gets what is known before those configurations, if reading them takes a while
    */
-  default Inventory observe(ObservationRequest request, Consumer<Inventory> outline) {
+  default Inventory observe(ObservationRequest request, Consumer<ClusterOutline> outline) {
     return observe(request);
   }
 

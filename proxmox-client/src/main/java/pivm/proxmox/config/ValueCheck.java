@@ -1,8 +1,5 @@
 package pivm.proxmox.config;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.NumberCheck;
@@ -12,7 +9,6 @@ import pivm.proxmox.schema.ValueKind;
 
 /** Checks config values before they are sent to Proxmox. */
 public final class ValueCheck {
-  private static final Map<String, Pattern> PATTERNS = new ConcurrentHashMap<>();
 
   private ValueCheck() {}
 
@@ -84,13 +80,9 @@ public final class ValueCheck {
       return "is longer than " + maxLength + " characters";
     }
     String pattern = constraint.pattern();
-    if (pattern != null && !matches(pattern, value)) {
+    if (pattern != null && !CachedPatterns.matches(pattern, value)) {
       return "is '" + value + "', which does not match the pattern " + pattern;
     }
     return ValueFormats.problem(constraint, value);
-  }
-
-  private static boolean matches(String pattern, String value) {
-    return PATTERNS.computeIfAbsent(pattern, Pattern::compile).matcher(value).matches();
   }
 }

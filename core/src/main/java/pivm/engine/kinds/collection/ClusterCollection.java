@@ -23,6 +23,7 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.ApiTable;
 import pivm.proxmox.schema.ValueConstraint;
@@ -429,7 +430,7 @@ public final class ClusterCollection {
 
   /** Returns the reason why a new object can't have this id; null if it can. */
   public @Nullable String newIdProblem(String id) {
-    return isSingle() || key(id).matches(newIds) ? null : "use " + newIdsInWords;
+    return isSingle() || CachedPatterns.matches(newIds, key(id)) ? null : "use " + newIdsInWords;
   }
 
   /** Returns the pattern that every id must match. */

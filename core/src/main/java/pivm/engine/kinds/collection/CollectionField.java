@@ -1,14 +1,16 @@
 package pivm.engine.kinds.collection;
 
 import java.math.BigDecimal;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.Retention;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.config.ValueCheck;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.ApiTable;
@@ -67,11 +70,6 @@ public record CollectionField(
     PARTS,
     SECRET
   }
-
-  /** Sorts the numbers in a set by value, so shorter numbers come before longer ones. */
-  private static final Comparator<String> WORDS =
-      Comparator.comparingInt((String word) -> isDigits(word) ? word.length() : Integer.MAX_VALUE)
-          .thenComparing(Comparator.naturalOrder());
 
   public static SequencedMap<String, CollectionField> of(ClusterCollection row) {
     var created = new TreeMap<>(row.shape().parameters(ApiCall.Method.POST, row.path("")));
@@ -135,9 +133,7 @@ public record CollectionField(
     }
     String text =
         value instanceof Json.Obj || value instanceof Json.Arr
-            ? items(value)
-                .map(this::plain)
-                .collect(Collectors.joining(form == Form.LINES ? "\n" : ","))
+            ? joined(value)
             : plain(Objects.requireNonNullElse(value.asText(), ""));
     String normal =
         switch (form) {
@@ -158,8 +154,24 @@ public record CollectionField(
     return normal.isEmpty() || form == Form.SECRET ? normal : format.normal().apply(normal);
   }
 
+  private String joined(Json value) {
+    var text = new StringJoiner(form == Form.LINES ? "\n" : ",");
+    items(value).forEach(item -> text.add(plain(item)));
+    return text.toString();
+  }
+
   private String plain(String item) {
     return (unicode ? item : StoredText.read(item)).strip();
+  }
+
+  /** Sorts the numbers in a set by value, so shorter numbers come before longer ones. */
+  private static int compareWords(String one, String other) {
+    int order = Integer.compare(rank(one), rank(other));
+    return order == 0 ? one.compareTo(other) : order;
+  }
+
+  private static int rank(String word) {
+    return isDigits(word) ? word.length() : Integer.MAX_VALUE;
   }
 
   private static boolean isDigits(String text) {
@@ -185,23 +197,24 @@ public record CollectionField(
   }
 
   private static String decimal(String text) {
-    return text.matches("[+-]?(\\d{1,20}(\\.\\d{0,20})?|\\.\\d{1,20})")
+    return CachedPatterns.matches("[+-]?(\\d{1,20}(\\.\\d{0,20})?|\\.\\d{1,20})", text)
         ? new BigDecimal(text).stripTrailingZeros().toPlainString()
         : text;
   }
 
   /** Proxmox returns some property strings and lists as objects; their members become parts. */
-  private static Stream<String> items(Json value) {
-    return switch (value) {
-      case Json.Obj object ->
-          Stream.of(
-              object.members().entrySet().stream()
-                  .map(one ->
-                      one.getKey() + "=" + items(one.getValue()).collect(Collectors.joining(";")))
-                  .collect(Collectors.joining(",")));
-      case Json.Arr list -> list.values().stream().flatMap(CollectionField::items);
-      default -> Stream.ofNullable(value.asText());
-    };
+  private static List<String> items(Json value) {
+    List<String> items = new ArrayList<>();
+    if (value instanceof Json.Obj object) {
+      object.members().forEach((name, one) -> items.add(name + "=" + String.join(";", items(one))));
+      return List.of(String.join(",", items));
+    }
+    if (value instanceof Json.Arr list) {
+      list.values().forEach(one -> items.addAll(items(one)));
+      return items;
+    }
+    String text = value.asText();
+    return text == null ? List.of() : List.of(text);
   }
 
   /** Returns a normalized value as it is sent to Proxmox. */
@@ -266,7 +279,7 @@ public record CollectionField(
 
   /** Splits a list of values in the same way as Proxmox (pve-common, {@code split_list}). */
   public static SortedSet<String> words(@Nullable String text) {
-    var words = new TreeSet<>(WORDS);
+    var words = new TreeSet<String>(CollectionField::compareWords);
     String all = Objects.requireNonNullElse(text, "");
     int start = 0;
     for (int end = 0; end <= all.length(); end++) {
@@ -292,7 +305,7 @@ public record CollectionField(
     String text = Objects.requireNonNullElse(constraint.defaultText(), "");
     return switch (form) {
       case FLAG -> BooleanText.isOn(text) ? "1" : "0";
-      case WHOLE -> text.matches("-?\\d+") ? text : "";
+      case WHOLE -> CachedPatterns.matches("-?\\d+", text) ? text : "";
       case TEXT -> constraint.words().contains(text) ? text : "";
       case PROSE, SET, LINES, PARTS, SECRET -> "";
     };
@@ -305,14 +318,14 @@ public record CollectionField(
   public @Nullable String problem(String value) {
     if (value.indexOf('\n') >= 0 && !hasLines()) {
       return "must be one line";
-    } else if (value.codePoints().anyMatch(this::isUnwritable)) {
+    } else if (hasUnwritable(value)) {
       return "has a control character or damaged text; write it again";
     }
     String problem =
         switch (form) {
           case PARTS -> partsProblem(value);
           case WHOLE ->
-              value.length() >= 19 && value.matches("-?\\d{19,}")
+              value.length() >= 19 && CachedPatterns.matches("-?\\d{19,}", value)
                   ? "is too large"
                   : ValueCheck.problem(constraint, value);
           case FLAG, TEXT, PROSE -> ValueCheck.problem(constraint, sent(value));
@@ -343,7 +356,18 @@ public record CollectionField(
     return form == Form.LINES || form == Form.PROSE;
   }
 
-  private boolean isUnwritable(int character) {
+  private static boolean hasUnwritable(String value) {
+    for (int i = 0; i < value.length(); ) {
+      int character = value.codePointAt(i);
+      if (isUnwritable(character)) {
+        return true;
+      }
+      i += Character.charCount(character);
+    }
+    return false;
+  }
+
+  private static boolean isUnwritable(int character) {
     return Character.getType(character) == Character.SURROGATE
         || (Character.isISOControl(character) && character != '\n' && character != '\t');
   }
@@ -397,7 +421,9 @@ public record CollectionField(
   }
 
   private static Json number(String text) {
-    return text.matches("-?\\d{1,18}") ? Json.of(Long.parseLong(text)) : Json.of(text);
+    return CachedPatterns.matches("-?\\d{1,18}", text)
+        ? Json.of(Long.parseLong(text))
+        : Json.of(text);
   }
 
   /** Formats a normalized value for display in plans; null if it isn't set. */

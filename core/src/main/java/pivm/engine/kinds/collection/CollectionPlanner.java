@@ -2,10 +2,13 @@ package pivm.engine.kinds.collection;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -52,8 +55,11 @@ public final class CollectionPlanner implements KindPlanner {
   private final SortedMap<String, String> ineffective;
   private final SortedMap<String, SortedMap<String, String>> seen;
 
+  /** The completed entries that their objects were found to match, by id. */
+  private final Map<String, DesiredObject> met = new HashMap<>();
+
   /**
-   * Reads the collection.
+   * Reads the collection and compares its objects. This doesn't need the guests' configurations.
    *
    * @param guests the guests whose entries may name objects
    * @param fields the fields that may be changed
@@ -83,6 +89,12 @@ public final class CollectionPlanner implements KindPlanner {
               return entry != null && !Collections.disjoint(row.details, entry.settings().keySet());
             });
     this.seen = row.details.isEmpty() ? reader.values(row) : found.values(row);
+    ObjectFacts facts = new ObjectFacts(row, reader, reader.inventory(), List.of()).having(seen);
+    for (DesiredObject object : wanted(facts).values()) {
+      if (difference(object, facts) == null) {
+        met.put(object.id(), object);
+      }
+    }
   }
 
   @Override
@@ -110,10 +122,10 @@ public final class CollectionPlanner implements KindPlanner {
   }
 
   /** Returns the differences in the order of their steps: additions come before removals. */
-  private List<ObjectDifference> differences(ObjectFacts facts) {
+  private List<ObjectDifference> differences(Collection<DesiredObject> wanted, ObjectFacts facts) {
     List<ObjectDifference> all = new ArrayList<>();
-    for (DesiredObject object : wanted(facts).values()) {
-      ObjectDifference difference = difference(object, facts);
+    for (DesiredObject object : wanted) {
+      ObjectDifference difference = isMet(object) ? null : difference(object, facts);
       if (difference != null) {
         all.add(difference);
       }
@@ -123,6 +135,9 @@ public final class CollectionPlanner implements KindPlanner {
       others.keySet().removeIf(id -> !requested().mayRemove(id));
       others.forEach((id, values) ->
           all.add(new ObjectDifference(id, ChangeAction.DESTROY, values, new TreeMap<>())));
+    }
+    if (all.isEmpty()) {
+      return all;
     }
     // A nested object has a longer id than its parent.
     all.sort(
@@ -134,6 +149,13 @@ public final class CollectionPlanner implements KindPlanner {
                 one.action() == ChangeAction.CHANGE
                     && !ObjectReview.of(row, one, facts).risks().isEmpty()));
     return all;
+  }
+
+  private boolean isMet(DesiredObject entry) {
+    DesiredObject known = met.get(entry.id());
+    return known != null
+        && known.absent() == entry.absent()
+        && known.settings().equals(entry.settings());
   }
 
   private RequestedObjects requested() {
@@ -266,7 +288,8 @@ public final class CollectionPlanner implements KindPlanner {
     List<Change> changes = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
     ObjectFacts then = new ObjectFacts(row, reader, inventory, others).having(seen);
-    List<ObjectDifference> differences = differences(now);
+    SortedMap<String, DesiredObject> wanted = wanted(now);
+    List<ObjectDifference> differences = differences(wanted.values(), now);
     List<String> uncommittable =
         differences.isEmpty() || !commit.covers(row) ? List.of() : commit.obstacles(reader);
     var waiting = new ArrayDeque<>(differences);
@@ -322,7 +345,7 @@ public final class CollectionPlanner implements KindPlanner {
                               + row.manifest()
                               + "; to add it, run pivm import --all"))));
     }
-    List<UnreadPart> unknown = unknown(now);
+    List<UnreadPart> unknown = unknown(wanted.keySet());
     row.rules()
         .ignored(then)
         .forEach((id, reason) -> {
@@ -363,9 +386,9 @@ public final class CollectionPlanner implements KindPlanner {
         + String.join("; ", review.obstacles());
   }
 
-  private List<UnreadPart> unknown(ObjectFacts facts) {
+  private List<UnreadPart> unknown(Set<String> ids) {
     List<UnreadPart> unknown = new ArrayList<>();
-    Set<String> ids = wanted(facts).keySet();
+
     ineffective.forEach((id, reason) -> {
       if (ids.contains(id) || declared.others() != DesiredGuest.Others.IGNORE) {
         unknown.add(new UnreadPart(row.asSubject(id), reason));

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.collection;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,6 +30,9 @@ public final class CollectionReader {
   private final Findings found;
   private final MemberCheck check;
   private final SortedMap<String, DesiredObject> objects = new TreeMap<>();
+
+  /** The valid texts so far, by field and text. Entries often repeat each other's values. */
+  private final Map<List<String>, Setting> accepted = new HashMap<>();
 
   private CollectionReader(ClusterCollection row, Findings found) {
     this.row = row;
@@ -255,6 +259,12 @@ public final class CollectionReader {
   }
 
   private @Nullable Setting setting(CollectionField field, JsonTree value) {
+    return value instanceof JsonTree.Text text
+        ? accepted.computeIfAbsent(List.of(field.name(), text.value()), _ -> checked(field, value))
+        : checked(field, value);
+  }
+
+  private @Nullable Setting checked(CollectionField field, JsonTree value) {
     String text = field.normal(json(value));
     String problem =
         !fits(field, value)

@@ -25,6 +25,9 @@ public record DesiredObject(
   }
 
   public DesiredObject with(String field, Setting setting) {
+    if (setting.equals(settings.get(field))) {
+      return this;
+    }
     var more = new TreeMap<>(settings);
     more.put(field, setting);
     return new DesiredObject(place, id, absent, more);

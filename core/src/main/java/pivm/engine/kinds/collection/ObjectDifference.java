@@ -56,6 +56,9 @@ public record ObjectDifference(
         .entrySet()
         .removeIf(one ->
             !due.contains(one.getKey()) && isMet(row.field(one.getKey()), one.getValue(), seen));
+    if (written.isEmpty()) {
+      return null;
+    }
     written.keySet().removeIf(name -> isAccepted(row, name, wanted.settings(), seen));
     // Proxmox can't unset every flag, but setting the default value has the same effect.
     written.replaceAll((name, setting) ->

@@ -112,7 +112,9 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
 
   /** Returns what is requested of an object, by its own entry and by that for every node. */
   public FieldSelection asked(String id) {
-    return fields.of(row.kind(), key(general(id))).and(fields.of(row.kind(), key(id)));
+    return fields.hasAll(row.kind())
+        ? FieldSelection.ALL
+        : fields.of(row.kind(), key(general(id))).and(fields.of(row.kind(), key(id)));
   }
 
   /** In a request, a bare star would mean every field of every object. */
@@ -194,9 +196,11 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
 
   /** Returns the requested ones of an object's secrets. */
   Set<String> secrets(String id, Set<String> due) {
-    return due.stream()
-        .filter(name -> asked(id).has(SecretField.of(name)))
-        .collect(Collectors.toSet());
+    return due.isEmpty()
+        ? due
+        : due.stream()
+            .filter(name -> asked(id).has(SecretField.of(name)))
+            .collect(Collectors.toSet());
   }
 
   private @Nullable Setting partly(

@@ -14,18 +14,26 @@ final class StoredText {
   private StoredText() {}
 
   static String stored(String text) {
-    return isLatin1(text)
+    return isBelow(0x100, text)
         ? text
         : new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 
   /** The inverse of {@link #stored}; any other text is returned unchanged. */
   static String read(String stored) {
+    if (isBelow(0x80, stored)) {
+      return stored;
+    }
     String text = new String(stored.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     return stored(text).equals(stored) ? text : stored;
   }
 
-  private static boolean isLatin1(String text) {
-    return text.chars().allMatch(one -> one <= 0xFF);
+  private static boolean isBelow(int limit, String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) >= limit) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
@@ -180,7 +181,7 @@ public record HostsFile(String text, String digest) {
   private static List<String> words(String line) {
     int comment = line.indexOf('#');
     String plain = (comment < 0 ? line : line.substring(0, comment)).trim();
-    return plain.isEmpty() ? List.of() : Arrays.asList(plain.split("\\s+"));
+    return plain.isEmpty() ? List.of() : Arrays.asList(CachedPatterns.of("\\s+").split(plain));
   }
 
   private static @Nullable String address(String line) {

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.config.CachedPatterns;
 
 /**
  * How many backups of a guest Proxmox keeps on a storage: the value of {@code prune-backups}
@@ -71,7 +72,7 @@ public record Retention(int last, int hourly, int daily, int weekly, int monthly
   }
 
   private static int count(String key, String value) {
-    if (!value.matches("\\+?\\d+")) {
+    if (!CachedPatterns.matches("\\+?\\d+", value)) {
       throw new IllegalArgumentException(key + " needs a whole number, as in " + key + "=3");
     }
     return value.length() > 9 ? Integer.MAX_VALUE : Integer.parseInt(value);

@@ -25,6 +25,10 @@ final class CalendarComponent {
 
   private CalendarComponent(List<Range> ranges, boolean fromEnd, boolean foreign) {
     for (Range range : ranges) {
+      if (range.step() == 1 && range.first() <= range.last()) {
+        numbers.set(range.first(), range.last() + 1);
+        continue;
+      }
       for (long number = range.first(); number <= range.last(); number += range.step()) {
         numbers.set((int) number);
       }

@@ -8,6 +8,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 
@@ -21,7 +22,7 @@ public final class BackgroundObservation implements AutoCloseable {
   private final FutureTask<Boolean> preparation;
   private final FutureTask<Result> seen;
   private final CountDownLatch outlined = new CountDownLatch(1);
-  private volatile @Nullable Inventory outline;
+  private volatile @Nullable ClusterOutline outline;
 
   /** The observed cluster, and the time it took to read it. */
   record Result(Inventory inventory, Duration took) {}
@@ -50,12 +51,9 @@ public final class BackgroundObservation implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits for the inventory without the guests' configurations; null if none precedes that of
-   * {@link #of}.
-   */
-  @Nullable Inventory outline(SortedSet<Integer> wanted) throws InterruptedException {
-    if (seen.isDone() || !request.managed().containsAll(wanted)) {
+  /** Waits for the outline; null if none precedes the result of {@link #of}. */
+  @Nullable ClusterOutline outline(SortedSet<Integer> wanted) throws InterruptedException {
+    if (!request.managed().containsAll(wanted)) {
       return null;
     }
     outlined.await();
@@ -122,7 +120,7 @@ public final class BackgroundObservation implements AutoCloseable {
   }
 
   private static Result at(
-      Observer observer, ObservationRequest request, Consumer<Inventory> outline) {
+      Observer observer, ObservationRequest request, Consumer<ClusterOutline> outline) {
     long began = System.nanoTime();
     Inventory inventory = observer.observe(request, outline);
     return new Result(inventory, Duration.ofNanos(System.nanoTime() - began));

@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.UnreadableKind;
 import pivm.proxmox.ProxmoxException;
@@ -21,7 +22,7 @@ import pivm.proxmox.ProxmoxException;
 record KindReading(List<KindObserver> kinds) {
   private static final int AT_ONCE = 4;
 
-  void readAhead(Inventory outline) throws InterruptedException {
+  void readAhead(ClusterOutline outline) throws InterruptedException {
     each(kind -> Executors.callable(() -> kind.readAhead(outline)));
   }
 
@@ -40,7 +41,8 @@ record KindReading(List<KindObserver> kinds) {
   }
 
   private <T> List<T> each(Function<KindObserver, Callable<T>> read) throws InterruptedException {
-    ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory());
+    ExecutorService threads =
+        Executors.newFixedThreadPool(AT_ONCE, Thread.ofPlatform().daemon().factory());
     try {
       List<T> results = new ArrayList<>();
       for (Future<T> task : kinds.stream().map(kind -> threads.submit(read.apply(kind))).toList()) {

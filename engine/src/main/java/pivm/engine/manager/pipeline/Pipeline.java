@@ -38,6 +38,7 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Step;
+import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.CreationTimes;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.MoveReading;
@@ -174,7 +175,7 @@ public final class Pipeline {
       DesiredState all, Scope scope, ReviewInput input, BackgroundObservation observation)
       throws InterruptedException {
     SortedSet<Integer> managed = managed(all, scope);
-    Inventory outline = scope.kinds().isEmpty() ? null : observation.outline(managed);
+    ClusterOutline outline = scope.kinds().isEmpty() ? null : observation.outline(managed);
     if (outline != null) {
       new KindReading(scope.kinds()).readAhead(outline);
     }

@@ -1,6 +1,8 @@
 package pivm.engine.workers.collection;
 
+import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionPlanner;
 import pivm.engine.kinds.collection.DesiredObjects;
@@ -11,38 +13,52 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.UnreadableKind;
 import pivm.proxmox.ProxmoxException;
 
-/**
- * Compares the declared objects of a collection with those in the cluster.
- *
- * @param reading returns the reader that all collections of a plan share
- * @param guests the guests whose entries may name objects
- */
-public record CollectionKind(
-    ClusterCollection row,
-    Function<Inventory, ObjectReader> reading,
-    DesiredObjects declared,
-    DesiredState guests,
-    SecretComparison secrets,
-    boolean fromGit,
-    RequestedFields fields)
-    implements KindObserver {
+/** Compares the declared objects of a collection with those in the cluster. */
+public final class CollectionKind implements KindObserver {
+  private final ClusterCollection row;
+  private final Function<Inventory, CollectionReading> reading;
+  private final DesiredObjects declared;
+  private final DesiredState guests;
+  private final SecretComparison secrets;
+  private final boolean fromGit;
+  private final RequestedFields fields;
+  private volatile @Nullable CollectionPlanner prepared;
+
+  /**
+   * @param reading returns the reader that all collections of a plan share
+   * @param guests the guests whose entries may name objects
+   */
+  public CollectionKind(
+      ClusterCollection row,
+      Function<Inventory, CollectionReading> reading,
+      DesiredObjects declared,
+      DesiredState guests,
+      SecretComparison secrets,
+      boolean fromGit,
+      RequestedFields fields) {
+    this.row = row;
+    this.reading = reading;
+    this.declared = declared;
+    this.guests = guests;
+    this.secrets = secrets;
+    this.fromGit = fromGit;
+    this.fields = fields;
+  }
+
   @Override
   public ObjectKind kind() {
     return row.kind();
   }
 
   @Override
-  public void readAhead(Inventory outline) {
-    ObjectReader reader = reading.apply(outline);
+  public void readAhead(ClusterOutline outline) {
     try {
-      reader.values(row);
-      if (row.family().commit().covers(row)) {
-        row.family().commit().ineffective(row, reader);
-      }
+      prepared = planner(reading.apply(outline.inventory()).reusing(outline));
     } catch (ProxmoxException refused) {
       // The reader remembers the error, and throws it again later.
     }
@@ -52,15 +68,19 @@ public record CollectionKind(
   public KindPlanner observe(Inventory inventory) {
     ObjectReader reader = reading.apply(inventory);
     try {
-      return new CollectionPlanner(
-          row,
-          declared,
-          guests,
-          reader,
-          fields,
-          new DueSecrets(secrets.due(declared, reader), fromGit));
+      return Objects.requireNonNullElseGet(prepared, () -> planner(reader));
     } catch (ProxmoxException refused) {
       return new UnreadableKind(kind(), ObjectReader.reason(refused));
     }
+  }
+
+  private CollectionPlanner planner(ObjectReader reader) {
+    return new CollectionPlanner(
+        row,
+        declared,
+        guests,
+        reader,
+        fields,
+        new DueSecrets(secrets.due(declared, reader), fromGit));
   }
 }

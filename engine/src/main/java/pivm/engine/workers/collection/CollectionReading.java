@@ -15,6 +15,7 @@ import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.ParallelReads;
@@ -32,6 +33,7 @@ public final class CollectionReading implements ObjectReader {
   private final Map<ClusterCollection, SortedMap<String, SortedMap<String, String>>> values =
       new ConcurrentHashMap<>();
   private final Map<ClusterCollection, FoundObjects> found = new ConcurrentHashMap<>();
+  private volatile Map<String, Json> observed = Map.of();
   private volatile Set<String> trusted = Set.of();
 
   public CollectionReading(Proxmox proxmox, Inventory inventory) {
@@ -48,6 +50,12 @@ public final class CollectionReading implements ObjectReader {
   /** Replaces an inventory's outline with the whole. The nodes and rights must be the same. */
   public synchronized CollectionReading seeing(Inventory completed) {
     inventory = completed;
+    return this;
+  }
+
+  /** Spares the calls that the inventory was made from. */
+  CollectionReading reusing(ClusterOutline outline) {
+    observed = outline.answers();
     return this;
   }
 
@@ -93,7 +101,8 @@ public final class CollectionReading implements ObjectReader {
 
   @Override
   public Json call(ApiCall call) {
-    return response(call).data();
+    Json known = call.isRead() && call.parameters().isEmpty() ? observed.get(call.path()) : null;
+    return known == null ? response(call).data() : known;
   }
 
   @Override

@@ -2,6 +2,7 @@ package pivm.simulator.api.sdn;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Pace;
@@ -112,15 +113,14 @@ public final class NodeVnets {
   }
 
   private static List<Doc> content(Call call, String name) {
+    Set<String> interfaces = call.cluster().node(call.node()).interfaces().keySet();
     List<Doc> found = new ArrayList<>();
     Pending.running(call.cluster().settings(), "vnets")
         .forEach((id, vnet) -> {
           Doc zone = name.equals(vnet.text("zone")) ? zone(call.cluster(), call.node(), id) : null;
           if (zone != null) {
             String bridge = zone.text("bridge");
-            boolean broken =
-                bridge != null
-                    && !call.cluster().node(call.node()).interfaces().containsKey(bridge);
+            boolean broken = bridge != null && !interfaces.contains(bridge);
             found.add(
                 Doc.of("vnet", id)
                     .put("status", status(call, broken))

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.FieldFormat;
+import pivm.proxmox.config.CachedPatterns;
 
 /**
  * One name of a certificate, and how the node proves that it owns the name.
@@ -50,9 +51,9 @@ record AcmeDomain(String name, String plugin, String alias) {
     return parts.size() == line.split(",", 0).length
             && Set.of(parts.containsKey("") ? "" : "domain", "plugin", "alias")
                 .containsAll(parts.keySet())
-            && domain.name.matches("[a-z0-9][\\w-]*(\\.[a-z0-9][\\w-]*)++")
-            && domain.plugin.matches(ID)
-            && domain.alias.matches("|\\w[\\w-]*(\\.\\w[\\w-]*)++")
+            && CachedPatterns.matches("[a-z0-9][\\w-]*(\\.[a-z0-9][\\w-]*)++", domain.name)
+            && CachedPatterns.matches(ID, domain.plugin)
+            && CachedPatterns.matches("|\\w[\\w-]*(\\.\\w[\\w-]*)++", domain.alias)
         ? domain
         : null;
   }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.model.manifest.schema.SchemaFields;
+import pivm.proxmox.config.CachedPatterns;
 
 /** The values of an HA rule (pve-ha-manager, src/PVE/HA/Rules.pm and Rules/NodeAffinity.pm). */
 final class AffinityFormats {
@@ -19,8 +20,11 @@ final class AffinityFormats {
   static final FieldFormat NODES =
       new FieldFormat(
               "a list of nodes, such as [\"pve-1:2\", \"pve-2\"]", AffinityFormats::nodesProblem)
-          .normalized(
-              list -> sorted(list.replaceAll(":0+(?=\\d)", ":").replaceAll(":0(?=,|$)", "")));
+          .normalized(list ->
+              sorted(
+                  list.contains(":0")
+                      ? list.replaceAll(":0+(?=\\d)", ":").replaceAll(":0(?=,|$)", "")
+                      : list));
 
   /** Proxmox decodes a comment that it receives as if it came from its file. */
   static final FieldFormat COMMENT = FieldFormat.COMMENT.sentAs(AffinityFormats::encoded);
@@ -35,7 +39,7 @@ final class AffinityFormats {
     var names = new HashSet<String>();
     for (String word : CollectionField.words(list)) {
       String name = word.split(":", 2)[0];
-      if (!word.matches(SchemaFields.NODE_NAME + "(:\\d{1,9})?")) {
+      if (!CachedPatterns.matches(SchemaFields.NODE_NAME + "(:\\d{1,9})?", word)) {
         return "has '" + word + "'; write NODE or NODE:PRIORITY, such as pve-1:2";
       } else if (!names.add(name)) {
         return "has two priorities for " + name + "; remove one";

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.FieldFormat;
+import pivm.proxmox.config.CachedPatterns;
 
 /** The entries of a mapping's {@code map}. */
 final class MapEntries {
@@ -33,7 +34,7 @@ final class MapEntries {
 
   private static @Nullable String directoryProblem(String line) {
     String path = CollectionField.parts(line).get("path");
-    return path == null || path.matches("/[^;=()].*")
+    return path == null || CachedPatterns.matches("/[^;=()].*", path)
         ? null
         : "has the path '" + path + "'; write an absolute path below /";
   }
@@ -42,10 +43,10 @@ final class MapEntries {
   private static String device(String line) {
     return Stream.of(line.split(",", -1))
         .map(part ->
-            part.matches("(id|subsystem-id|path)=.*")
-                ? part.toLowerCase(Locale.ROOT)
-                    .replace("0x", "")
-                    .replaceAll("(?<=[=;])(?=\\p{XDigit}{2}:\\p{XDigit}{2}\\b)", "0000:")
+            CachedPatterns.matches("(id|subsystem-id|path)=.*", part)
+                ? CachedPatterns.of("(?<=[=;])(?=\\p{XDigit}{2}:\\p{XDigit}{2}\\b)")
+                    .matcher(part.toLowerCase(Locale.ROOT).replace("0x", ""))
+                    .replaceAll("0000:")
                 : part)
         .collect(Collectors.joining(","));
   }

@@ -1,6 +1,6 @@
 package pivm.engine.kinds.datacenter.node;
 
-import java.time.ZoneId;
+import java.time.zone.ZoneRulesProvider;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -14,9 +14,8 @@ import pivm.engine.model.operation.RequiredPrivileges;
 /** The formats and privileges of a node's options. */
 final class NodeOptionsRules implements CollectionRules {
   static final FieldFormat TIME_ZONE =
-      FieldFormat.of(
-              zone -> zones().anyMatch(zone::equals), "a time zone such as Europe/Vienna or UTC")
-          .normalized(zone -> zones().filter(zone::equalsIgnoreCase).findFirst().orElse(zone));
+      FieldFormat.of(Zones::has, "a time zone such as Europe/Vienna or UTC")
+          .normalized(Zones::spelled);
 
   /** Proxmox drops the spaces at the end of each line when it reads the file. */
   static final FieldFormat NOTES =
@@ -31,11 +30,23 @@ final class NodeOptionsRules implements CollectionRules {
               "MAC,bind-interface=INTERFACE,broadcast-address=ADDRESS")
           .normalizedPart("mac", mac -> mac.toUpperCase(Locale.ROOT).replace('-', ':'));
 
-  /** Java's list differs from that of tzdata in a few old names. */
-  private static Stream<String> zones() {
-    return Stream.concat(
-        ZoneId.getAvailableZoneIds().stream().filter(zone -> !zone.startsWith("SystemV/")),
-        Stream.of("EST", "HST", "MST", "ROC", "GMT+0", "GMT-0"));
+  /** Loaded at first use. Java's list differs from that of tzdata in a few old names. */
+  private static final class Zones {
+    private static final Set<String> JAVA = ZoneRulesProvider.getAvailableZoneIds();
+    private static final Set<String> OLD = Set.of("EST", "HST", "MST", "ROC", "GMT+0", "GMT-0");
+
+    static boolean has(String zone) {
+      return OLD.contains(zone) || (JAVA.contains(zone) && !zone.startsWith("SystemV/"));
+    }
+
+    static String spelled(String zone) {
+      return has(zone)
+          ? zone
+          : Stream.concat(JAVA.stream(), OLD.stream())
+              .filter(one -> one.equalsIgnoreCase(zone) && has(one))
+              .findFirst()
+              .orElse(zone);
+    }
   }
 
   @Override

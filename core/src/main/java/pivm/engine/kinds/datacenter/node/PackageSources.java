@@ -63,9 +63,11 @@ record PackageSources(Json.Obj answer) {
     List<Entry> others = entries();
     for (Json.Obj standard : answer.get("standard-repos").objects()) {
       String handle = standard.text("handle", "");
-      objects.put(
-          handle, object(standard.flag("status")).put(CONFIGURED, isConfigured(handle)).build());
-      others.removeAll(entries(handle));
+      boolean configured = !standard.get("status").isNull();
+      objects.put(handle, object(standard.flag("status")).put(CONFIGURED, configured).build());
+      if (configured) {
+        others.removeIf(one -> isOf(handle, one));
+      }
     }
     others.forEach(
         one -> objects.put(one.position(), object(one.isEnabled()).put("uri", one.uri()).build()));
@@ -84,10 +86,12 @@ record PackageSources(Json.Obj answer) {
   /** Returns the entries of a source, which may be in the files more than once. */
   List<Entry> entries(String key) {
     return entries().stream()
-        .filter(one ->
-            one.position().equals(key)
-                || (isConfigured(key) && one.provides(key) && !isForOtherRelease(one)))
+        .filter(one -> one.position().equals(key) || (isConfigured(key) && isOf(key, one)))
         .toList();
+  }
+
+  private boolean isOf(String handle, Entry entry) {
+    return entry.provides(handle) && !isForOtherRelease(entry);
   }
 
   private boolean isForOtherRelease(Entry entry) {

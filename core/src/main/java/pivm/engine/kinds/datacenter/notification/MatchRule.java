@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.FieldFormat;
+import pivm.proxmox.config.CachedPatterns;
 
 /** A matcher's rules for the severity and the fields of a notification. */
 final class MatchRule {
@@ -30,14 +31,14 @@ final class MatchRule {
   private MatchRule() {}
 
   private static String normal(String written) {
-    String rule = written.matches(COMPARISON) ? "exact:" + written : written;
-    return rule.matches("exact:" + COMPARISON)
+    String rule = CachedPatterns.matches(COMPARISON, written) ? "exact:" + written : written;
+    return CachedPatterns.matches("exact:" + COMPARISON, rule)
         ? "exact:" + field(rule) + "=" + String.join(",", values(rule))
         : rule;
   }
 
   private static @Nullable String problem(String rule) {
-    if (!rule.matches("(exact|regex):" + COMPARISON)) {
+    if (!CachedPatterns.matches("(exact|regex):" + COMPARISON, rule)) {
       return "has '" + rule + "'; write " + FIELDS.valid();
     } else if (rule.startsWith("exact:")) {
       return null;

@@ -2,23 +2,18 @@ package pivm.engine.model.manifest.read;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.manifest.schema.SchemaField;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.JsonTree;
+import pivm.proxmox.config.CachedPatterns;
 
 /** Reads fields that are not config keys. Each method returns null after reporting an error. */
 public final class FieldReader {
   /** This limit exceeds the length of any name in Proxmox. */
   private static final int LONGEST = 1000;
-
-  /** Compiled patterns, shared by thousands of entries. */
-  private static final Map<String, Pattern> PATTERNS = new ConcurrentHashMap<>();
 
   private final Findings findings;
   private final SchemaFields fields;
@@ -105,7 +100,7 @@ public final class FieldReader {
     }
     if (member.value() instanceof JsonTree.Text text
         && text.value().length() <= LONGEST
-        && PATTERNS.computeIfAbsent(regex, Pattern::compile).matcher(text.value()).matches()) {
+        && CachedPatterns.matches(regex, text.value())) {
       return text.value();
     }
     wrong(member, "write " + form);
