@@ -81,4 +81,9 @@ public class KeyedShape extends ObjectShape {
     var call = new ApiCall(method, inPath ? path + "/" + key : path, new TreeMap<>());
     return inPath ? call : call.with(keyParameter, key);
   }
+
+  @Override
+  public boolean isListedBriefly() {
+    return listedBriefly;
+  }
 }

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.collection;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -88,14 +89,20 @@ public interface ObjectReader {
       ClusterCollection row, String owner, Predicate<String> inFull) {
     String path = row.path(owner);
     var objects = new TreeMap<String, Json.Obj>();
+    var listed = List.copyOf(row.shape().list(path, this).entrySet());
+    List<Map.Entry<String, Json.Obj>> incomplete = new ArrayList<>();
+    for (var one : listed) {
+      objects.put(row.id(owner, one.getKey()), one.getValue());
+      if (row.shape().isListedBriefly() && inFull.test(one.getKey())) {
+        incomplete.add(one);
+      }
+    }
     each(
-            List.copyOf(row.shape().list(path, this).entrySet()),
+            incomplete,
             one ->
                 Map.entry(
                     row.id(owner, one.getKey()),
-                    inFull.test(one.getKey())
-                        ? row.shape().complete(path, one.getKey(), one.getValue(), this)
-                        : one.getValue()))
+                    row.shape().complete(path, one.getKey(), one.getValue(), this)))
         .forEach(one -> objects.put(one.getKey(), one.getValue()));
     return objects;
   }

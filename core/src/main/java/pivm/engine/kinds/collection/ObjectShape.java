@@ -26,7 +26,12 @@ public abstract class ObjectShape {
     return null;
   }
 
-  /** Adds what the list omits of an object. */
+  /** True if the listed objects need {@link #complete}. */
+  public boolean isListedBriefly() {
+    return false;
+  }
+
+  /** Adds what the list omits of an object; see {@link #isListedBriefly}. */
   public Json.Obj complete(String path, String key, Json.Obj listed, ObjectReader reader) {
     return listed;
   }

@@ -33,4 +33,9 @@ final class AccountShape extends KeyedShape {
         .put("tos_url", account.get("tos"))
         .build();
   }
+
+  @Override
+  public boolean isListedBriefly() {
+    return true;
+  }
 }

@@ -42,4 +42,9 @@ final class NodeOptionsShape extends SingleShape {
     }
     return calls;
   }
+
+  @Override
+  public boolean isListedBriefly() {
+    return true;
+  }
 }

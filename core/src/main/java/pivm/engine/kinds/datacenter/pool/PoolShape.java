@@ -73,4 +73,9 @@ final class PoolShape extends KeyedShape {
     storages.removeAll(CollectionField.words(other.get(STORAGE)));
     return storages;
   }
+
+  @Override
+  public boolean isListedBriefly() {
+    return true;
+  }
 }
