@@ -65,6 +65,7 @@ class CephPoolsTest extends CollectionsFixture {
     install();
     pool("vms").putAll(Map.of("size", "4", "min_size", "3"));
     declare("ceph-pools", "{'id': 'vms', 'size': 5, 'pg_num': 128}");
+    assertThat(pivm("plan")).contains("so it chooses pg_num");
     applied(here().run("apply", "--yes"));
     assertThat(pool("vms"))
         .containsAllEntriesOf(Map.of("size", "5", "min_size", "3", "pg_num", "32"));

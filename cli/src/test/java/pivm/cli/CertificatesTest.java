@@ -49,7 +49,7 @@ class CertificatesTest extends CollectionsFixture {
         ACCOUNT
             + "'plugins': [{'id': 'cf', 'type': 'dns', 'api': 'cf', 'data': {'secret': 'file:dns'}}], ",
         "['B.example.org', 'plugin=cf,domain=a.example.org']");
-    assertThat(pivm("plan")).contains("Only root@pam");
+    assertThat(pivm("plan")).contains("Only root@pam").doesNotContain("declare it");
 
     InProcess root = here().with(InProcess.onNode(simulation, folder));
     InProcess.Result applied = root.confirmed("apply", "--yes");
@@ -69,7 +69,8 @@ class CertificatesTest extends CollectionsFixture {
   @Test
   void aTokenOrdersWhenTheCertificateIsMissingOrItsNamesDiffer() throws IOException {
     domains("", "'a.example.org'");
-    assertThat(pivm("plan")).contains("There is no ACME account default");
+    assertThat(pivm("plan"))
+        .contains("There is no ACME account default, and this plan doesn't create it; only root");
     registered("default");
     assertThat(pivm("apply", "--yes")).contains("--confirm");
     applied(here().confirmed("apply", "--yes"));

@@ -192,9 +192,11 @@ class SdnTest extends CollectionsFixture {
         """,
         """
         {'id': 'qq', 'type': 'qinq', 'bridge': 'vmbr0', 'tag': 20, 'vlan-protocol': '802.1ad'},
-        {'id': 'ev', 'type': 'evpn', 'controller': 'ctl', 'vrf-vxlan': 10000, 'nodes': 'pve-1'}
+        {'id': 'ev', 'type': 'evpn', 'controller': 'ctl', 'vrf-vxlan': 10000, 'nodes': 'pve-1', 'exitnodes-primary': 'pve-1'}
         """);
-    assertThat(pivm("plan")).containsOnlyOnce("reloads the network of every node");
+    assertThat(pivm("plan"))
+        .containsOnlyOnce("reloads the network of every node")
+        .contains("not in exitnodes");
     InProcess root = here().with(InProcess.onNode(simulation, folder));
     applied(root.run("apply", "--yes"));
     sdn("", "{'id': 'bb', 'tag': 10000}", "");

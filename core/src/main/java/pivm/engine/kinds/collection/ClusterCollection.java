@@ -428,6 +428,11 @@ public final class ClusterCollection {
     return types.get(values.getOrDefault("type", ""));
   }
 
+  /** Says that a needed object is missing. It may be declared, but blocked or not requested. */
+  public String notCreated(String id) {
+    return "there is no " + subject(id) + ", and this plan doesn't create it";
+  }
+
   /** Returns the reason why a new object can't have this id; null if it can. */
   public @Nullable String newIdProblem(String id) {
     return isSingle() || CachedPatterns.matches(newIds, key(id)) ? null : "use " + newIdsInWords;

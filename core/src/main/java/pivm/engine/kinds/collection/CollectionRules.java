@@ -100,7 +100,10 @@ public interface CollectionRules {
     return List.of();
   }
 
-  /** Returns the entries, combined with settings declared elsewhere, such as in guest entries. */
+  /**
+   * Returns the entries, combined with settings declared elsewhere, such as in guest entries. It is
+   * also called before the guests' configurations are read.
+   */
   default SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
     return declared;

@@ -154,14 +154,7 @@ public interface ObjectReader {
       return known;
     }
     var values = new TreeMap<String, String>();
-    call(ApiCall.get(
-            "/nodes/"
-                + guest.node()
-                + "/"
-                + guest.type().apiName()
-                + "/"
-                + guest.vmid()
-                + "/config"))
+    call(ApiCall.get(guest.path() + "/config"))
         .asObject()
         .members()
         .forEach((key, value) -> values.compute(key, (_, _) -> value.asText()));

@@ -72,6 +72,10 @@ public record ObjectRunChanges(ClusterCollection row, String id, List<FieldChang
 
   /** Returns the names of the secrets that were set, replaced or removed. */
   List<String> secrets() {
-    return fields.stream().map(FieldChange::path).filter(row::isSecret).toList();
+    List<String> names = fields.stream().map(FieldChange::path).filter(row::isSecret).toList();
+    // A field with named secrets changes along with them.
+    return names.stream()
+        .filter(name -> names.stream().noneMatch(one -> one.startsWith(name + ".")))
+        .toList();
   }
 }

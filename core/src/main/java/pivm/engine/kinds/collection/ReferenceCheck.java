@@ -52,7 +52,7 @@ record ReferenceCheck(ClusterCollection row, ObjectFacts facts, ObjectReview rev
           && other.toSee(id).holds(facts.inventory().rights())) {
         review.block(
             facts.reader().object(other, id) == null
-                ? "there is no " + other.subject(id)
+                ? other.notCreated(id)
                 : "it needs " + other.subject(id) + ", which this plan removes");
       }
     }

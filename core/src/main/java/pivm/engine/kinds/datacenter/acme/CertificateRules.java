@@ -137,7 +137,12 @@ final class CertificateRules implements CollectionRules {
     if (!(planned == null
         ? row.shape().list(row.path(""), facts.reader()).containsKey(id)
         : facts.objects(row).containsKey(id))) {
-      review.block("there is no " + row.subject(id) + "; declare it in " + row.manifest());
+      review.block(
+          row.notCreated(id)
+              + (row.equals(AcmeRows.ACCOUNTS)
+                  ? "; only root on a node can register the accounts in "
+                  : "; plugins are declared in ")
+              + row.manifest());
     }
   }
 

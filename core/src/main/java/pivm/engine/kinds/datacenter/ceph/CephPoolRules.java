@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
@@ -68,6 +69,14 @@ final class CephPoolRules implements CollectionRules {
     return field.equals("pg_num")
         && isScaled(values)
         && number(values, "pg_num_min", 0) <= number(values, field, Long.MAX_VALUE);
+  }
+
+  @Override
+  public List<String> omissions(DesiredObject declared, ObjectDifference change) {
+    String wanted = declared.value("pg_num");
+    return change.removes() || wanted == null || wanted.equals(change.after().get("pg_num"))
+        ? List.of()
+        : List.of("the autoscaler is on, so it chooses pg_num");
   }
 
   private static boolean isScaled(Map<String, String> values) {

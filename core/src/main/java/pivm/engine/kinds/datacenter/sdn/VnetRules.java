@@ -66,7 +66,7 @@ final class VnetRules implements CollectionRules {
       review.block(
           "a vnet with subnets can't "
               + (aware ? "be vlanaware" : "move to another zone")
-              + "; remove them first");
+              + "; remove them first, in an earlier run");
     }
     if (change.changes("vlanaware") && !aware) {
       users.block(

@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
+import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
@@ -25,6 +27,15 @@ final class ZoneRules implements CollectionRules {
       problems.put("tag", "must be at most " + VnetRules.LAST_VLAN);
     }
     return problems;
+  }
+
+  @Override
+  public List<String> omissions(DesiredObject declared, ObjectDifference change) {
+    String primary = change.after().get("exitnodes-primary");
+    return primary == null
+            || CollectionField.words(change.after().get("exitnodes")).contains(primary)
+        ? List.of()
+        : List.of(primary + " is not in exitnodes, so it won't be the primary exit node");
   }
 
   @Override
@@ -58,7 +69,8 @@ final class ZoneRules implements CollectionRules {
     var now = new SdnFacts(ObjectFacts.now(SdnRows.ZONES, facts.reader()));
     List<String> vnets = now.having(SdnRows.VNETS, "zone", change.id());
     if (change.changes("ipam") && vnets.stream().anyMatch(now::hasSubnets)) {
-      review.block("Proxmox can't change the ipam of a zone with subnets; remove them first");
+      review.block(
+          "Proxmox can't change the ipam of a zone with subnets; remove them first, in an earlier run");
     }
     var users = new VnetUsers(facts, review);
     List<String> before = SdnFacts.nodes(change.before().get("nodes"), facts.inventory());
