@@ -29,7 +29,8 @@ public record SettingKey(
   private static String separated(String camel) {
     var words = new StringBuilder();
     boolean inWord = false;
-    for (char letter : camel.toCharArray()) {
+    for (int i = 0; i < camel.length(); i++) {
+      char letter = camel.charAt(i);
       if (inWord && letter >= 'A' && letter <= 'Z') {
         words.append('_');
       }
