@@ -171,4 +171,39 @@ class OciContainerTest extends GuestsFixture {
     forgetImage("A=1\0TZ=CET");
     done("drift");
   }
+
+  @Test
+  void aDeclaredPasswordIsNeitherShownNorStored() throws IOException {
+    declare(
+        Files.readString(manifest())
+            .replace("\"state\"", "\"restart\": \"allowed\", \"state\"")
+            .replace("CET", "CET\\u0000DB_PASSWORD=sesame"));
+    String declared = Files.readString(manifest());
+    keepsSecret("plan --json", "apply --yes", "undo --yes");
+    declare(declared);
+    keepsSecret("apply --yes", "guest recreate 210 --yes");
+    declare(declared.replace("CET", "EST"));
+    keepsSecret("drift", "apply --yes", "undo --yes");
+    registry.push(simulation.cluster(), "1", "2", "/two", "");
+    keepsSecret("apply --yes", "undo --yes", "history --json", "guest show 210");
+    assertThat(value(210, "env")).contains("DB_PASSWORD=sesame", "VERSION=1");
+    declare(declared);
+    registry.push(simulation.cluster(), "1", "3", "/bin/false", "");
+    keepsSecret("apply --yes");
+    assertThat(value(210, "env")).contains("DB_PASSWORD=sesame", "VERSION=1");
+  }
+
+  private void keepsSecret(String... commands) throws IOException {
+    for (String command : commands) {
+      String[] words = command.split(" ", -1);
+      InProcess.Result result = command.endsWith("--yes") ? pivm.confirmed(words) : pivm.run(words);
+      assertThat(result.toString()).as(command).doesNotContain("sesame");
+      try (var files = Files.walk(folder)) {
+        assertThat(files.filter(file -> Files.isRegularFile(file) && !file.equals(manifest())))
+            .as(command)
+            .allSatisfy(file ->
+                assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("sesame"));
+      }
+    }
+  }
 }

@@ -45,4 +45,9 @@ public final class RedactedValue {
     String shown = SECRET.matcher(value).replaceAll("$1(hidden)");
     return LOGIN.matcher(shown).replaceAll("$1(hidden)");
   }
+
+  /** True if a part of the text has been masked. */
+  public static boolean isMasked(String text) {
+    return text.contains("(hidden)");
+  }
 }

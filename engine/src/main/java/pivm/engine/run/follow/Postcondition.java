@@ -2,14 +2,17 @@ package pivm.engine.run.follow;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.RedactedValue;
 
 /**
  * Determines from the guest's state whether an operation has taken effect. This class has no side
@@ -155,8 +158,14 @@ public final class Postcondition {
     return configure == null ? Judgement.UNCLEAR : configured(configure, digestBefore, now);
   }
 
-  private static @Nullable String next(ObservedGuest now, java.util.Map.Entry<String, ?> entry) {
-    return value(now, entry.getKey());
+  private static @Nullable String next(ObservedGuest now, Map.Entry<String, Setting> entry) {
+    String value = value(now, entry.getKey());
+    // A call from a journal lacks its passwords, so only the rest can be compared.
+    return value != null
+            && entry.getValue() instanceof Setting.Value(String sent)
+            && RedactedValue.isMasked(sent)
+        ? RedactedValue.of(entry.getKey(), value)
+        : value;
   }
 
   private static Judgement resized(Operation.Resize resize, ObservedGuest now) {

@@ -10,9 +10,14 @@ import pivm.engine.store.RecordCodec;
 import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.RecordVariants;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
-/** The JSON format of operations. Secrets are only stored as references. */
+/**
+ * The JSON format of operations. Secrets are only stored as references, and passwords inside config
+ * values are masked as in plans. So a value that was read back must not be sent if it {@link
+ * RedactedValue#isMasked is masked}.
+ */
 public final class OperationForm {
 
   private static final RecordVariants<Operation> OPERATIONS =
@@ -38,7 +43,21 @@ public final class OperationForm {
           JournalNames.OPERATIONS);
 
   public static Json.Obj write(Operation operation) {
-    return OPERATIONS.write(operation);
+    return masked("", OPERATIONS.write(operation)).asObject();
+  }
+
+  private static Json masked(String key, Json value) {
+    return switch (value) {
+      case Json.Obj object -> {
+        Json.Builder members = Json.object();
+        object.members().forEach((name, member) -> members.put(name, masked(name, member)));
+        yield members.build();
+      }
+      case Json.Arr(var items) ->
+          new Json.Arr(items.stream().map(item -> masked("", item)).toList());
+      case Json.Str(String text) -> Json.of(RedactedValue.of(key, text));
+      default -> value;
+    };
   }
 
   /**

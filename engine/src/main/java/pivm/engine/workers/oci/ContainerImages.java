@@ -43,6 +43,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.RedactedValue;
 
 /**
  * Finds the images that containers should run, and carries out each {@link
@@ -199,7 +200,7 @@ public final class ContainerImages implements OperationWorker {
           }
           case ContainerImageOperation _ when place == null ->
               WorkEnd.failed("the container is gone");
-          case MarkImage mark -> mark(mark, container);
+          case MarkImage mark -> resume(mark, container);
           case ReplaceRoot work -> replacement(work, container, cutOff.marks()).finish();
         };
     if (end.status() == StepStatus.FAILED) {
@@ -213,6 +214,18 @@ public final class ContainerImages implements OperationWorker {
   private RootReplacement replacement(
       ReplaceRoot work, ImageContainer container, List<String> marks) {
     return new RootReplacement(work, new ImageTrial(container, nodes, STEADY), records, marks);
+  }
+
+  /** The journal lacks passwords, so keys that hold one are left to the next plan. */
+  private static WorkEnd resume(MarkImage work, ImageContainer container) {
+    var known = new TreeMap<>(work.declared());
+    boolean incomplete = known.values().removeIf(RedactedValue::isMasked);
+    WorkEnd end = mark(new MarkImage(work.vmid(), work.image(), known), container);
+    return incomplete
+        ? WorkEnd.done(
+            end.message()
+                + "; run pivm apply before you start it, since settings with passwords may be missing")
+        : end;
   }
 
   private static WorkEnd mark(MarkImage work, ImageContainer container) {

@@ -121,7 +121,7 @@ public final class GuestDiff {
               name,
               "while its image is unknown, changing env would copy "
                   + SpelledNumbers.list(passwords)
-                  + " into the plan and the journal; leave env out of the entry until its first update"));
+                  + " into the plan; leave env out of the entry until its first update"));
       return;
     }
     GuestKey key = GuestKeys.of(desired.type()).find(name);

@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DiskSetting;
-import pivm.engine.model.operation.CallFields;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.GuestType;
@@ -20,6 +19,7 @@ import pivm.proxmox.config.ByteSize;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.config.ProxmoxWrittenParts;
+import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.config.ValueComparison;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -133,7 +133,7 @@ final class FormerConfig {
       if (present == null && before != null) {
         reportDeletedVolume(name);
       }
-    } else if (before != null && before.contains(CallFields.HIDDEN)) {
+    } else if (before != null && RedactedValue.isMasked(before)) {
       remains.add(
           new UndoRemainder(
               subject,
@@ -141,6 +141,16 @@ final class FormerConfig {
                   + " can't be restored: its old value contains a secret, which the history doesn't"
                   + " store",
               ""));
+    } else if (present != null
+        && after != null
+        && RedactedValue.isMasked(after)
+        && after.equals(RedactedValue.of(name, present))) {
+      remains.add(
+          new UndoRemainder(
+              subject,
+              name
+                  + " stays: it contains a secret, so the history can't tell whether it has been changed since that run",
+              set(name, before == null ? "null" : before)));
     } else if (before == null) {
       if (present != null && same(key, name, after, present)) {
         values.remove(name);
@@ -246,7 +256,7 @@ final class FormerConfig {
             subject,
             path
                 + " stays "
-                + (present == null ? "unset" : present)
+                + (present == null ? "unset" : RedactedValue.of(path, present))
                 + ": it has been changed since that run",
             remedy));
   }
