@@ -193,6 +193,14 @@ class OciContainerTest extends GuestsFixture {
     assertThat(value(210, "env")).contains("DB_PASSWORD=sesame", "VERSION=1");
   }
 
+  @Test
+  void aPasswordInACommandIsForgottenAfterItsRun() throws IOException {
+    declare("[]");
+    String set = "guest set 210 options.env=DB_PASSWORD=sesame --direct";
+    keepsSecret(set + " --yes", "history --json");
+    assertThat(pivm.run("guest", "show", "210").out()).contains("DB_PASSWORD");
+  }
+
   private void keepsSecret(String... commands) throws IOException {
     for (String command : commands) {
       String[] words = command.split(" ", -1);

@@ -19,6 +19,7 @@ import pivm.engine.manager.assistant.AssistantEdits;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.edit.ManifestEdits;
 import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.order.UnfinishedRuns;
 import pivm.engine.manager.order.WindowRestarts;
@@ -136,6 +137,11 @@ record RequestApplier(
       unfinished.end(plan);
     }
     gate.end(approved, result);
+    if (result.succeeded()
+        && request instanceof Request.ChangeOnce change
+        && change.holdsPassword()) {
+      new PlanRecords(parts.context().store()).forgetShown(request);
+    }
     try {
       edits.follow(approved, result);
       switchedBack(prepared, approved).after(request, result);

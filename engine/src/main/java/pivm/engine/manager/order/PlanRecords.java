@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.order.PlanRecord.Grant;
 import pivm.engine.manager.order.PlanRecord.Progress;
 import pivm.engine.manager.order.PlanRecord.State;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -362,6 +363,15 @@ public record PlanRecords(Store store) {
         begun,
         one -> one.state() == State.RUNNING && one.at().equals(begun.at()),
         now -> more ? now.to(State.OPEN, run, text).nextOrder() : now.to(state, run, text));
+  }
+
+  /** Removes the plans for a request that were only a command's output. */
+  public void forgetShown(Request request) {
+    forms()
+        .flatMap(PlanRecords::read)
+        .filter(plan -> plan.isOnlyShown() && request.equals(plan.asked().request()))
+        .toList()
+        .forEach(this::remove);
   }
 
   /** Removes a plan unless it is running. */

@@ -15,6 +15,7 @@ import pivm.engine.model.plan.RunOptions;
 import pivm.engine.procedures.power.ShutdownOptions;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.config.RedactedValue;
 
 /**
  * Describes what the manager is asked to do. A request can be planned again, to check whether its
@@ -203,6 +204,14 @@ public sealed interface Request {
   record ChangeOnce(int vmid, List<String> fields) implements Request {
     public ChangeOnce {
       fields = List.copyOf(fields);
+    }
+
+    /** True if plans hide a part of one of its values. */
+    public boolean holdsPassword() {
+      return fields.stream()
+          .map(field -> field.replaceFirst("^options\\.", "").split("=", 2))
+          .anyMatch(pair ->
+              pair.length == 2 && RedactedValue.isMasked(RedactedValue.of(pair[0], pair[1])));
     }
   }
 
