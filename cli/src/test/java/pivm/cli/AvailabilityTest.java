@@ -360,4 +360,68 @@ final class AvailabilityTest extends CollectionsFixture {
 
     applied(here().confirmed("undo", "--yes"));
   }
+
+  private void importTwoRules(boolean rulesFirst) throws IOException {
+    String rule =
+        "{'id': '%s', 'type': 'node-affinity', 'nodes': 'pve-1,pve-2', 'resources': '%s'}";
+    guests(existing(101, "'ha': {'state': 'started'}"));
+    declare(
+        "ha-rules", rule.formatted("one", "ct:101") + "," + rule.formatted("two", "vm:102,ct:103"));
+    applied(here().confirmed("apply", "--yes"));
+    guests("");
+    if (!rulesFirst) {
+      declare("ha-rules", "");
+    }
+    pivm("import");
+    applied(here().run("import", "ha"));
+  }
+
+  private void applyAndUndo() {
+    applied(here().confirmed("apply", "--yes"));
+    InProcess.Result undo = here().confirmed("undo", "--yes");
+    applied(undo);
+    assertThat(undo.toString()).doesNotContain("be undone");
+  }
+
+  @Test
+  void guestsThatAreImportedAfterTheirRulesDoNotNameThemAgain() throws IOException {
+    importTwoRules(true);
+    assertThat(folder.resolve(ResourceKinds.GUESTS.path())).content().doesNotContain("rules");
+    pivm("guest", "set", "103", "ha.rules=one");
+    assertThat(pivm("validate"))
+        .contains(
+            "ct:103 is in one through its ha.rules at " + ResourceKinds.GUESTS.path(),
+            "in two through resources at cluster/ha.json");
+    pivm("ha-rule", "set", "two", "resources=vm:102");
+    applyAndUndo();
+    assertThat(members("two")).isEqualTo("ct:103,vm:102");
+  }
+
+  @Test
+  void anUndoReturnsAGuestsEntryToItsRule() throws IOException {
+    importTwoRules(false);
+    Path file = folder.resolve(ResourceKinds.GUESTS.path());
+    pivm("guest", "set", "103", "ha.rules=one");
+    applyAndUndo();
+    pivm("ha-rule", "add", "three", "type=node-affinity", "nodes=pve-2");
+    pivm("guest", "set", "103", "ha.rules=three");
+    applyAndUndo();
+    pivm("ha-rule", "remove", "one");
+    assertThat(pivm("validate")).contains("pivm guest set 101 ha.rules=");
+    pivm("guest", "set", "101", "ha.rules=");
+    applyAndUndo();
+    assertThat(members("one")).isEqualTo("ct:101");
+    assertThat(file).content().doesNotContain("three");
+    assertThat(folder.resolve("cluster/ha.json")).content().doesNotContain("ct:103");
+  }
+
+  @Test
+  void anUndoTakesABackupJobOutOfAGuestsEntry() throws IOException {
+    declare(
+        "backup-jobs", "{'id': 'late', 'schedule': '03:00', 'storage': 'local', 'vmid': [100]}");
+    applied(here().confirmed("apply", "--yes"));
+    guests(vm(104, "'backup_job': 'late'"));
+    applyAndUndo();
+    assertThat(folder.resolve(ResourceKinds.GUESTS.path())).content().doesNotContain("backup_job");
+  }
 }

@@ -154,7 +154,7 @@ public final class ApplyFlow implements ApplyClient {
 
   /** Returns the manifest changes that accompany the plan. */
   List<EntryEdit> edits() {
-    return ended == null ? List.of() : ended.prepared().edits();
+    return ended == null ? List.of() : ended.prepared().edits(ended.run());
   }
 
   /** Returns the result, along with the plan that the decision was based on. */

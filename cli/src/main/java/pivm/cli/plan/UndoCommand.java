@@ -1,5 +1,6 @@
 package pivm.cli.plan;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import pivm.cli.terminal.Actors;
@@ -46,25 +47,22 @@ public final class UndoCommand implements Command {
         return flow.shown();
       }
       ExitCode exit = flow.apply();
+      if (git == null || exit != ExitCode.DONE) {
+        return exit;
+      }
+      // One proposal holds all edits, since a guest's and a rule's may only be valid together.
+      List<ManifestChange> changes =
+          new ArrayList<>(flow.outcome().prepared().objectEdits(flow.outcome().run()));
       List<EntryEdit> edits = flow.edits();
-      if (git != null && exit == ExitCode.DONE && !edits.isEmpty()) {
+      if (!edits.isEmpty()) {
         var guests = new TreeSet<Integer>();
         edits.forEach(edit -> guests.add(edit.vmid()));
+        changes.add(new ManifestChange.EditEntries(edits));
         new ManualGuestChange(call, manager)
-            .propose(
-                git,
-                Hold.Cause.CHANGED,
-                "undone",
-                guests,
-                List.of(new ManifestChange.EditEntries(edits)));
-      }
-      if (git != null && exit == ExitCode.DONE) {
-        List<ManifestChange.SetObject> objects =
-            flow.outcome().prepared().objectEdits(flow.outcome().run());
-        if (!objects.isEmpty()) {
-          new ProposalPrinter(call)
-              .send(git, git.draft(objects, "Undo run " + request.run(), Actors.of(call.shell())));
-        }
+            .propose(git, Hold.Cause.CHANGED, "undone", guests, changes);
+      } else if (!changes.isEmpty()) {
+        new ProposalPrinter(call)
+            .send(git, git.draft(changes, "Undo run " + request.run(), Actors.of(call.shell())));
       }
       return exit;
     }

@@ -4,17 +4,21 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
+import pivm.engine.kinds.collection.GuestMembership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -97,7 +101,7 @@ public record PreparedPlan(
         leftOut,
         packages,
         remains,
-        edits.stream().filter(edit -> !gone.contains(edit.vmid())).toList(),
+        editsWithout(steps).stream().filter(edit -> !gone.contains(edit.vmid())).toList(),
         objectEditsWithout(steps),
         renewal);
   }
@@ -119,13 +123,45 @@ public record PreparedPlan(
    * @param result null if nothing had to be run
    */
   public List<ManifestChange.SetObject> objectEdits(@Nullable RunResult result) {
-    return objectEditsWithout(
-        result == null
-            ? List.of()
-            : result.steps().stream().filter(step -> !step.done()).map(StepResult::step).toList());
+    return objectEditsWithout(unfinished(result));
+  }
+
+  /** Returns the edits to guests' entries, without those that follow an unfinished object. */
+  public List<EntryEdit> edits(@Nullable RunResult result) {
+    return editsWithout(unfinished(result));
+  }
+
+  private static List<String> unfinished(@Nullable RunResult result) {
+    return result == null
+        ? List.of()
+        : result.steps().stream().filter(step -> !step.done()).map(StepResult::step).toList();
+  }
+
+  private List<EntryEdit> editsWithout(Collection<String> steps) {
+    Set<String> left = subjectsLeft(steps);
+    List<EntryEdit> kept = new ArrayList<>(edits);
+    for (ClusterCollection row : ClusterCollections.ALL) {
+      GuestMembership membership = row.rules().membership();
+      if (membership != null) {
+        kept.removeIf(edit -> {
+          DesiredGuest guest = planned.desired().guest(edit.vmid());
+          return guest != null
+              && edit.path().equals(membership.path())
+              && membership.changedBy(guest, edit).stream()
+                  .map(row::subject)
+                  .anyMatch(left::contains);
+        });
+      }
+    }
+    return kept;
   }
 
   private List<ManifestChange.SetObject> objectEditsWithout(Collection<String> steps) {
+    Set<String> left = subjectsLeft(steps);
+    return objectEdits.stream().filter(one -> !left.contains(subject(one))).toList();
+  }
+
+  private Set<String> subjectsLeft(Collection<String> steps) {
     var left = new TreeSet<String>();
     planned.plan().obstacles().forEach(one -> left.add(one.subject()));
     for (Step step : planned.plan().steps()) {
@@ -133,7 +169,7 @@ public record PreparedPlan(
         left.add(write.subject());
       }
     }
-    return objectEdits.stream().filter(edit -> !left.contains(subject(edit))).toList();
+    return left;
   }
 
   /** {@code storage nas: content=backup}. */
@@ -171,5 +207,12 @@ public record PreparedPlan(
           compared.guests().isEmpty() ? all : all.only(compared.guests()),
           planned.inventory());
     }
+  }
+
+  /** True if an edit changes which HA rules or backup job an entry names. */
+  public static boolean followsObject(EntryEdit edit) {
+    return ClusterCollections.ALL.stream()
+        .map(row -> row.rules().membership())
+        .anyMatch(one -> one != null && one.path().equals(edit.path()));
   }
 }

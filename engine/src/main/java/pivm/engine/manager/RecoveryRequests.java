@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
@@ -236,7 +237,7 @@ record RecoveryRequests(
                           all);
               objects.set(undo.apply(List.of()));
               // The edits to the guests' entries are only known now, and may release objects.
-              if (!objects.get().remains().isEmpty() && !undone.get().edits().isEmpty()) {
+              if (!changes.objects().isEmpty() && !undone.get().edits().isEmpty()) {
                 objects.set(undo.apply(undone.get().edits()));
               }
               return objects.get().plan();
@@ -253,7 +254,8 @@ record RecoveryRequests(
         new TreeMap<>(),
         null,
         remains,
-        simplify(result.edits()),
+        simplify(
+            Stream.concat(result.edits().stream(), objects.get().memberEdits().stream()).toList()),
         objects.get().edits(),
         PlanRenewal.none());
   }

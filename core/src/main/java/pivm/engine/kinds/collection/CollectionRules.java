@@ -252,4 +252,9 @@ public interface CollectionRules {
   default List<UndoRemainder> lasting(ObjectRunChanges done) {
     return List.of();
   }
+
+  /** Returns null if guests can't join the objects through their own entries. */
+  default @Nullable GuestMembership membership() {
+    return null;
+  }
 }

@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -30,6 +32,8 @@ public final class ObjectUndo {
   private final List<UndoRemainder> remains = new ArrayList<>();
   private final List<String> edits = new ArrayList<>();
   private final SortedMap<String, Setting> settings = new TreeMap<>();
+  private final MembershipUndo members;
+  private @Nullable FieldChange moved;
   private boolean absent;
   private boolean planned;
 
@@ -38,13 +42,18 @@ public final class ObjectUndo {
    * @param guests the guests whose entries may name the object
    */
   public ObjectUndo(
-      ObjectRunChanges done, Json.@Nullable Obj now, DesiredObjects declared, DesiredState guests) {
+      ObjectRunChanges done,
+      Json.@Nullable Obj now,
+      DesiredObjects declared,
+      DesiredState guests,
+      MembershipUndo members) {
+    this.members = members;
     this.done = done;
     this.row = done.row();
     this.entry = declared.entry(row, done.id());
-    boolean named = row.rules().isNamed(done.id(), guests);
+
     if (done.isCreated()) {
-      remove(now, named);
+      remove(now, guests);
     } else if (done.removed()) {
       create(now, declared.others());
     } else if (now == null) {
@@ -61,8 +70,13 @@ public final class ObjectUndo {
     }
   }
 
-  private void remove(Json.@Nullable Obj now, boolean named) {
-    if (named) {
+  private void remove(Json.@Nullable Obj now, DesiredState guests) {
+    Set<String> joined = memberChange().map(ObjectUndo::added).orElse(Set.of());
+    Set<Integer> vmids = joined.stream().map(MembershipUndo::vmid).collect(Collectors.toSet());
+    var others =
+        new DesiredState(
+            guests.guests().stream().filter(one -> !vmids.contains(one.vmid())).toList());
+    if (row.rules().isNamed(done.id(), others)) {
       remain(
           "it is kept, because guest entries refer to it",
           "remove it from those entries, then repeat the undo");
@@ -80,6 +94,7 @@ public final class ObjectUndo {
     }
     planned = true;
     absent = true;
+    joined.forEach(member -> members.leave(done.id(), member));
     if (entry != null && !entry.absent()) {
       edits.add("state=absent");
     }
@@ -111,6 +126,8 @@ public final class ObjectUndo {
       edits.add("state=present");
       if (entry == null || Setting.values(entry.settings()).isEmpty()) {
         values.forEach((name, value) -> edits.add(name + "=" + value));
+      } else {
+        moved = memberChange().orElse(null);
       }
     }
   }
@@ -172,17 +189,24 @@ public final class ObjectUndo {
       planned = true;
       settings.put(name, setting(one.from()));
       Setting declared = entry == null ? null : entry.settings().get(name);
-      if (declared != null
+      if (members.covers(name)) {
+        added(one).forEach(member -> members.leave(done.id(), member));
+      }
+      if (members.covers(name) && one.from() != null && one.to() != null) {
+        moved = one;
+      } else if (declared != null
           && ObjectDifference.isMet(row.field(name), declared, value(name, one.to()))) {
         edits.add(name + "=" + Objects.requireNonNullElse(one.from(), ""));
-      } else if (row.field(name).listsGuests() && isStillNamed(one, guests)) {
+      } else if (row.field(name).listsGuests()
+          && !members.covers(name)
+          && isStillNamed(one, guests)) {
         remain(
             name + " is reverted, but guest entries still refer to it",
             "edit the guests' entries, or the next apply will add the guests back");
       } else if (row.field(name).listsGuests() && declared instanceof Setting.Value(String list)) {
-        SortedSet<String> members = CollectionField.words(list);
-        if (members.removeAll(added(one))) {
-          edits.add(name + "=" + CollectionField.set(members));
+        SortedSet<String> listed = CollectionField.words(list);
+        if (listed.removeAll(added(one))) {
+          edits.add(name + "=" + CollectionField.set(listed));
         }
       } else if (declared == null && one.to() == null) {
         displaced.add(name + "=" + one.from());
@@ -207,8 +231,7 @@ public final class ObjectUndo {
   private boolean isStillNamed(FieldChange members, DesiredState guests) {
     var vmids = new TreeSet<Integer>();
     if (CollectionField.words(members.to()).containsAll(CollectionField.words(members.from()))) {
-      added(members)
-          .forEach(one -> vmids.add(Integer.valueOf(one.substring(one.indexOf(':') + 1))));
+      added(members).forEach(one -> vmids.add(MembershipUndo.vmid(one)));
     }
     return row.rules().isNamed(done.id(), guests.only(vmids));
   }
@@ -240,8 +263,38 @@ public final class ObjectUndo {
     return List.copyOf(remains);
   }
 
-  /** Returns the edit to the object's entry; null if there is none. */
+  /**
+   * Returns the edit to the object's entry; null if there is none. Call this once the undo of each
+   * object in the collection exists, since a guest may return from any of them.
+   */
   public ManifestChange.@Nullable SetObject edit() {
-    return edits.isEmpty() ? null : new ManifestChange.SetObject(row.word(), done.id(), edits);
+    List<String> all = new ArrayList<>(edits);
+    if (moved != null && entry != null) {
+      all.addAll(relisted(moved, entry));
+    }
+    return all.isEmpty() ? null : new ManifestChange.SetObject(row.word(), done.id(), all);
+  }
+
+  private Optional<FieldChange> memberChange() {
+    return done.values().stream().filter(one -> members.covers(one.path())).findFirst();
+  }
+
+  /** Declares each returning guest once: in its own entry, or else in the object's list. */
+  private List<String> relisted(FieldChange change, DesiredObject object) {
+    Set<String> declared = CollectionField.words(object.value(change.path()));
+    SortedSet<String> listed = CollectionField.words(object.value(change.path()));
+    listed.removeAll(added(change));
+    Set<String> returning = CollectionField.words(change.from());
+    returning.removeAll(CollectionField.words(change.to()));
+    returning.removeAll(declared);
+    for (String member : returning) {
+      if (!members.rejoin(done.id(), member, declared.isEmpty())) {
+        listed.add(member);
+      }
+    }
+    if (listed.equals(declared) || !object.settings().containsKey(change.path())) {
+      return List.of();
+    }
+    return List.of(change.path() + "=" + CollectionField.set(listed));
   }
 }

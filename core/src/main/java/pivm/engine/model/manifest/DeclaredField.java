@@ -21,6 +21,7 @@ public final class DeclaredField {
       case "hostname" -> entry.hostname();
       case "node" -> entry.node();
       case "pool" -> entry.pool();
+      case "backup_job" -> entry.backupJob().id().isEmpty() ? null : entry.backupJob().id();
       case "state" ->
           entry.power() == DesiredGuest.Power.UNMANAGED
               ? null

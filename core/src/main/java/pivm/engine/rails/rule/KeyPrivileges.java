@@ -94,11 +94,12 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<RootOnly> rootO
     }
     String guest = "/vms/" + operation.vmid();
     try {
-      KeyPermissions.Requirement needed =
-          KeyPermissions.of(operation.type(), operation.vmid(), unprivileged)
-              .toChange(key, from, to);
+      var permissions = KeyPermissions.of(operation.type(), operation.vmid(), unprivileged);
+      KeyPermissions.Requirement needed = permissions.toChange(key, from, to);
       if (needed.rootOnly() != null) {
-        rootOnly.add(new RootOnly(name + ": " + needed.rootOnly(), remedy(operation.type(), key)));
+        boolean present = from != null && permissions.toChange(key, from, null).rootOnly() != null;
+        rootOnly.add(
+            new RootOnly(name + ": " + needed.rootOnly(), remedy(operation.type(), key, present)));
       }
       needed.needs().forEach(need -> requirements.add(requirement(need, name, guest, pool)));
     } catch (PropertyString.Malformed malformed) {
@@ -117,13 +118,19 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<RootOnly> rootO
     return new RequiredPrivileges(paths, need.anyOf(), "set " + name);
   }
 
-  private static String remedy(GuestType type, GuestKey key) {
+  /** If the present value needs root, no other new value helps. */
+  private static String remedy(GuestType type, GuestKey key, boolean present) {
     String shell = "run pivm as root on a node with --via cli";
     Map<KeyAuthority, String> mappings =
         Map.of(
             KeyAuthority.USB, "use a USB mapping (mapping=NAME), or ",
             KeyAuthority.PCI, "use a PCI mapping (mapping=NAME), or ");
-    if (type == GuestType.LXC && key.authority() == KeyAuthority.MOUNT) {
+    boolean mount = type == GuestType.LXC && key.authority() == KeyAuthority.MOUNT;
+    if (present && (mount || mappings.containsKey(key.authority()))) {
+      return "replacing or removing the present one needs root too, so remove it as root@pam first, or "
+          + shell;
+    }
+    if (mount) {
       return "use a storage volume instead, or " + shell;
     }
     return mappings.getOrDefault(key.authority(), "") + shell;

@@ -312,4 +312,16 @@ public class RightsRailTest {
     world.coverage = Coverage.of(1, List.of());
     assertThat(said(world.review(), Rail.RIGHTS, null).isEmpty()).isEqualTo(!said);
   }
+
+  @Test
+  void replacingARawDeviceIsNotToldToUseAMapping() {
+    World world =
+        world()
+            .vm(311, "hub", "pve-01", false, "usb1: host=10c4:ea60")
+            .configure(311, "usb1=mapping=stick");
+    world.rights = rights("/", ROLE);
+    assertThat(said(world.review(), Rail.RIGHTS, "311/configure"))
+        .contains("remove it as root@pam first")
+        .doesNotContain("use a USB mapping");
+  }
 }

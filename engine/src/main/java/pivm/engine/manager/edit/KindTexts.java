@@ -62,6 +62,14 @@ final class KindTexts {
         .map(text -> kind.format().read(kind.path(), text).value());
   }
 
+  /** Returns what a manifest declares, with the edits so far; empty if there is no manifest. */
+  <T> Optional<T> current(ResourceKind<T> kind) throws IOException {
+    Path file = file(kind);
+    return Files.isRegularFile(file)
+        ? Optional.of(kind.format().read(kind.path(), texts.text(file)).value())
+        : edited(kind);
+  }
+
   private Path file(ResourceKind<?> kind) {
     Path found = ManifestFile.of(workspace, kind).file();
     return found == null ? folder().resolve(kind.path()) : found;

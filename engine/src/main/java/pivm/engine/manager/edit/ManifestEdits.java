@@ -43,7 +43,9 @@ public final class ManifestEdits {
     // When a commit is applied, the manifests are only a copy, so any edit must be proposed in git.
     boolean ofCommit = workspace.settings().text(GitKeys.URL) != null;
     List<EntryEdit> edits =
-        applied.edits().stream().filter(edit -> !ofCommit && !left.contains(edit.vmid())).toList();
+        applied.edits(result).stream()
+            .filter(edit -> !ofCommit && !left.contains(edit.vmid()))
+            .toList();
     List<ManifestChange> changes = new ArrayList<>();
     if (!edits.isEmpty()) {
       changes.add(new ManifestChange.EditEntries(edits));

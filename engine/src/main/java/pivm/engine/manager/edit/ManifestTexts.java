@@ -22,6 +22,8 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.ha.AffinityMembers;
+import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
@@ -302,10 +304,20 @@ public final class ManifestTexts {
     if (!adopted.isEmpty()) {
       var taken =
           new GuestAdoption(
-              adopted, inventory, minimal ? GuestImport.Form.MINIMAL : GuestImport.Form.COMPLETE);
+              adopted,
+              withoutListedMembers(inventory),
+              minimal ? GuestImport.Form.MINIMAL : GuestImport.Form.COMPLETE);
       entries.restate(guests.first(), text -> taken.into(text, keys));
       adoption = taken;
     }
+  }
+
+  /** A new entry doesn't name the HA rules whose own entries list its guest, or remove them. */
+  private Inventory withoutListedMembers(Inventory inventory) throws IOException {
+    return kinds
+        .current(ResourceKinds.of(HaRows.RULES))
+        .map(rules -> AffinityMembers.undeclared(inventory, rules))
+        .orElse(inventory);
   }
 
   private void ignore(SortedSet<Integer> vmids, List<String> fields) throws IOException {

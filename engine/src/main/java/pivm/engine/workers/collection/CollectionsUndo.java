@@ -15,6 +15,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.DueSecrets;
 import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.FoundObjects;
+import pivm.engine.kinds.collection.MembershipUndo;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.ObjectUndo;
@@ -41,9 +42,13 @@ import pivm.engine.model.plan.UndoRemainder;
  *
  * @param plan includes the undo of the guests
  * @param edits the edits to the objects' entries
+ * @param memberEdits the edits to the entries of guests that leave or rejoin the objects
  */
 public record CollectionsUndo(
-    Plan plan, List<UndoRemainder> remains, List<ManifestChange.SetObject> edits) {
+    Plan plan,
+    List<UndoRemainder> remains,
+    List<ManifestChange.SetObject> edits,
+    List<EntryEdit> memberEdits) {
   private static final DesiredState NO_GUESTS = new DesiredState(List.of());
 
   /**
@@ -63,6 +68,7 @@ public record CollectionsUndo(
       DesiredState entries) {
     List<UndoRemainder> remains = new ArrayList<>();
     List<ManifestChange.SetObject> edits = new ArrayList<>();
+    List<EntryEdit> memberEdits = new ArrayList<>();
     List<CollectionPlanner> planners = new ArrayList<>();
 
     for (ClusterCollection row : ClusterCollections.ALL) {
@@ -81,6 +87,8 @@ public record CollectionsUndo(
       FoundObjects found = reading.objects(row);
       var wanted = new TreeMap<String, DesiredObject>();
       List<ManifestChange.SetObject> ownEdits = new ArrayList<>();
+      var members = new MembershipUndo(row, naming);
+      List<ObjectUndo> undos = new ArrayList<>();
       for (ObjectRunChanges one : own) {
         UnreadPart unread = found.unread().get(row.owner(one.id()));
         if (unread != null) {
@@ -95,11 +103,15 @@ public record CollectionsUndo(
               new DesiredObject(new Place(row.manifest(), 1, 1), one.id(), false, new TreeMap<>()));
           continue;
         }
-        var undo = new ObjectUndo(one, found.objects().get(one.id()), declared.apply(row), naming);
+        var undo =
+            new ObjectUndo(
+                one, found.objects().get(one.id()), declared.apply(row), naming, members);
         remains.addAll(undo.remains());
         Optional.ofNullable(undo.wanted()).ifPresent(object -> wanted.put(object.id(), object));
-        Optional.ofNullable(undo.edit()).ifPresent(ownEdits::add);
+        undos.add(undo);
       }
+      undos.forEach(undo -> Optional.ofNullable(undo.edit()).ifPresent(ownEdits::add));
+      memberEdits.addAll(members.edits());
       edits.addAll(
           new EveryNode(row, declared.apply(row), inventory.nodes().keySet()).edits(ownEdits));
       planners.add(
@@ -117,7 +129,10 @@ public record CollectionsUndo(
     }
     Plan ofGuests = guests.apply(then);
     return new CollectionsUndo(
-        planners.isEmpty() ? ofGuests : together(ofGuests, planners, then), remains, edits);
+        planners.isEmpty() ? ofGuests : together(ofGuests, planners, then),
+        remains,
+        edits,
+        memberEdits);
   }
 
   /**

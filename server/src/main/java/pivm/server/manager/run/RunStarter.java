@@ -17,6 +17,7 @@ import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.HeldUntilMerged;
+import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.edit.EntryEdit;
@@ -185,9 +186,15 @@ public final class RunStarter {
   /** Git still declares the values that were undone, so the next commit would reapply them. */
   private void proposeUndone(ClusterManager manager, Actor person, ApplyOutcome outcome)
       throws InterruptedException {
-    List<EntryEdit> edits = outcome.prepared().edits();
+    List<EntryEdit> edits =
+        outcome.run() == null ? List.of() : outcome.prepared().edits(outcome.run());
     SortedSet<Integer> guests =
         outcome.wellDone(new TreeSet<>(edits.stream().map(EntryEdit::vmid).toList()));
+    // A guest that only changes its HA rule or backup job has no step of its own.
+    Set<Integer> stepped = PreparedPlan.guests(outcome.prepared().planned());
+    edits.stream()
+        .filter(edit -> PreparedPlan.followsObject(edit) && !stepped.contains(edit.vmid()))
+        .forEach(edit -> guests.add(edit.vmid()));
     var held = HeldUntilMerged.hold(manager, person, Hold.Cause.CHANGED, "undone", guests);
     List<ManifestChange> changes =
         new ArrayList<>(

@@ -15,19 +15,22 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.GuestMembership;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
+import pivm.proxmox.json.Json;
 
 /**
  * Combines the guests listed in a backup job's entry with the guests whose own entries name the
  * job.
  */
-public final class BackupJobMembers {
+public final class BackupJobMembers implements GuestMembership {
 
   /** Explains what removing {@code backup_job} from a guest's entry doesn't do. */
   public static final String STILL_LISTED =
@@ -67,7 +70,9 @@ public final class BackupJobMembers {
                           + job.place()
                           + " "
                           + other
-                          + "; declare it in one place only"));
+                          + "; declare it in one place only: pivm guest set "
+                          + guest.vmid()
+                          + " backup_job="));
             }
           }
         });
@@ -232,5 +237,25 @@ public final class BackupJobMembers {
     return facts.steps(vmid, Operation::makesGuest);
   }
 
-  private BackupJobMembers() {}
+  @Override
+  public String field() {
+    return "vmid";
+  }
+
+  @Override
+  public List<String> path() {
+    return List.of("backup_job");
+  }
+
+  @Override
+  public List<String> named(DesiredGuest guest) {
+    return guest.backupJob().id().isEmpty() ? List.of() : List.of(guest.backupJob().id());
+  }
+
+  @Override
+  public @Nullable EntryEdit naming(DesiredGuest guest, List<String> ids) {
+    return ids.size() > 1
+        ? null
+        : new EntryEdit(guest.vmid(), path(), ids.isEmpty() ? null : Json.of(ids.getFirst()));
+  }
 }

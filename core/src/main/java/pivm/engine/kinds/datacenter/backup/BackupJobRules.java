@@ -15,6 +15,7 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.GuestMembership;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
@@ -289,5 +290,10 @@ final class BackupJobRules implements CollectionRules {
   @Override
   public List<ManifestChange> keeping(DesiredState leaving, DesiredObjects declared) {
     return BackupJobMembers.keeping(leaving, declared);
+  }
+
+  @Override
+  public GuestMembership membership() {
+    return new BackupJobMembers();
   }
 }

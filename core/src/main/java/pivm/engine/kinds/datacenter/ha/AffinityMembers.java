@@ -8,25 +8,53 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.GuestMembership;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.model.inventory.HaRule;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.outage.HaConflicts;
+import pivm.proxmox.json.Json;
 
 /** Combines the guests in an HA rule's entry with those that name the rule in {@code ha.rules}. */
-final class AffinityMembers {
+public final class AffinityMembers implements GuestMembership {
   static final String FIELD = "resources";
 
-  private AffinityMembers() {}
+  @Override
+  public String field() {
+    return FIELD;
+  }
+
+  @Override
+  public List<String> path() {
+    return List.of("ha", "rules");
+  }
+
+  @Override
+  public List<String> named(DesiredGuest guest) {
+    return rulesOf(guest);
+  }
+
+  @Override
+  public @Nullable EntryEdit naming(DesiredGuest guest, List<String> ids) {
+    return guest.ha() == null
+            || HighAvailability.NONE.equals(guest.ha())
+            || (guest.ignored().contains("ha") && !rulesOf(guest).containsAll(ids))
+        ? null
+        : new EntryEdit(
+            guest.vmid(), path(), Json.array(ids.stream().<Json>map(Json::of).toList()));
+  }
 
   static String service(DesiredGuest guest) {
     return OperationCalls.serviceId(guest.type(), guest.vmid());
@@ -154,7 +182,8 @@ final class AffinityMembers {
                       + guest.subject()
                       + " at "
                       + guest.place()
-                      + " has it in ha.rules; remove it there first"));
+                      + " has it in ha.rules; remove it there: "
+                      + leaving(guest, declared)));
         } else if (!isAbsent(guest)) {
           members.add(service(guest));
         }
@@ -166,12 +195,73 @@ final class AffinityMembers {
     }
     HaConflicts.between(rules)
         .forEach((id, conflict) ->
-            found.add(error(Objects.requireNonNull(declared.objects().get(id)), conflict)));
+            found.add(
+                error(
+                    Objects.requireNonNull(declared.objects().get(id)),
+                    conflict + shared(id, rules, guests, declared))));
     return found;
   }
 
   private static Finding error(DesiredObject entry, String message) {
     return new Finding(
         Finding.Severity.ERROR, entry.place(), HaRows.RULES.subject(entry.id()), message);
+  }
+
+  /** Returns the command that takes all absent rules out of a guest's entry. */
+  private static String leaving(DesiredGuest guest, DesiredObjects declared) {
+    List<String> kept = new ArrayList<>(rulesOf(guest));
+    declared.objects().values().stream()
+        .filter(DesiredObject::absent)
+        .forEach(rule -> kept.remove(rule.id()));
+    return "pivm guest set " + guest.vmid() + " ha.rules=" + String.join(",", kept);
+  }
+
+  /** Names the guests that a rule shares with conflicting rules, and the entries that say so. */
+  private static String shared(
+      String id, SortedMap<String, HaRule> rules, DesiredState guests, DesiredObjects declared) {
+    var text = new StringBuilder();
+    var conflicting = new TreeMap<>(rules);
+    conflicting.keySet().retainAll(HaConflicts.between(rules).keySet());
+    for (String service : Objects.requireNonNull(rules.get(id)).services()) {
+      List<String> sources =
+          conflicting.entrySet().stream()
+              .filter(rule -> rule.getValue().services().contains(service))
+              .map(rule ->
+                  source(
+                      service,
+                      Objects.requireNonNull(declared.objects().get(rule.getKey())),
+                      guests))
+              .toList();
+      if (sources.size() > 1) {
+        text.append("; ").append(service).append(" is ").append(String.join(", and ", sources));
+      }
+    }
+    return text.toString();
+  }
+
+  private static String source(String service, DesiredObject rule, DesiredState guests) {
+    List<String> places = new ArrayList<>();
+    if (CollectionField.words(rule.value(FIELD)).contains(service)) {
+      places.add("resources at " + rule.place());
+    }
+    DesiredGuest guest = guests.guest(HaRule.guestOf(service));
+    if (guest != null && rulesOf(guest).contains(rule.id())) {
+      places.add("its ha.rules at " + guest.place());
+    }
+    return "in " + rule.id() + " through " + String.join(" and ", places);
+  }
+
+  /** Returns the inventory with only the memberships that the rules' entries leave to guests. */
+  public static Inventory undeclared(Inventory inventory, DesiredObjects declared) {
+    var rules = new TreeMap<>(inventory.cluster().haRules());
+    for (DesiredObject entry : declared.objects().values()) {
+      HaRule rule = rules.remove(entry.id());
+      if (rule != null && !entry.absent()) {
+        var services = new TreeSet<>(rule.services());
+        services.removeAll(CollectionField.words(entry.value(FIELD)));
+        rules.put(entry.id(), rule.withServices(services));
+      }
+    }
+    return inventory.withCluster(inventory.cluster().withHaRules(rules));
   }
 }

@@ -16,6 +16,7 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.GuestMembership;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
@@ -249,5 +250,10 @@ final class AffinityRules implements CollectionRules {
               + " ha.state="
               + (guest.running() ? "started" : "stopped"));
     }
+  }
+
+  @Override
+  public GuestMembership membership() {
+    return new AffinityMembers();
   }
 }
