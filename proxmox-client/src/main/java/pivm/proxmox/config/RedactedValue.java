@@ -22,9 +22,9 @@ public final class RedactedValue {
   /** Only a null character ends the value of a container's variable. */
   private static final Pattern VARIABLE =
       Pattern.compile(
-          "(?i)((?:^|\\x00)\\w*(?:(?:pass|secret|token|credential|api_?key)\\w*|_key|_pwd)=)[^\\x00]+");
+          "(?i)((?:^|\\x00)\\w*(?:(?:pass|secret|token|credential|api_?key)\\w*|_key|_pwd?)=)[^\\x00]+");
 
-  private static final Pattern LOGIN = Pattern.compile("(//[^/@\\s:]+:)[^/@\\s]+(?=@)");
+  private static final Pattern LOGIN = Pattern.compile("(//[^/@\\s:]*:)[^/@\\s]+(?=@)");
 
   private RedactedValue() {}
 

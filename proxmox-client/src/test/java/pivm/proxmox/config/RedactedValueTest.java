@@ -19,6 +19,8 @@ class RedactedValueTest {
           args | -fw_cfg name=opt/key,string=hunter        | -fw_cfg name=opt/key,string=(hidden)
           args | -device vfio-pci,host=01:00.0             | -device vfio-pci,host=01:00.0
           env  | MYSQL_ROOT_PASSWORD=hunter                | MYSQL_ROOT_PASSWORD=(hidden)
+          env  | CACHE=redis://:hunter@host                | CACHE=redis://:(hidden)@host
+          env  | DB_PW=hunter                              | DB_PW=(hidden)
           net0 | virtio,bridge=vmbr0                       | virtio,bridge=vmbr0
           """)
   void whatIsHandedOnShowsNoPassword(String key, String value, String shown) {
