@@ -281,4 +281,37 @@ class NodeSettingsTest extends CollectionsFixture {
         simulation.cluster().with(all -> all.node("pve-1").packageSources().all().toString());
     assertThat(files).containsOnlyOnce("pve-no-subscription");
   }
+
+  private void addSource(String file, String component) {
+    simulation
+        .cluster()
+        .change(all ->
+            all.node("pve-1")
+                .packageSources()
+                .write(file, "http://download.proxmox.com/debian/pve", component));
+  }
+
+  @Test
+  void oneEntryOfADuplicateSourceIsDisabled() throws IOException {
+    addSource("a.sources", "pve-no-subscription");
+    addSource("b.sources", "pve-no-subscription");
+    declare(
+        "package-sources",
+        "{'id': 'pve-1/no-subscription', 'enabled': false}, {'id': 'pve-1/pve-enterprise.sources:0', 'enabled': false}");
+    assertThat(pivm("plan")).contains("a.sources:0, b.sources:0", "declare it as pve-1/enterprise");
+    declare(
+        "package-sources",
+        "{'id': 'pve-1/no-subscription', 'enabled': true}, {'id': 'pve-1/a.sources:0', 'enabled': false}");
+    applied(here().confirmed("apply", "--yes"));
+  }
+
+  @Test
+  void aSourceWithAnOldSpellingIsLeftAlone() throws IOException {
+    addSource("old.sources", "pvetest");
+    declare(
+        "package-sources",
+        "{'id': 'pve-1/test', 'enabled': true}, {'id': 'pve-1/old.sources:0', 'enabled': true}");
+    applied(here().confirmed("apply", "--yes"));
+    applied(here().confirmed("undo", "--yes"));
+  }
 }

@@ -1,6 +1,7 @@
 package pivm.simulator.state;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +121,11 @@ public final class PackageSources {
     files.computeIfAbsent(FOLDER + file, f -> new ArrayList<>()).add(source);
   }
 
+  /** Adds an entry to a file, as an editor would. */
+  public void write(String file, String uri, String components) {
+    add(file, source(uri, SUITE, components, "proxmox"));
+  }
+
   private void put(Standard one) {
     add(one.file(), source(one.uri(), SUITE, one.part(), "proxmox"));
   }
@@ -163,7 +169,11 @@ public final class PackageSources {
   }
 
   private @Nullable Doc configured(Standard one) {
-    return files.values().stream().flatMap(List::stream).filter(one::is).findFirst().orElse(null);
+    return files.values().stream()
+        .flatMap(List::stream)
+        .filter(one::is)
+        .min(Comparator.comparing(source -> Objects.equals(source.get("Enabled"), 0)))
+        .orElse(null);
   }
 
   private static List<Integer> bytes(String hex) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
@@ -11,7 +12,7 @@ import pivm.proxmox.json.Json;
 /**
  * A node's package sources (proxmox-rs, {@code proxmox-apt/src/repositories}). Those of Proxmox are
  * known by their handles, and count as disabled while no file has them. All others are known by
- * their position.
+ * their position, as is each entry of a source that the files have more than once.
  */
 record PackageSources(Json.Obj answer) {
   /** Marks a source of Proxmox that is in a file. */
@@ -34,6 +35,13 @@ record PackageSources(Json.Obj answer) {
     /** Returns the addresses without their credentials. */
     String uri() {
       return String.join(" ", words("URIs")).replaceAll("//\\S*@", "//");
+    }
+
+    /**
+     * False for a mirror or an old spelling, which only some releases count as Proxmox's source.
+     */
+    boolean isUsual() {
+      return uri().contains(".proxmox.com/") && !words("Components").contains("pvetest");
     }
 
     boolean provides(String handle) {
@@ -65,8 +73,9 @@ record PackageSources(Json.Obj answer) {
       String handle = standard.text("handle", "");
       boolean configured = !standard.get("status").isNull();
       objects.put(handle, object(standard.flag("status")).put(CONFIGURED, configured).build());
-      if (configured) {
-        others.removeIf(one -> isOf(handle, one));
+      List<Entry> own = entries(handle);
+      if (own.size() == 1) {
+        others.removeAll(own);
       }
     }
     others.forEach(
@@ -85,13 +94,22 @@ record PackageSources(Json.Obj answer) {
 
   /** Returns the entries of a source, which may be in the files more than once. */
   List<Entry> entries(String key) {
-    return entries().stream()
-        .filter(one -> one.position().equals(key) || (isConfigured(key) && isOf(key, one)))
-        .toList();
+    if (!isConfigured(key)) {
+      return entries().stream().filter(one -> one.position().equals(key)).toList();
+    }
+    List<Entry> similar =
+        entries().stream().filter(one -> one.provides(key) && !isForOtherRelease(one)).toList();
+    List<Entry> usual = similar.stream().filter(Entry::isUsual).toList();
+    return usual.isEmpty() ? similar : usual;
   }
 
-  private boolean isOf(String handle, Entry entry) {
-    return entry.provides(handle) && !isForOtherRelease(entry);
+  /**
+   * Returns the entries to switch: the first one to enable a source, all enabled ones to disable
+   * it.
+   */
+  List<Entry> switched(String key, boolean enabled) {
+    Stream<Entry> all = entries(key).stream();
+    return (enabled ? all.limit(1) : all.filter(Entry::isEnabled)).toList();
   }
 
   private boolean isForOtherRelease(Entry entry) {

@@ -1,7 +1,9 @@
 package pivm.engine.kinds.datacenter.node;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
@@ -53,20 +55,39 @@ final class SourcesRules implements CollectionRules {
     String node = row.owner(change.id());
     String key = row.key(change.id());
     var sources = PackageSources.read(row.path(node), facts.reader());
+    boolean enabled = isEnabled(change.after());
+    List<PackageSources.Entry> switched = sources.switched(key, enabled);
     if (change.action() == ChangeAction.CREATE) {
+      Set<String> known = sources.objects().keySet();
       review.block(
-          node
-              + " has no such source, and Proxmox can't add it; it knows "
-              + String.join(", ", sources.objects().keySet()));
-    } else if (sources.isConfigured(key) && sources.entries(key).isEmpty()) {
+          known.stream()
+              .filter(other -> !Collections.disjoint(sources.entries(other), sources.entries(key)))
+              .findFirst()
+              .map(handle ->
+                  "this entry is Proxmox's source "
+                      + handle
+                      + "; declare it as "
+                      + row.id(node, handle))
+              .orElse(
+                  node
+                      + " has no such source, and Proxmox can't add it; it knows "
+                      + String.join(", ", known)));
+    } else if (sources.isConfigured(key) && switched.isEmpty()) {
       review.block(
           "Proxmox doesn't say which file has it; declare it as FILE:INDEX from: pivm package-source list");
     } else if (sources.isConfigured(key)
-        && sources.entries(key).stream().anyMatch(one -> one.words("Components").size() > 1)) {
+        && switched.stream().anyMatch(one -> one.words("Components").size() > 1)) {
       review.block(
           "its entry in the file has further components, which would change too; split it on the node");
     } else {
       risks(change, facts, review);
+      if (sources.entries(key).size() > 1) {
+        review.risk(
+            enabled
+                ? "enable only its first entry, {}"
+                : "disable {} (an undo only enables its first entry)",
+            String.join(", ", switched.stream().map(PackageSources.Entry::position).toList()));
+      }
     }
   }
 

@@ -50,12 +50,11 @@ final class SourcesShape extends ObjectShape {
     String id = change.id();
     boolean enabled = SourcesRules.isEnabled(change.after());
     List<PackageSources.Entry> entries =
-        PackageSources.read(row.path(row.owner(id)), facts.reader()).entries(row.key(id));
+        PackageSources.read(row.path(row.owner(id)), facts.reader()).switched(row.key(id), enabled);
     if (enabled && entries.isEmpty()) {
       return List.of(row.call(ApiCall.Method.POST, id));
     }
     return entries.stream()
-        .limit(enabled ? 1 : entries.size())
         .map(one ->
             row.call(ApiCall.Method.PUT, id)
                 .with("path", one.path())
