@@ -48,6 +48,8 @@ final class AotTraining {
         // The examples would contradict the imported guests.
         Path objects = folder.resolve("objects");
         declare(objects, "[]\n");
+        Path available = folder.resolve("ha");
+        declare(available, HA_GUEST);
         run(folder, Map.of(), PLAIN);
         withCluster(
             folder,
@@ -63,6 +65,7 @@ final class AotTraining {
                   Map.of("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()),
                   List.of(List.of("plan", "--pmxcfs", folder.resolve(FILES).toString())));
               run(objects, environment, withObjects());
+              run(available, environment, List.of(List.of("plan")));
             });
       }
     } finally {
@@ -81,6 +84,12 @@ final class AotTraining {
         "rails": {"ramHeadroomPercent": 20, "requireBackupBeforeDestroy": "block"},
         "health": {}
       }
+      """;
+
+  private static final String HA_GUEST =
+      """
+      [{"type": "lxc", "vmid": 100, "hostname": "web-1", "template": "EXISTING",
+        "ha": {"state": "started"}}]
       """;
 
   /** The messages that an MCP client sends at the start of a session. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.Retention;
 import pivm.engine.text.calendar.ProxmoxSchedule;
 import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.config.Subnet;
 
 /**
@@ -130,7 +131,7 @@ public record FieldFormat(
 
   private static final FieldFormat ADDRESS =
       of(
-          value -> value.matches(DNS_NAME) || Subnet.isValidAddress(value),
+          value -> CachedPatterns.matches(DNS_NAME, value) || Subnet.isValidAddress(value),
           "a host name or an IP address, without a port");
 
   private static final FieldFormat PORTAL =
@@ -193,7 +194,7 @@ public record FieldFormat(
   }
 
   public static FieldFormat matching(String pattern, String valid) {
-    return of(value -> value.matches(pattern), valid);
+    return of(value -> CachedPatterns.matches(pattern, value), valid);
   }
 
   public static FieldFormat of(Predicate<String> accepts, String valid) {
@@ -227,7 +228,7 @@ public record FieldFormat(
             if (pattern == null) {
               return "has '%s', which is not one of %s; write %s"
                   .formatted(part.getKey(), String.join(", ", known.keySet()), valid);
-            } else if (!part.getValue().matches(pattern)) {
+            } else if (!CachedPatterns.matches(pattern, part.getValue())) {
               return "has the invalid value '%s' for %s; write %s"
                   .formatted(part.getValue(), part.getKey(), valid);
             }

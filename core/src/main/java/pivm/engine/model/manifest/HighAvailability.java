@@ -1,6 +1,7 @@
 package pivm.engine.model.manifest;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,5 +23,21 @@ public record HighAvailability(
 
   public HighAvailability {
     rules = List.copyOf(rules);
+  }
+
+  /** Written out, because the first call of a generated method costs a new process several ms. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof HighAvailability that
+        && Objects.equals(state, that.state)
+        && Objects.equals(failback, that.failback)
+        && Objects.equals(maxRestart, that.maxRestart)
+        && Objects.equals(maxRelocate, that.maxRelocate)
+        && rules.equals(that.rules);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(state, failback, maxRestart, maxRelocate, rules);
   }
 }

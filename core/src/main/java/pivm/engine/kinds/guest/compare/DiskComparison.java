@@ -65,10 +65,8 @@ final class DiskComparison {
         && DiskSetting.isDisk(type, name)
         && now != null
         && (config.pending().isEmpty() || now.equals(config.next(name)))
-        && isReadable(name, text)
-        && parseDisk(name, text) instanceof DiskSetting.Allocate wanted
-        && isReadable(name, now)
-        && parseDisk(name, now) instanceof DiskSetting.Attach present
+        && parseIfReadable(name, text) instanceof DiskSetting.Allocate wanted
+        && parseIfReadable(name, now) instanceof DiskSetting.Attach present
         && present.volume().startsWith(wanted.storage() + ":")
         && Objects.equals(wanted.bytes(), present.bytes())
         && wanted.options().equals(present.options());
@@ -214,13 +212,14 @@ final class DiskComparison {
   }
 
   private boolean isReadable(String name, @Nullable String text) {
+    return text == null || parseIfReadable(name, text) != null;
+  }
+
+  private @Nullable DiskSetting parseIfReadable(String name, String text) {
     try {
-      if (text != null) {
-        parseDisk(name, text);
-      }
-      return true;
+      return parseDisk(name, text);
     } catch (IllegalArgumentException newerForm) {
-      return false;
+      return null;
     }
   }
 
