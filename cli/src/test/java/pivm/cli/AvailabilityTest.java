@@ -11,6 +11,9 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
@@ -423,5 +426,37 @@ final class AvailabilityTest extends CollectionsFixture {
     guests(vm(104, "'backup_job': 'late'"));
     applyAndUndo();
     assertThat(folder.resolve(ResourceKinds.GUESTS.path())).content().doesNotContain("backup_job");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          104 | 'replicate': ['pve-1', 'pve-2']
+          102 | 'replicate': null
+          102 | 'replicate': 'pve-1', 'replicate_schedule': '*/7'
+          """)
+  void anUndoRevertsAGuestsReplicationInItsEntryToo(int vmid, String fields) throws IOException {
+    var before = targets(vmid);
+    guests(vm(vmid, fields));
+    applied(here().confirmed("apply", "--yes"));
+    applied(here().confirmed("undo", "--yes"));
+    assertThat(targets(vmid)).isEqualTo(before);
+  }
+
+  @Test
+  void anEntryKeepsItsReplicationIfTheUndoFails() throws IOException {
+    guests(vm(104, "'replicate': 'pve-1'"));
+    applied(here().confirmed("apply", "--yes"));
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.isWrite() && request.path().contains("/replication")
+                ? SimResponse.empty(500, "refused")
+                : answer.apply(request));
+    assertThat(here().confirmed("undo", "--yes").exit()).isNotEqualTo(ExitCode.DONE);
+    assertThat(pivm("plan")).contains("in sync");
   }
 }

@@ -3,6 +3,7 @@ package pivm.engine.manager;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -13,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
-import pivm.engine.kinds.collection.GuestMembership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.EntryEdit;
@@ -138,35 +139,34 @@ public record PreparedPlan(
   }
 
   private List<EntryEdit> editsWithout(Collection<String> steps) {
-    Set<String> left = subjectsLeft(steps);
     List<EntryEdit> kept = new ArrayList<>(edits);
-    for (ClusterCollection row : ClusterCollections.ALL) {
-      GuestMembership membership = row.rules().membership();
-      if (membership != null) {
-        kept.removeIf(edit -> {
-          DesiredGuest guest = planned.desired().guest(edit.vmid());
-          return guest != null
-              && edit.path().equals(membership.path())
-              && membership.changedBy(guest, edit).stream()
-                  .map(row::subject)
-                  .anyMatch(left::contains);
-        });
+    for (Address left : objectsLeft(steps)) {
+      for (ClusterCollection row : ClusterCollections.ALL) {
+        if (row.asSubject(left.id()).address().equals(left)) {
+          kept.removeIf(edit -> {
+            DesiredGuest guest = planned.desired().guest(edit.vmid());
+            return guest != null && row.rules().follows(edit, guest, left.id());
+          });
+        }
       }
     }
     return kept;
   }
 
   private List<ManifestChange.SetObject> objectEditsWithout(Collection<String> steps) {
-    Set<String> left = subjectsLeft(steps);
-    return objectEdits.stream().filter(one -> !left.contains(subject(one))).toList();
+    Set<Address> left = objectsLeft(steps);
+    return objectEdits.stream()
+        .filter(one ->
+            !left.contains(ClusterCollections.get(one.collection()).asSubject(one.id()).address()))
+        .toList();
   }
 
-  private Set<String> subjectsLeft(Collection<String> steps) {
-    var left = new TreeSet<String>();
-    planned.plan().obstacles().forEach(one -> left.add(one.subject()));
+  private Set<Address> objectsLeft(Collection<String> steps) {
+    var left = new HashSet<Address>();
+    planned.plan().obstacles().forEach(one -> left.add(one.about().address()));
     for (Step step : planned.plan().steps()) {
       if (steps.contains(step.id()) && step.operation() instanceof ObjectOperation write) {
-        left.add(write.subject());
+        left.add(write.asSubject().address());
       }
     }
     return left;

@@ -257,4 +257,20 @@ public interface CollectionRules {
   default @Nullable GuestMembership membership() {
     return null;
   }
+
+  /** Returns an undo's edits to the guests' entries that declare whole objects. */
+  default List<EntryEdit> reverting(
+      SortedMap<String, DesiredObject> reverted,
+      SortedMap<String, SortedMap<String, String>> present,
+      DesiredState guests) {
+    return List.of();
+  }
+
+  /** True if an undo's edit of a guest's entry must only be made once this object is reverted. */
+  default boolean follows(EntryEdit edit, DesiredGuest guest, String id) {
+    GuestMembership membership = membership();
+    return membership != null
+        && edit.path().equals(membership.path())
+        && membership.changedBy(guest, edit).contains(id);
+  }
 }

@@ -64,9 +64,6 @@ public final class ObjectUndo {
     }
     if (planned && row.rules().isDeclaredByGuest(done.id(), guests)) {
       edits.clear();
-      remain(
-          "it is reverted, but its guest's entry is not",
-          "edit that entry, or the next apply will repeat the change");
     }
   }
 

@@ -42,7 +42,7 @@ import pivm.engine.model.plan.UndoRemainder;
  *
  * @param plan includes the undo of the guests
  * @param edits the edits to the objects' entries
- * @param memberEdits the edits to the entries of guests that leave or rejoin the objects
+ * @param memberEdits the edits to the entries of guests that name or declare the objects
  */
 public record CollectionsUndo(
     Plan plan,
@@ -112,6 +112,7 @@ public record CollectionsUndo(
       }
       undos.forEach(undo -> Optional.ofNullable(undo.edit()).ifPresent(ownEdits::add));
       memberEdits.addAll(members.edits());
+      memberEdits.addAll(row.rules().reverting(wanted, found.values(row), naming));
       edits.addAll(
           new EveryNode(row, declared.apply(row), inventory.nodes().keySet()).edits(ownEdits));
       planners.add(

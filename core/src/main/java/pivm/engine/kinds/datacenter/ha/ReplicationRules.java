@@ -57,6 +57,28 @@ final class ReplicationRules implements CollectionRules {
   }
 
   @Override
+  public List<EntryEdit> reverting(
+      SortedMap<String, DesiredObject> reverted,
+      SortedMap<String, SortedMap<String, String>> present,
+      DesiredState guests) {
+    return guests.guests().stream()
+        .filter(ReplicationRules::declares)
+        .map(guest ->
+            new ReplicationUndo(
+                guest,
+                GuestReplicas.jobsOf(guest.vmid(), present),
+                GuestReplicas.jobsOf(guest.vmid(), reverted).values()))
+        .flatMap(undo -> undo.edits().stream())
+        .toList();
+  }
+
+  @Override
+  public boolean follows(EntryEdit edit, DesiredGuest guest, String id) {
+    return id.startsWith(guest.vmid() + "-")
+        && List.of(ReplicationUndo.NODES, ReplicationUndo.SCHEDULE).contains(edit.path());
+  }
+
+  @Override
   public String group(String id) {
     return ReplicationJob.guestOf(id) + "-*";
   }
