@@ -258,4 +258,18 @@ class ClusterOptionsTest extends CollectionsFixture {
     assertThat(pivm("hosts-entry", "set", "pve-1/fe00::", "names=b")).contains("Edited");
     applied(here().run("apply", "--yes"));
   }
+
+  @Test
+  void aMailServersLoginIsDropped() throws IOException {
+    String target =
+        "{'id': 'relay', 'type': 'smtp', 'server': 'a.invalid', 'from-address': 'a@example.org', 'mailto': 'b@example.org', 'username': %s, 'password': %s}";
+    declare("notification-targets", target.formatted("'me'", "{'secret': 'env:NAS'}"));
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(pivm("notification-target", "set", "relay", "password="))
+        .contains("leave password out of the entry");
+    declare("notification-targets", target.formatted(null, null));
+    assertThat(pivm("validate")).contains("leave password out of the entry");
+    declare("notification-targets", target.formatted(null, "{'secret': 'env:UNSET'}"));
+    applied(here().confirmed("apply", "--yes"));
+  }
 }

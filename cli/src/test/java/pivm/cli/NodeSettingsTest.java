@@ -314,4 +314,16 @@ class NodeSettingsTest extends CollectionsFixture {
     applied(here().confirmed("apply", "--yes"));
     applied(here().confirmed("undo", "--yes"));
   }
+
+  @Test
+  void aMirrorKeepsANodeSuppliedWithUpdates() throws IOException {
+    simulation
+        .cluster()
+        .change(all ->
+            all.node("pve-1")
+                .packageSources()
+                .write("own.sources", "http://mirror.example.org/pve", "pve-no-subscription"));
+    declare("package-sources", "{'id': 'pve-1/enterprise', 'enabled': false}");
+    applied(here().run("apply", "--yes"));
+  }
 }

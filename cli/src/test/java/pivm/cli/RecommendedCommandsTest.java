@@ -80,6 +80,7 @@ class RecommendedCommandsTest {
           Map.entry("ha-manager crm-command disarm-ha", Set.of()),
           Map.entry("pvecm status", Set.of()),
           Map.entry("pvenode cert info", Set.of()),
+          Map.entry("pvenode cert delete", Set.of()),
           Map.entry("pvenode acme cert order", Set.of("--force")),
           Map.entry("pvesm set", Set.of("--content")),
           Map.entry("pvesm remove", Set.of()),

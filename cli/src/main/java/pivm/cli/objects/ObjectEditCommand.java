@@ -16,6 +16,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.SecretField;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.FoundImage;
@@ -101,6 +102,16 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
     List<ManifestChange> secrets = new ArrayList<>();
     for (String field : asked.set().stream().filter(this::isSecret).toList()) {
       String[] word = field.split("=", 2);
+      if (word[1].isEmpty() || word[1].equals("null")) {
+        String removal =
+            ClusterCollections.get(kind.word()).secret(word[0]).removal(SecretField.of(word[0]));
+        throw new PivmException(
+            ExitCode.FAILED,
+            List.of(
+                word[0] + " is a secret, which this command can't remove. Nothing was changed.",
+                "In " + kind.path() + ", " + removal + "."),
+            null);
+      }
       SecretReference reference = SecretReference.parse(word[1]);
       if (reference == null) {
         throw new PivmException(

@@ -222,6 +222,16 @@ public final class CollectionReader {
     if (member.value() instanceof JsonTree.Null && CollectionSchema.isNullable(row, field)) {
       return new Setting.Unset();
     }
+    if (member.value() instanceof JsonTree.Null) {
+      found.error(
+          member.value().start(),
+          field.name()
+              + " can't be null; "
+              + (field.secret().shows() == SecretForm.Shown.NOTHING
+                  ? row.secret(field.name()).removal(field.name())
+                  : "Proxmox requires it"));
+      return null;
+    }
     if (!row.secret(field.name()).isNamed()) {
       return secret(field.name(), member.value());
     }

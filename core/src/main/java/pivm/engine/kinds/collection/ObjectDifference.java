@@ -65,9 +65,13 @@ public record ObjectDifference(
         setting instanceof Setting.Unset && row.field(name).form() == CollectionField.Form.FLAG
             ? Setting.of(row.field(name).unset())
             : setting);
+    Map<String, String> after =
+        new ObjectDifference(wanted.id(), ChangeAction.CHANGE, seen, written).after();
     row.secrets.forEach((name, secret) -> {
       Setting declared = wanted.settings().get(name);
+      boolean givenUp = secret.isUsedWith(seen) && !secret.isUsedWith(after);
       if (declared != null
+          && !givenUp
           && (secret.sentWith().stream().anyMatch(written::containsKey)
               || written.keySet().stream().map(SecretField::of).anyMatch(name::equals))) {
         written.put(name, declared);

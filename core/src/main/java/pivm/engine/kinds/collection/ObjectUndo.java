@@ -158,8 +158,8 @@ public final class ObjectUndo {
         .forEach(name ->
             remain(
                 name + " is not reverted, because secrets aren't stored in the history",
-                "declare the earlier secret, or null if there was none, then run: pivm apply "
-                    + row.word()));
+                "declare the earlier secret and apply it; if there was none, "
+                    + row.secret(name).removal(SecretField.of(name))));
     for (FieldChange one : done.values()) {
       String name = one.path();
       if (!has(now, name, one.to()) && !has(now, name, one.from())) {
@@ -170,7 +170,12 @@ public final class ObjectUndo {
           .anyMatch(secret -> secret.sentWith().contains(name) && secret.used().test(object))) {
         remain(
             name + " is not reverted, because its previous secret isn't stored in the history",
-            "declare the field and the secret again, then run: pivm apply " + row.word());
+            "declare "
+                + name
+                + "="
+                + Objects.requireNonNullElse(one.from(), "")
+                + " with its secret, then run: pivm apply "
+                + row.word());
         continue;
       }
       String problem =

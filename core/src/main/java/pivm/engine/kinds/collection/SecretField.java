@@ -1,6 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import pivm.proxmox.json.Json;
 
@@ -20,6 +21,22 @@ public record SecretField(SecretForm form, Predicate<Json.Obj> used, List<String
   /** Returns the name of one of several secrets. */
   public static String name(String setting) {
     return setting.substring(setting.indexOf('.') + 1);
+  }
+
+  /** Says how to get rid of the secret. */
+  public String removal(String field) {
+    return form.shows() == SecretForm.Shown.NOTHING
+        ? "leave "
+            + field
+            + " out of the entry, and delete it in Proxmox, which doesn't tell PIVM whether it is set"
+        : "write \"" + field + "\": null in the entry";
+  }
+
+  /** True if an object with these fields has the secret. */
+  boolean isUsedWith(Map<String, String> values) {
+    Json.Builder fields = Json.object();
+    values.forEach(fields::put);
+    return used.test(fields.build());
   }
 
   public boolean isNamed() {

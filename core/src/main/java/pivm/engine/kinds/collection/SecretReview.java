@@ -3,12 +3,12 @@ package pivm.engine.kinds.collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.RequiredPrivileges;
-import pivm.proxmox.json.Json;
 
 /** Requires approval before a secret reaches a server that another user may have chosen. */
 record SecretReview(ClusterCollection row, ObjectDifference change) {
@@ -18,13 +18,10 @@ record SecretReview(ClusterCollection row, ObjectDifference change) {
     if (row.destination.stream().noneMatch(change::changes)) {
       return;
     }
-    Json.Builder fields = Json.object();
-    change.before().forEach(fields::put);
-    Json.Obj before = fields.build();
-    change.after().forEach(fields::put);
-    Json.Obj after = fields.build();
+    var both = new TreeMap<>(change.before());
+    both.putAll(change.after());
     row.secrets.forEach((name, secret) -> {
-      if ((secret.used().test(before) || secret.used().test(after))
+      if ((secret.isUsedWith(change.before()) || secret.isUsedWith(both))
           && !(change.written().get(name) instanceof Setting.Unset)) {
         review.risk("use its {}" + destination(), name);
       }

@@ -18,6 +18,8 @@ record PackageSources(Json.Obj answer) {
   /** Marks a source of Proxmox that is in a file. */
   static final String CONFIGURED = "configured";
 
+  private static final String HOSTS = ".proxmox.com/";
+
   /** A line of a .list file, or a paragraph of a .sources file. */
   record Entry(String path, int index, Json.Obj fields) {
     String position() {
@@ -41,7 +43,7 @@ record PackageSources(Json.Obj answer) {
      * False for a mirror or an old spelling, which only some releases count as Proxmox's source.
      */
     boolean isUsual() {
-      return uri().contains(".proxmox.com/") && !words("Components").contains("pvetest");
+      return uri().contains(HOSTS) && !words("Components").contains("pvetest");
     }
 
     boolean provides(String handle) {
@@ -85,6 +87,25 @@ record PackageSources(Json.Obj answer) {
 
   private Json.Builder object(boolean enabled) {
     return Json.object().put("enabled", enabled).putIfPresent("digest", answer.text("digest"));
+  }
+
+  /** Like {@link #product}, but also recognizes a mirror at a position. */
+  String offeredBy(String key) {
+    List<Entry> own = entries(key);
+    return !product(key).isEmpty()
+        ? product(key)
+        : answer.get("standard-repos").objects().stream()
+            .map(one -> one.text("handle", ""))
+            .filter(handle ->
+                own.stream()
+                    .anyMatch(one ->
+                        one.provides(handle)
+                            && !one.uri().contains(HOSTS)
+                            && !isForOtherRelease(one)
+                            && !entries(handle).contains(one)))
+            .map(PackageSources::product)
+            .findFirst()
+            .orElse("");
   }
 
   boolean isConfigured(String handle) {

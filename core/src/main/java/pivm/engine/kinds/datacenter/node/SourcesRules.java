@@ -80,7 +80,7 @@ final class SourcesRules implements CollectionRules {
       review.block(
           "its entry in the file has further components, which would change too; split it on the node");
     } else {
-      risks(change, facts, review);
+      risks(change, sources, facts, review);
       if (sources.entries(key).size() > 1) {
         review.risk(
             enabled
@@ -91,7 +91,8 @@ final class SourcesRules implements CollectionRules {
     }
   }
 
-  private static void risks(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+  private static void risks(
+      ObjectDifference change, PackageSources sources, ObjectFacts facts, ObjectReview review) {
     ClusterCollection row = NodeRows.PACKAGE_SOURCES;
     String node = row.owner(change.id());
     String product = PackageSources.product(row.key(change.id()));
@@ -111,7 +112,7 @@ final class SourcesRules implements CollectionRules {
                 row.owner(one.getKey()).equals(node)
                     && !one.getKey().equals(change.id())
                     && isEnabled(one.getValue()))
-            .map(one -> PackageSources.product(row.key(one.getKey())))
+            .map(one -> sources.offeredBy(row.key(one.getKey())))
             .toList();
     boolean otherCeph = others.stream().anyMatch(one -> one.startsWith("ceph-"));
     if (others.contains(product)) {
