@@ -459,4 +459,13 @@ final class AvailabilityTest extends CollectionsFixture {
     assertThat(here().confirmed("undo", "--yes").exit()).isNotEqualTo(ExitCode.DONE);
     assertThat(pivm("plan")).contains("in sync");
   }
+
+  @Test
+  void changingWhetherAMappingIsMediatedNeedsApproval() throws IOException {
+    String gpu = "{'id': 'gpu', 'map': ['node=pve-1,path=0000:e1:00.0,id=10de:2231'], 'mdev': %s}";
+    declare("pci-mappings", gpu.formatted(true));
+    applied(here().run("apply", "--yes"));
+    declare("pci-mappings", gpu.formatted(false));
+    assertThat(pivm("plan")).contains("needs approval", "unless mdev matches");
+  }
 }

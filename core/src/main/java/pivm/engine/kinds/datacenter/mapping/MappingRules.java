@@ -74,6 +74,9 @@ record MappingRules(String type) implements CollectionRules {
       users(change).reviewRemoval(facts, review);
       return;
     }
+    if (change.changes("mdev")) {
+      review.risk("keep {} from starting unless mdev matches the devices", "the VMs that use it");
+    }
     var before = MapEntries.byNode(change.before());
     var after = MapEntries.byNode(change.after());
     after.forEach((node, entries) -> {

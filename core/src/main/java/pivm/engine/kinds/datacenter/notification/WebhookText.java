@@ -131,7 +131,7 @@ final class WebhookText {
     return header.matches(CREDENTIALS)
         ? "has credentials that must not be stored in a manifest; write \""
             + name(header)
-            + ": {{ secrets.NAME }}\", and declare NAME in secret"
+            + ": {{ secrets.NAME }}\", and declare NAME in secret, with any prefix such as Bearer"
         : Base64Text.FORMAT.check().apply(header);
   }
 }
