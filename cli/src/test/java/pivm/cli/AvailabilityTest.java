@@ -468,4 +468,89 @@ final class AvailabilityTest extends CollectionsFixture {
     declare("pci-mappings", gpu.formatted(false));
     assertThat(pivm("plan")).contains("needs approval", "unless mdev matches");
   }
+
+  @ParameterizedTest
+  @CsvSource({"ha.failback=false, ha.failback=true", "ha.state=ignored, ha.state=started"})
+  void aGuestsOwnChangeThatMakesHaMoveItNeedsApproval(String stays, String moves)
+      throws IOException {
+    guests(existing(103, "'ha': {'state': 'started', 'failback': true}"));
+    here().confirmed("apply", "--yes");
+    pivm("guest", "set", "103", stays);
+    applied(here().confirmed("apply", "--yes"));
+    addRule("home", "ct:103", "nodes", "pve-1");
+    assertThat(pivm("undo", "--yes")).contains("needs approval", "restarted on pve-1");
+    pivm("guest", "set", "103", moves);
+    assertThat(pivm("apply", "--yes")).contains("needs approval", "restarted on pve-1");
+  }
+
+  private void addRule(String id, String resources, String key, String value) {
+    Doc rule =
+        new Doc()
+            .put("rule", id)
+            .put("type", key.equals("nodes") ? "node-affinity" : "resource-affinity")
+            .put("resources", resources)
+            .put(key, value);
+    simulation.cluster().change(cluster -> cluster.haRules().put(id, rule));
+  }
+
+  @Test
+  void aChangeThatDrivesAnotherGuestAwayIsTheOneThatWaits() throws IOException {
+    guests(vm(102, "'ha': {'state': 'ignored'}"));
+    applied(here().confirmed("apply", "--yes"));
+    addRule("apart", "ct:103,vm:102", "affinity", "negative");
+    guests(vm(102, "'ha': {'state': 'started'}") + "," + existing(103, "'options': {'tags': 'a'}"));
+    assertThat(pivm("plan")).contains("HA restart lxc 103").doesNotContain("restart this guest");
+  }
+
+  @Test
+  void endingAConflictNeedsApprovalIfTheRevivedRuleMovesAGuest() throws IOException {
+    addRule("one", "vm:102", "nodes", "pve-2");
+    addRule("two", "ct:103,vm:102", "nodes", "pve-1");
+    guests(vm(102, "'ha': null"));
+    assertThat(pivm("plan")).contains("HA restart lxc 103");
+    guests(existing(103, "'options': {'tags': 'a'}"));
+    declare("ha-rules", "{'id': 'one', 'disable': true}");
+    assertThat(pivm("plan")).contains("HA restart lxc 103").doesNotContain("restart this guest");
+  }
+
+  @Test
+  void whateverExposesGuestsToRebalancingNeedsApproval() throws IOException {
+    for (String crs :
+        List.of("ha=basic", "ha=static", "ha=static,ha-auto-rebalance-hold-duration=1")) {
+      pivm("datacenter-options", "set", "crs=ha-auto-rebalance=1," + crs);
+      assertThat(pivm("plan")).contains("needs approval", "at any time");
+      applied(here().confirmed("apply", "--yes"));
+    }
+    guests(vm(104, "'ha': {'state': 'started'}"));
+    assertThat(pivm("plan")).contains("needs approval", "migrated by HA at any time");
+  }
+
+  @Test
+  void onlyTheRemovalOfAJobIsAskedAboutItsLoss() throws IOException {
+    guests(vm(102, "'replicate': null, 'options': {'tags': 'a'}"));
+    assertThat(pivm("plan")).containsOnlyOnce("needs approval:").contains("by removing");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"replicate=pve-2", "restart=never"})
+  void theAdviceForDeletingAReplicaWorks(String field) throws IOException {
+    guests(vm(100, "'restart': 'allowed'"));
+    pivm("guest", "set", "100", field);
+    String advice = pivm("guest", "remove", "100").split("first run: ", 2)[1].split("\\.", 2)[0];
+    for (String command : advice.split("; ", -1)) {
+      String[] words = command.replace("pivm ", "").replace("apply", "apply --yes").split(" ", -1);
+      assertThat((command.contains("apply") ? here().confirmed(words) : here().run(words)).exit())
+          .isEqualTo(ExitCode.DONE);
+    }
+    assertThat(targets(100)).isEmpty();
+    applied(here().confirmed("guest", "remove", "100", "--yes"));
+  }
+
+  @Test
+  void aJobThatItsGuestDeclaresGetsNoSecondEntry() throws IOException {
+    guests(vm(100, "'replicate': 'pve-2'"));
+    assertThat(pivm("replication-job", "remove", "100-0"))
+        .contains("pivm guest set 100 replicate=null");
+    assertThat(pivm("plan")).contains("in sync");
+  }
 }

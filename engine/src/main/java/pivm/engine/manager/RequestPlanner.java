@@ -14,6 +14,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.RunOptionSteps;
+import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.TemporaryEntry;
 import pivm.engine.manager.pipeline.BackgroundObservation;
@@ -175,6 +176,13 @@ final class RequestPlanner {
   }
 
   private Plan plan(GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {
+    if (action instanceof GuestActionPlanner.Destroy) {
+      Plan plan = action.plan(guest, inventory);
+      String replicas =
+          GuestRemoval.replicas(guest, declared.guests().guest(guest.vmid()), inventory);
+      return plan.withChanges(
+          plan.changes().stream().map(one -> one.withMomentary(replicas)).toList());
+    }
     if (!(action instanceof GuestActionPlanner.Rollback rollback)) {
       return action.plan(guest, inventory);
     }

@@ -120,9 +120,16 @@ final class HostingReading {
     Json.Obj services = status.get("service_status").asObject();
     var failed = new TreeSet<>(services.members().keySet());
     failed.removeIf(service -> !"error".equals(services.get(service).asObject().text("state")));
+    boolean byCount =
+        scheduler == null || !(scheduler.contains("static") || scheduler.contains("dynamic"));
+    boolean rebalances =
+        crs instanceof Json.Obj options
+            ? options.flag("ha-auto-rebalance")
+            : scheduler != null && scheduler.contains("ha-auto-rebalance=1");
     return new HaManager(
         status.text("master_node"),
-        scheduler == null || !(scheduler.contains("static") || scheduler.contains("dynamic")),
+        byCount,
+        rebalances && !byCount,
         status.has("disarm"),
         maintenance,
         failed,

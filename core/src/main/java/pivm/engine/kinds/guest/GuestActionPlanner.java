@@ -158,16 +158,14 @@ public sealed interface GuestActionPlanner {
     }
     var change =
         new Change(
-                ObjectKind.GUESTS,
-                guest.asSubject(),
-                guest.node(),
-                action,
-                "asked",
-                fields,
-                notes,
-                this instanceof MoveDisk ? prominent(notes) : List.of())
-            .withMomentary(
-                this instanceof Destroy ? GuestRemoval.replicas(guest, inventory) : null);
+            ObjectKind.GUESTS,
+            guest.asSubject(),
+            guest.node(),
+            action,
+            "asked",
+            fields,
+            notes,
+            this instanceof MoveDisk ? prominent(notes) : List.of());
     var basis = new TreeMap<Integer, PlanBasis>();
     basis.put(guest.vmid(), GuestBasis.of(guest.vmid(), guest));
     return Planner.assemble(

@@ -41,7 +41,10 @@ final class HaPlacement {
   void put(ObservedGuest guest, String node) {
     remove(guest);
     if (nodes.contains(node)) {
-      nodeOf.put(service(guest), node);
+      // Rules don't apply to a guest that HA ignores.
+      if (guest.byHa()) {
+        nodeOf.put(service(guest), node);
+      }
       load.merge(node, weight.applyAsDouble(guest, node), Double::sum);
     }
   }

@@ -25,6 +25,7 @@ final class ClusterState {
   private final Map<Integer, StartCheck> starts = new HashMap<>();
   private @Nullable NodeFailures failures;
   private @Nullable ClusterState settled;
+  private final Map<ClusterState, Boolean> sameHa = new HashMap<>();
 
   ClusterState(Inventory inventory) {
     this.inventory = inventory;
@@ -57,6 +58,19 @@ final class ClusterState {
   /** Checks whether one of this state's guests can start on its node. */
   StartCheck start(ObservedGuest guest) {
     return starts.computeIfAbsent(guest.vmid(), _ -> StartCheck.on(inventory, guest, guest.node()));
+  }
+
+  /** True if HA has the same rules and resources in an earlier state. */
+  boolean hasHaOf(ClusterState earlier) {
+    return sameHa.computeIfAbsent(
+        earlier,
+        _ ->
+            inventory.cluster().haRules().equals(earlier.inventory.cluster().haRules())
+                && inventory.guests().values().stream()
+                    .allMatch(will -> {
+                      ObservedGuest was = earlier.inventory.guest(will.vmid());
+                      return Objects.equals(was == null ? null : was.ha(), will.ha());
+                    }));
   }
 
   NodeFailures failures() {

@@ -37,7 +37,7 @@ public record Consequence(
     START,
     NODE_FAILURE,
     WAY_BACK,
-    /** Whether a rule makes HA move the guest. */
+    /** Whether HA moves the guest although no node fails. */
     HA_MOVE;
 
     /** Returns the word in JSON. */

@@ -2,6 +2,7 @@ package pivm.engine.rails.consequence;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.BackupOutlook;
@@ -20,8 +22,10 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PowerOperation;
+import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.backup.BackupName;
@@ -62,6 +66,11 @@ public final class Consequences {
 
   private @Nullable ChangeReach reach;
 
+  /** The steps that were last tried on their own. A rule's guests all ask about the same ones. */
+  private List<Step> lastTried = List.of();
+
+  private ClusterState lastResult;
+
   /**
    * @param steps in the order in which they run
    */
@@ -92,6 +101,7 @@ public final class Consequences {
     }
     shared = List.copyOf(changes.values());
     before = new ClusterState(inventory);
+    lastResult = before;
     after = own.isEmpty() && shared.isEmpty() ? before : new ClusterState(state.inventory());
     maintenance =
         steps.stream()
@@ -115,9 +125,7 @@ public final class Consequences {
     if (own.isEmpty() && shared.isEmpty()) {
       return List.of();
     }
-    boolean crowded =
-        !crowding().isEmpty()
-            || steps.stream().anyMatch(step -> step.operation() instanceof Operation.JoinHaRule);
+    boolean crowded = !crowding().isEmpty() || (!maintenance && !after.hasHaOf(before));
     boolean any =
         shared.stream().flatMap(List::stream).anyMatch(step -> !listed.containsKey(step.id()));
     var named = new HashSet<String>();
@@ -169,7 +177,9 @@ public final class Consequences {
     DiskChanges.compare(guest);
     ReplicaChanges.compare(guest);
     HostingChanges.start(guest);
-    HostingChanges.movedByHa(guest);
+    if (!maintenance || !guest.sameHaRules()) {
+      HostingChanges.movedByHa(guest);
+    }
     if (!maintenance) {
       HostingChanges.nodeFailure(guest);
     }
@@ -248,11 +258,28 @@ public final class Consequences {
     }
     var waiting = new LinkedHashSet<Step>();
     causes.forEach(waiting::addAll);
+    List<Step> its = own.getOrDefault(consequence.vmid(), List.of());
     GuestOutcome outcome =
         consequence.topic() == Consequence.Topic.NODE_FAILURE
             ? after.afterFailure(consequence.vmid())
             : null;
-    if (waiting.isEmpty() || (outcome != null && outcome.fate() == GuestOutcome.Result.NO_ROOM)) {
+    boolean noRoom = outcome != null && outcome.fate() == GuestOutcome.Result.NO_ROOM;
+    boolean moves = consequence.topic() == Consequence.Topic.HA_MOVE;
+    if (moves && its.stream().noneMatch(Consequences::concernsHa)) {
+      its.forEach(waiting::remove);
+    }
+    if ((moves || (outcome != null && !noRoom && !after.hasHaOf(before)))
+        && occursWithout(consequence, waiting)) {
+      // Changes to other guests, or to their rules, can drive this one away.
+      List<Step> others =
+          steps.stream().filter(step -> concernsHa(step) && !waiting.contains(step)).toList();
+      waiting.addAll(others);
+      release(consequence, others, waiting);
+      release(consequence, its, waiting);
+    } else if (!its.stream().allMatch(Step::onGuest) && units(its).size() > 1) {
+      release(consequence, its, waiting);
+    }
+    if (waiting.isEmpty() || noRoom) {
       waiting.addAll(crowding());
     }
     if (waiting.isEmpty()) {
@@ -263,6 +290,55 @@ public final class Consequences {
           .forEach(waiting::add);
     }
     return List.copyOf(waiting);
+  }
+
+  private static boolean concernsHa(Step step) {
+    return switch (step.operation()) {
+      case ObjectOperation write -> write.isOfHaRule();
+      case Operation.SetHa _,
+          Operation.RemoveHa _,
+          Operation.JoinHaRule _,
+          Operation.Destroy _,
+          Operation.Migrate _,
+          Operation.Start _,
+          Operation.Shutdown _,
+          Operation.Stop _,
+          Operation.Rollback _,
+          ReattachOperation _ ->
+          true;
+      default -> false;
+    };
+  }
+
+  private static Collection<List<Step>> units(List<Step> steps) {
+    return steps.stream()
+        .collect(Collectors.groupingBy(Step::unit, LinkedHashMap::new, Collectors.toList()))
+        .values();
+  }
+
+  /** Takes those of the suspects out of the waiting steps that can run without the consequence. */
+  private void release(Consequence consequence, List<Step> suspects, Set<Step> waiting) {
+    for (List<Step> unit : units(suspects)) {
+      var rest = new HashSet<>(waiting);
+      unit.forEach(rest::remove);
+      if (rest.size() < waiting.size() && !occursWithout(consequence, rest)) {
+        waiting.retainAll(rest);
+      }
+    }
+  }
+
+  /** Each lost replica is a consequence of its own. */
+  private boolean occursWithout(Consequence consequence, Set<Step> omitted) {
+    List<Step> rest = steps.stream().filter(step -> !omitted.contains(step)).toList();
+    if (!rest.equals(lastTried)) {
+      lastTried = rest;
+      lastResult = new ClusterState(PredictedState.after(before.inventory(), rest, now));
+    }
+    return compare(lastResult, consequence.vmid()).stream()
+        .filter(one -> one.worse() && one.isAlike(consequence))
+        .anyMatch(one ->
+            one.topic() != Consequence.Topic.REPLICATION
+                || Objects.equals(one.approval(), consequence.approval()));
   }
 
   /**

@@ -43,4 +43,8 @@ record GuestComparison(
   boolean sameHaRules() {
     return before.inventory().cluster().haRules().equals(after.inventory().cluster().haRules());
   }
+
+  boolean sameHa() {
+    return after.hasHaOf(before);
+  }
 }

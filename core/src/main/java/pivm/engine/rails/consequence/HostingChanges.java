@@ -1,6 +1,9 @@
 package pivm.engine.rails.consequence;
 
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.HaManager;
+import pivm.engine.model.inventory.HaResource;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.StartCheck;
@@ -53,14 +56,18 @@ final class HostingChanges {
     }
   }
 
-  /** HA moves a running guest as soon as a rule prefers another node. */
+  /** HA moves a running guest as soon as its rules and its failback call for another node. */
   static void movedByHa(GuestComparison guest) {
     ObservedGuest will = guest.will();
-    if (!will.byHa() || guest.sameHaRules()) {
+    if (!will.byHa() || guest.sameHa()) {
       return;
     }
     String target = guest.after().failures().movedTo(will.vmid());
-    if (target == null || target.equals(guest.before().failures().movedTo(will.vmid()))) {
+    if (target == null) {
+      rebalanced(guest);
+      return;
+    }
+    if (target.equals(guest.before().failures().movedTo(will.vmid()))) {
       return;
     }
     String finding = "HA's rules allow none of the available nodes";
@@ -80,13 +87,45 @@ final class HostingChanges {
                   : "");
       action = restarts ? "let HA restart {} on another node" : "let HA migrate {}";
     }
-    if (guest.was() == null) {
+    ObservedGuest was = guest.was();
+    if (was == null || (isKeptStopped(was) && guest.sameHaRules())) {
       guest.note(Topic.HA_MOVE, Direction.CHANGED, finding);
     } else {
       guest.worse(
           Topic.HA_MOVE,
           finding,
           Approval.of(action).about(target.isEmpty() ? "no-node" : "moved"));
+    }
+  }
+
+  private static boolean isKeptStopped(ObservedGuest guest) {
+    HaResource ha = guest.ha();
+    return !guest.running() && ha != null && ha.keepsStopped();
+  }
+
+  /** If HA balances the load, it may move any running guest that is handed to it. */
+  private static void rebalanced(GuestComparison guest) {
+    ObservedGuest was = guest.was();
+    Inventory after = guest.after().inventory();
+    HaManager manager = after.hosting().ha();
+    if (manager != null
+        && manager.rebalances()
+        && after.nodes().size() > 1
+        && was != null
+        && was.running()
+        && !was.byHa()
+        && guest.will().running()) {
+      boolean restarts = was.type() == GuestType.LXC;
+      guest.worse(
+          Topic.HA_MOVE,
+          "may be "
+              + (restarts ? "restarted on another node" : "migrated")
+              + " by HA at any time: crs has ha-auto-rebalance",
+          Approval.of(
+                  restarts
+                      ? "let HA restart {} on another node at any time"
+                      : "let HA migrate {} at any time")
+              .about("rebalanced"));
     }
   }
 
@@ -99,7 +138,7 @@ final class HostingChanges {
       return;
     }
     GuestOutcome after =
-        (guest.sameHaRules() ? guest.after() : guest.after().settled()).afterFailure(will.vmid());
+        (guest.sameHa() ? guest.after() : guest.after().settled()).afterFailure(will.vmid());
     if (after == null || after.fate() == GuestOutcome.Result.UNKNOWN) {
       return;
     }

@@ -38,6 +38,7 @@ final class AvailabilityEffects {
         new HaManager(
             old.master(),
             old.byCount(),
+            old.rebalances(),
             old.disarmed(),
             old.maintenance(),
             old.failed(),

@@ -104,7 +104,14 @@ public final class PredictedState {
     var all = new TreeMap<>(before.guests());
     guests.forEach(
         (vmid, guest) -> guest.ifPresentOrElse(one -> all.put(vmid, one), () -> all.remove(vmid)));
-    return before.with(cluster, nodes, all, storages, hosting);
+    return before.with(
+        cluster,
+        nodes,
+        all,
+        storages,
+        cluster.haRules().equals(before.cluster().haRules())
+            ? hosting
+            : AvailabilityEffects.withRulesRevived(hosting, cluster, nodes.size()));
   }
 
   /**
@@ -404,7 +411,11 @@ public final class PredictedState {
   private void reattached(GuestDraft guest, GuestAttachment attachment) {
     if (attachment.kind() == GuestAttachment.Kind.HA_RESOURCE) {
       guest.ha =
-          new HaResource(attachment.fields().getOrDefault("state", "started"), null, null, null);
+          new HaResource(
+              attachment.fields().getOrDefault("state", "started"),
+              attachment.field("failback").equals("0") ? Boolean.FALSE : null,
+              null,
+              null);
       guest.power = guest.ha.keepsRunning() ? PowerState.RUNNING : guest.power;
     }
     cluster = ClusterEffects.reattached(cluster, before.cluster(), guest.guest(), attachment);
@@ -416,7 +427,6 @@ public final class PredictedState {
       cluster = ClusterEffects.jobWritten(cluster, write);
     } else if (write.isOfHaRule()) {
       cluster = AvailabilityEffects.ruleWritten(cluster, write);
-      hosting = AvailabilityEffects.withRulesRevived(hosting, cluster, nodes.size());
     } else if (write.isOfReplicationJob()) {
       cluster = AvailabilityEffects.jobWritten(cluster, write, now);
       return change(ReplicationJob.guestOf(write.id()), _ -> {});

@@ -31,6 +31,7 @@ import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.EntryEdit;
@@ -152,6 +153,7 @@ public final class ManifestTexts {
                 ResourceKinds.NETWORK, NETWORKS, text -> NetworkEditor.set(text, id, fields));
         case ManifestChange.SetObject(String word, String id, var fields) -> {
           ClusterCollection row = ClusterCollections.get(word);
+          requireOwnEntry(row, id);
           kinds.edit(
               ResourceKinds.of(row),
               CollectionImport.empty(row),
@@ -175,6 +177,21 @@ public final class ManifestTexts {
       }
     } catch (IllegalArgumentException wrong) {
       throw refused(ExitCode.WRONG_USAGE, wrong.getMessage() + ".", "");
+    }
+  }
+
+  /** A second declaration of a replication job would make the manifests invalid. */
+  private void requireOwnEntry(ClusterCollection row, String id) throws IOException {
+    if (row.equals(HaRows.REPLICATION_JOBS)
+        && id.matches("\\d{1,9}-\\d+")
+        && row.rules().isDeclaredByGuest(id, entries.desired())) {
+      int vmid = ReplicationJob.guestOf(id);
+      throw refused(
+          ExitCode.WRONG_USAGE,
+          "The entry of guest " + vmid + " declares its replication jobs.",
+          "Change its replicate or replicate_schedule. To remove all its jobs: pivm guest set "
+              + vmid
+              + " replicate=null");
     }
   }
 

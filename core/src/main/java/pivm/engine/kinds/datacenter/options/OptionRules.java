@@ -13,6 +13,7 @@ import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
@@ -77,6 +78,18 @@ final class OptionRules implements CollectionRules {
     }
   }
 
+  /** The scheduler {@code basic} never rebalances. Other criteria may call for other moves. */
+  private static boolean rebalancesAnew(ObjectDifference change) {
+    Part enabled = Part.of(change, "crs", "ha-auto-rebalance", "0");
+    Part scheduler = Part.of(change, "crs", "ha", "basic");
+    boolean tuned =
+        Stream.of("threshold", "margin", "method", "hold-duration")
+            .anyMatch(part -> Part.of(change, "crs", "ha-auto-rebalance-" + part, "").changes());
+    return BooleanText.isOn(enabled.to())
+        && (!BooleanText.isOn(enabled.from())
+            || (!scheduler.to().equals("basic") && (scheduler.changes() || tuned)));
+  }
+
   private static void availability(ObjectDifference change, ObjectReview review) {
     if (change.changes("fencing")) {
       review.risk(
@@ -90,7 +103,7 @@ final class OptionRules implements CollectionRules {
     if (shutdown.becomes("freeze") || (shutdown.changes() && shutdown.from().equals("migrate"))) {
       review.risk("stop {} when their node shuts down, instead of moving them", "HA guests");
     }
-    if (Part.of(change, "crs", "ha-auto-rebalance", "0").becomes("1")) {
+    if (rebalancesAnew(change)) {
       review.risk("let Proxmox migrate {} at any time", "HA guests");
     }
   }

@@ -60,7 +60,7 @@ public final class GuestRemoval {
             observed.running() ? List.of("it is running and will be shut down first") : List.of());
     boolean withReplicas = guest.replication().declared() && guest.replication().nodes().isEmpty();
     return new GuestPlan(
-        change.withMomentary(withReplicas ? null : replicas(observed, inventory)),
+        change.withMomentary(withReplicas ? null : replicas(observed, guest, inventory)),
         chain.steps(),
         List.of(),
         null);
@@ -97,15 +97,18 @@ public final class GuestRemoval {
    * Proxmox removes a destroyed guest's replication jobs, but not their replicas. Returns null if
    * it has none.
    */
-  public static @Nullable String replicas(ObservedGuest observed, Inventory inventory) {
+  public static @Nullable String replicas(
+      ObservedGuest observed, @Nullable DesiredGuest entry, Inventory inventory) {
     List<ReplicationJob> jobs = inventory.cluster().replicationOf(observed.vmid());
+    List<String> edits =
+        entry != null && entry.replication().declared()
+            ? List.of("pivm guest set " + entry.vmid() + " replicate=null")
+            : jobs.stream().map(job -> "pivm replication-job remove " + job.id()).toList();
     return jobs.isEmpty()
         ? null
-        : "its replica stays on %s; to delete it too, first run: %s"
+        : "its replica stays on %s; to delete it too, first run: %s; pivm apply replication-jobs"
             .formatted(
                 String.join(" and ", jobs.stream().map(ReplicationJob::target).toList()),
-                String.join(
-                    "; ",
-                    jobs.stream().map(job -> "pivm replication-job remove " + job.id()).toList()));
+                String.join("; ", edits));
   }
 }
