@@ -553,4 +553,18 @@ final class AvailabilityTest extends CollectionsFixture {
         .contains("pivm guest set 100 replicate=null");
     assertThat(pivm("plan")).contains("in sync");
   }
+
+  @Test
+  void leavingHaNamesTheRulesThatAreLost() throws IOException {
+    declare(
+        "ha-rules",
+        "{'id': 'pin', 'type': 'node-affinity', 'resources': 'vm:102', 'nodes': 'pve-2'}");
+    applied(here().confirmed("apply", "--yes"));
+    declare("ha-rules", "");
+    guests(vm(102, "'ha': null"));
+    assertThat(pivm("apply", "--yes"))
+        .contains("out of the HA rule pin, which is then deleted", "--confirm");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(pivm("undo", "--yes")).contains("Can't be undone", "any HA rules");
+  }
 }

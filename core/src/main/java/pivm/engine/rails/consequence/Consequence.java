@@ -38,7 +38,8 @@ public record Consequence(
     NODE_FAILURE,
     WAY_BACK,
     /** Whether HA moves the guest although no node fails. */
-    HA_MOVE;
+    HA_MOVE,
+    HA_RULES;
 
     /** Returns the word in JSON. */
     public String word() {

@@ -177,6 +177,7 @@ public final class Consequences {
     DiskChanges.compare(guest);
     ReplicaChanges.compare(guest);
     HostingChanges.start(guest);
+    HostingChanges.leftHa(guest);
     if (!maintenance || !guest.sameHaRules()) {
       HostingChanges.movedByHa(guest);
     }

@@ -5,6 +5,7 @@ import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.outage.StartNeeds;
@@ -96,6 +97,32 @@ final class HostingChanges {
           finding,
           Approval.of(action).about(target.isEmpty() ? "no-node" : "moved"));
     }
+  }
+
+  /**
+   * Proxmox takes a guest that leaves HA out of its rules, and deletes a rule that is then empty.
+   */
+  static void leftHa(GuestComparison guest) {
+    ObservedGuest was = guest.was();
+    if (was == null || was.ha() == null || guest.will().ha() != null) {
+      return;
+    }
+    String service = OperationCalls.serviceId(was.type(), was.vmid());
+    guest
+        .before()
+        .inventory()
+        .cluster()
+        .haRules()
+        .forEach((id, rule) -> {
+          if (rule.services().contains(service)) {
+            boolean kept = guest.after().inventory().cluster().haRules().containsKey(id);
+            String named = "the HA rule " + id + (kept ? "" : ", which is then deleted");
+            guest.worse(
+                Topic.HA_RULES,
+                "no longer in " + named,
+                Approval.of("take {} out of " + named).about("left", id, kept));
+          }
+        });
   }
 
   private static boolean isKeptStopped(ObservedGuest guest) {

@@ -116,6 +116,11 @@ record FormerGuest(
       HaResource is = ha == null ? new HaResource("none", null, null, null) : ha;
       boolean state = field.path().equals("ha.state");
       if (state && isRestorable(field, ha == null ? null : is.state())) {
+        if (ha == null) {
+          stays(
+              "any HA rules and further HA settings that it had aren't restored",
+              "declare them in its entry again, with ha.state " + from);
+        }
         ha =
             from == null
                 ? null
