@@ -37,15 +37,7 @@ class BrokenGuestTest {
   @BeforeEach
   void start() throws IOException {
     simulation = Simulation.start(Simulation.Options.standard().withSpeed(300));
-    pivm =
-        InProcess.in(folder)
-            .with(
-                InProcess.over(
-                    simulation,
-                    "PIVM_ACTOR",
-                    "human",
-                    "PIVM_SETUP_STATE_DIR",
-                    folder.resolve("state").toString()));
+    pivm = InProcess.asPerson(folder, simulation);
     simulation
         .cluster()
         .change(cluster -> {

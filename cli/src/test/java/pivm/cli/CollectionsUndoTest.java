@@ -38,15 +38,7 @@ class CollectionsUndoTest {
     simulation =
         Simulation.start(Simulation.Options.standard().withNodes(1).withGuests(2).withSpeed(500));
     SafeFile.write(folder.resolve(ResourceKinds.GUESTS.path()), "[]");
-    pivm =
-        InProcess.in(folder)
-            .with(
-                InProcess.over(
-                    simulation,
-                    "PIVM_ACTOR",
-                    "human",
-                    "PIVM_SETUP_STATE_DIR",
-                    folder.resolve("state").toString()));
+    pivm = InProcess.asPerson(folder, simulation);
     declare("storages", NAS);
     declare("backup-jobs", JOB);
   }

@@ -31,15 +31,7 @@ class DirectCommandsTest {
   @BeforeEach
   void start() throws IOException {
     simulation = Simulation.start(Simulation.Options.standard().withGuests(4).withSpeed(200));
-    pivm =
-        InProcess.in(folder)
-            .with(
-                InProcess.over(
-                    simulation,
-                    "PIVM_ACTOR",
-                    "human",
-                    "PIVM_SETUP_STATE_DIR",
-                    folder.resolve("state").toString()));
+    pivm = InProcess.asPerson(folder, simulation);
     done("import");
     for (String vmid : List.of("102", "103")) {
       done("guest", "set", vmid, "ha.state=started", "state=running");

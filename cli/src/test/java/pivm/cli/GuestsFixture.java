@@ -30,15 +30,7 @@ abstract class GuestsFixture {
   @BeforeEach
   void start() throws IOException {
     simulation = Simulation.start(Simulation.Options.standard().withSpeed(200));
-    pivm =
-        InProcess.in(folder)
-            .with(
-                InProcess.over(
-                    simulation,
-                    "PIVM_ACTOR",
-                    "human",
-                    "PIVM_SETUP_STATE_DIR",
-                    folder.resolve("state").toString()));
+    pivm = InProcess.asPerson(folder, simulation);
   }
 
   @AfterEach

@@ -122,4 +122,16 @@ record InProcess(Path directory, Map<String, String> environment, Terminal termi
     return new Result(
         exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
   }
+
+  /** A person with the simulator's token, whose stored data is in the same folder. */
+  static InProcess asPerson(Path folder, Simulation simulation) {
+    return in(folder)
+        .with(
+            over(
+                simulation,
+                "PIVM_ACTOR",
+                "human",
+                "PIVM_SETUP_STATE_DIR",
+                folder.resolve("state").toString()));
+  }
 }

@@ -35,15 +35,7 @@ class NodeMaintenanceCommandTest {
           guest.config().put("hostpci0", "0000:01:00.0");
           all.node(guest.node()).hardware().provide(guest.config().values());
         });
-    pivm =
-        InProcess.in(folder)
-            .with(
-                InProcess.over(
-                    simulation,
-                    "PIVM_ACTOR",
-                    "human",
-                    "PIVM_SETUP_STATE_DIR",
-                    folder.resolve("state").toString()));
+    pivm = InProcess.asPerson(folder, simulation);
     declare("");
   }
 

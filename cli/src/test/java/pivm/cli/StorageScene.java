@@ -38,15 +38,7 @@ abstract class StorageScene {
         "/files",
         "content",
         "images,rootdir,backup,iso");
-    pivm =
-        InProcess.in(folder)
-            .with(
-                InProcess.over(
-                    simulation,
-                    "PIVM_ACTOR",
-                    "human",
-                    "PIVM_SETUP_STATE_DIR",
-                    folder.resolve("state").toString()));
+    pivm = InProcess.asPerson(folder, simulation);
     manifest = folder.resolve("compute/guest/proxmox_dsc_state.json");
     Files.createDirectories(manifest.resolveSibling(""));
     declare("");

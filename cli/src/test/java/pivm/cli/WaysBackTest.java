@@ -61,15 +61,8 @@ class WaysBackTest {
             rootfs: tank:subvol-300-disk-0,size=8G
             """,
             true);
-    var variables =
-        new HashMap<>(
-            InProcess.over(
-                simulation,
-                "PIVM_ACTOR",
-                "human",
-                "PIVM_SETUP_STATE_DIR",
-                folder.resolve("state").toString()));
-    token = InProcess.in(folder).with(Map.copyOf(variables));
+    token = InProcess.asPerson(folder, simulation);
+    var variables = new HashMap<>(token.environment());
     variables.put("PIVM_SIMULATOR", String.valueOf(simulation.offerRoot(folder.resolve("sim"))));
     root = InProcess.in(folder).with(variables);
   }

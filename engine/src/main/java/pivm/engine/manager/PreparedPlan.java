@@ -141,13 +141,12 @@ public record PreparedPlan(
   private List<EntryEdit> editsWithout(Collection<String> steps) {
     List<EntryEdit> kept = new ArrayList<>(edits);
     for (Address left : objectsLeft(steps)) {
-      for (ClusterCollection row : ClusterCollections.ALL) {
-        if (row.asSubject(left.id()).address().equals(left)) {
-          kept.removeIf(edit -> {
-            DesiredGuest guest = planned.desired().guest(edit.vmid());
-            return guest != null && row.rules().follows(edit, guest, left.id());
-          });
-        }
+      ClusterCollection row = ClusterCollections.find(left.kind());
+      if (row != null) {
+        kept.removeIf(edit -> {
+          DesiredGuest guest = planned.desired().guest(edit.vmid());
+          return guest != null && row.rules().follows(edit, guest, left.id());
+        });
       }
     }
     return kept;

@@ -193,12 +193,13 @@ public final class AffinityMembers implements GuestMembership {
         rules.put(entry.id(), HaRule.of(type, entry::value).withServices(members));
       }
     }
-    HaConflicts.between(rules)
-        .forEach((id, conflict) ->
-            found.add(
-                error(
-                    Objects.requireNonNull(declared.objects().get(id)),
-                    conflict + shared(id, rules, guests, declared))));
+    var conflicts = HaConflicts.between(rules);
+    rules.keySet().retainAll(conflicts.keySet());
+    conflicts.forEach((id, conflict) ->
+        found.add(
+            error(
+                Objects.requireNonNull(declared.objects().get(id)),
+                conflict + shared(id, rules, guests, declared))));
     return found;
   }
 
@@ -218,11 +219,13 @@ public final class AffinityMembers implements GuestMembership {
 
   /** Names the guests that a rule shares with conflicting rules, and the entries that say so. */
   private static String shared(
-      String id, SortedMap<String, HaRule> rules, DesiredState guests, DesiredObjects declared) {
+      String id,
+      SortedMap<String, HaRule> conflicting,
+      DesiredState guests,
+      DesiredObjects declared) {
     var text = new StringBuilder();
-    var conflicting = new TreeMap<>(rules);
-    conflicting.keySet().retainAll(HaConflicts.between(rules).keySet());
-    for (String service : Objects.requireNonNull(rules.get(id)).services()) {
+
+    for (String service : Objects.requireNonNull(conflicting.get(id)).services()) {
       List<String> sources =
           conflicting.entrySet().stream()
               .filter(rule -> rule.getValue().services().contains(service))

@@ -73,8 +73,9 @@ record PackageSources(Json.Obj answer) {
     List<Entry> others = entries();
     for (Json.Obj standard : answer.get("standard-repos").objects()) {
       String handle = standard.text("handle", "");
-      boolean configured = !standard.get("status").isNull();
-      objects.put(handle, object(standard.flag("status")).put(CONFIGURED, configured).build());
+
+      objects.put(
+          handle, object(standard.flag("status")).put(CONFIGURED, isConfigured(handle)).build());
       List<Entry> own = entries(handle);
       if (own.size() == 1) {
         others.removeAll(own);
