@@ -208,10 +208,9 @@ public record PreparedPlan(
     }
   }
 
-  /** True if an edit changes which HA rules or backup job an entry names. */
+  /** True if an edit changes an entry's HA rules, backup job or replication. */
   public static boolean followsObject(EntryEdit edit) {
     return ClusterCollections.ALL.stream()
-        .map(row -> row.rules().membership())
-        .anyMatch(one -> one != null && one.path().equals(edit.path()));
+        .anyMatch(row -> row.rules().guestFields().contains(edit.path()));
   }
 }

@@ -273,4 +273,10 @@ public interface CollectionRules {
         && edit.path().equals(membership.path())
         && membership.changedBy(guest, edit).contains(id);
   }
+
+  /** Returns the paths of the fields in a guest's entry that name or declare the objects. */
+  default List<List<String>> guestFields() {
+    GuestMembership membership = membership();
+    return membership == null ? List.of() : List.of(membership.path());
+  }
 }

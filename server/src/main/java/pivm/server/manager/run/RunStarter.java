@@ -190,7 +190,7 @@ public final class RunStarter {
         outcome.run() == null ? List.of() : outcome.prepared().edits(outcome.run());
     SortedSet<Integer> guests =
         outcome.wellDone(new TreeSet<>(edits.stream().map(EntryEdit::vmid).toList()));
-    // A guest that only changes its HA rule or backup job has no step of its own.
+    // A guest that only changes its HA rule or its jobs has no step of its own.
     Set<Integer> stepped = PreparedPlan.guests(outcome.prepared().planned());
     edits.stream()
         .filter(edit -> PreparedPlan.followsObject(edit) && !stepped.contains(edit.vmid()))

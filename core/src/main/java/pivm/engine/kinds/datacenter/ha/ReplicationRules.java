@@ -74,8 +74,12 @@ final class ReplicationRules implements CollectionRules {
 
   @Override
   public boolean follows(EntryEdit edit, DesiredGuest guest, String id) {
-    return id.startsWith(guest.vmid() + "-")
-        && List.of(ReplicationUndo.NODES, ReplicationUndo.SCHEDULE).contains(edit.path());
+    return id.startsWith(guest.vmid() + "-") && guestFields().contains(edit.path());
+  }
+
+  @Override
+  public List<List<String>> guestFields() {
+    return List.of(ReplicationUndo.NODES, ReplicationUndo.SCHEDULE);
   }
 
   @Override
