@@ -87,7 +87,7 @@ final class PlanData {
     Json.Builder form =
         Json.object().put("field", field.path()).put("effect", field.effect().word());
     if (!ToolPlanText.isText(field.path())) {
-      form.putIfPresent("from", shown(field.from())).putIfPresent("to", shown(field.to()));
+      form.putIfPresent("from", shown(field.shownFrom())).putIfPresent("to", shown(field.to()));
     }
     return form.build();
   }

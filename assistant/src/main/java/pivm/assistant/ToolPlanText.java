@@ -386,7 +386,7 @@ final class ToolPlanText {
       return "restarts";
     }
     String to = value(field, field.to());
-    String from = field.from();
+    String from = field.shownFrom();
     return field.path()
         + " "
         + (from == null ? to : value(field, from) + between + to)

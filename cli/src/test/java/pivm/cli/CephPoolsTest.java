@@ -136,4 +136,11 @@ class CephPoolsTest extends CollectionsFixture {
     applied(here().confirmed("undo", "--yes"));
     assertThat(pool("vms")).containsAllEntriesOf(before);
   }
+
+  @Test
+  void aNewPoolThatCanSpareNoCopyNeedsApproval() throws IOException {
+    install();
+    declare("ceph-pools", "{'id': 'vms', 'size': 2}");
+    assertThat(pivm("apply", "--yes")).contains("whenever one copy is offline", "--confirm");
+  }
 }

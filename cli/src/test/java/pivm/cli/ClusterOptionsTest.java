@@ -272,4 +272,13 @@ class ClusterOptionsTest extends CollectionsFixture {
     declare("notification-targets", target.formatted(null, "{'secret': 'env:UNSET'}"));
     applied(here().confirmed("apply", "--yes"));
   }
+
+  @Test
+  void aPlanShowsThePartsThatALongValueLoses() throws IOException {
+    String kept = "clone=100000,default=100000,migration=100000";
+    declare("datacenter-options", "{'bwlimit': '" + kept + ",move=5,restore=7'}");
+    applied(here().confirmed("apply", "--yes"));
+    declare("datacenter-options", "{'bwlimit': '" + kept + ",move=6'}");
+    assertThat(pivm("plan")).contains("bwlimit …,move=5,restore=7 → …,move=6");
+  }
 }

@@ -288,7 +288,7 @@ class NodeSettingsTest extends CollectionsFixture {
         .change(all ->
             all.node("pve-1")
                 .packageSources()
-                .write(file, "http://download.proxmox.com/debian/pve", component));
+                .write(file, "http://download.proxmox.com/debian/pve", "trixie", component));
   }
 
   @Test
@@ -322,8 +322,44 @@ class NodeSettingsTest extends CollectionsFixture {
         .change(all ->
             all.node("pve-1")
                 .packageSources()
-                .write("own.sources", "http://mirror.example.org/pve", "pve-no-subscription"));
+                .write(
+                    "own.sources",
+                    "http://mirror.example.org/pve",
+                    "trixie",
+                    "pve-no-subscription"));
     declare("package-sources", "{'id': 'pve-1/enterprise', 'enabled': false}");
     applied(here().run("apply", "--yes"));
+  }
+
+  @Test
+  void aSourceForAnotherReleaseIsNamedUntilItIsDisabled() throws IOException {
+    simulation
+        .cluster()
+        .change(all ->
+            all.node("pve-1")
+                .packageSources()
+                .write("old.sources", "http://mirror.example.org/debian", "bookworm", "main"));
+    String free = "{'id': 'pve-1/no-subscription', 'enabled': true}";
+    declare("package-sources", free);
+    assertThat(pivm("plan"))
+        .contains("pve-1/old.sources:0", "old suite 'bookworm'", "can only disable");
+    assertThat(pivm("package-source", "list")).contains("bookworm");
+    declare("package-sources", free + ", {'id': 'pve-1/old.sources:0', 'enabled': false}");
+    assertThat(pivm("plan")).doesNotContain("old suite");
+  }
+
+  @Test
+  void plansNameTheSideEffectsOnANodesFiles() throws IOException {
+    declare("node-dns", "{'id': 'pve-1', 'dns1': '10.9.0.1'}");
+    assertThat(pivm("plan")).contains("Proxmox drops the others");
+    addToHosts("pve-1", "10.9.0.5 nas\nfd00::5 nas\n");
+    String second = "{'id': 'pve-1/10.9.0.6', 'names': ['nas']}";
+    declare("hosts-entries", second);
+    assertThat(pivm("plan")).contains("nas also stands for 10.9.0.5").doesNotContain("fd00");
+    declare("hosts-entries", second + ", {'id': 'pve-1/10.9.0.5', 'state': 'absent'}");
+    assertThat(pivm("plan")).doesNotContain("also stands");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(pivm("plan")).contains("1 hosts entry is in sync", "1 hosts entry is absent");
+    assertThat(pivm("undo", "--dry-run")).contains("at the end of /etc/hosts");
   }
 }

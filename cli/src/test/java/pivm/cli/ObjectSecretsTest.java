@@ -230,4 +230,54 @@ class ObjectSecretsTest extends CollectionsFixture {
         "{'id': 'far', 'type': 'pbs', 'server': 'a', 'datastore': 'b', 'encryption-key': {'secret': 'file:secret'}}");
     assertThat(pivm("plan")).contains("a copy of /etc/pve/priv/storage/far.enc");
   }
+
+  /** Runs the commands that an undo advises, with the file "secret". */
+  private void followAdvice() {
+    InProcess.Result undo = here().run("undo", "--yes");
+    assertThat(undo.exit()).as(undo.toString()).isEqualTo(ExitCode.BLOCKED);
+    assertThat(undo.out()).contains("Nothing in the cluster can be reverted");
+    String command = undo.out().replaceFirst("(?s).*run: pivm (.*) && pivm apply storages.*", "$1");
+    assertThat(pivm(command.replace("PATH", "secret").split(" ", -1))).contains("Edited");
+    applied(here().run("apply", "storages", "--yes"));
+  }
+
+  @Test
+  void theCommandsThatAnUndoAdvisesRestoreALogin() throws IOException {
+    share("'secret': 'env:NAS'");
+    applied(here().run("apply", "--yes"));
+    pivm("storage", "set", "smb", "username=other");
+    assertThat(pivm("plan")).contains("password (hidden) →");
+    applied(here().run("apply", "--yes"));
+    secret("earlier");
+    followAdvice();
+    assertThat(manifest("storages")).doesNotContain("other");
+
+    declare("storages", "{'id': 'smb', 'state': 'absent'}");
+    applied(here().confirmed("apply", "--yes"));
+    followAdvice();
+    assertThat(password()).isEqualTo("earlier");
+  }
+
+  @Test
+  void aFieldIsRevertedIfItsSecretIsKnownToBeTheSame() throws IOException {
+    for (String host : List.of("first", "second")) {
+      declare(
+          "datacenter-options",
+          "{'http_proxy': 'http://"
+              + host
+              + ".invalid', 'http_proxy_login': {'secret': 'env:NAS'}}");
+      applied(here().confirmed("apply", "--yes"));
+    }
+    applied(here().confirmed("undo", "--yes"));
+    String proxy = simulation.cluster().with(all -> all.options().getOrDefault("http_proxy", ""));
+    assertThat(proxy).isEqualTo("http://hunter2@first.invalid");
+  }
+
+  @Test
+  void aPlanWarnsOfAMissingSecretOnlyIfItWouldSendIt() throws IOException {
+    share("'secret': 'env:OTHER'");
+    assertThat(pivm("plan")).containsOnlyOnce("no environment variable OTHER");
+    applied(with("OTHER", "x").run("apply", "--yes"));
+    assertThat(pivm("plan")).doesNotContain("OTHER");
+  }
 }

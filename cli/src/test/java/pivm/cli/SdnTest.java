@@ -94,7 +94,10 @@ class SdnTest extends CollectionsFixture {
   void aVnetThatFailsOnANodeIsRevertedAndGetsNoGuests() throws IOException {
     sdn(LAN.replace("vmbr0", "vmbr9"), SHOP, "");
     connect("shop");
-    assertThat(pivm("apply", "--yes")).contains("missing vmbr9", "SDN was reverted");
+    assertThat(pivm("apply", "--yes"))
+        .contains(
+            "missing vmbr9", "SDN was reverted", "pve-1: zone lan : vnet shop : can't find bridge")
+        .doesNotContain("TASK OK");
     assertThat(vnets()).isEmpty();
     sdn(LAN, SHOP, "");
     assertThat(pivm("plan")).contains("bridge=shop");

@@ -37,10 +37,16 @@ public final class ProxmoxErrors {
       // may have been sent.
       case 595 -> new ProxmoxException.NodeUnreachable(call, unreachable(call, words), false);
       case 596, 597, 598, 599 ->
-          new ProxmoxException.NodeUnreachable(call, unreachable(call, words), !call.isRead());
+          new ProxmoxException.NodeUnreachable(
+              call, unreachable(call, words), !call.isRead() && !isUnknownCertificate(words));
       case 403 -> forbidden(call, words);
       default -> byWords(call, status, withErrors(words, stripped(errors)));
     };
+  }
+
+  /** True if a node didn't pass a call on, because it doesn't know the other node's certificate. */
+  public static boolean isUnknownCertificate(String message) {
+    return message.contains("certificate verify failed");
   }
 
   private static ProxmoxException forbidden(ApiCall call, String words) {

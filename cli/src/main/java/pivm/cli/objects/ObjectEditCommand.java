@@ -16,7 +16,6 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.SecretField;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.FoundImage;
@@ -103,8 +102,7 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
     for (String field : asked.set().stream().filter(this::isSecret).toList()) {
       String[] word = field.split("=", 2);
       if (word[1].isEmpty() || word[1].equals("null")) {
-        String removal =
-            ClusterCollections.get(kind.word()).secret(word[0]).removal(SecretField.of(word[0]));
+        String removal = ClusterCollections.get(kind.word()).secret(word[0]).removal(word[0]);
         throw new PivmException(
             ExitCode.FAILED,
             List.of(

@@ -460,6 +460,9 @@ public final class ApplyFlow implements ApplyClient {
               + (request.isPartial()
                   ? "these changes are in effect."
                   : report.reported().isEmpty() ? "no differences." : report.status()));
+      if (!outcome().prepared().remains().isEmpty()) {
+        print("What can't be undone is listed above.");
+      }
       return ExitCode.DONE;
     }
     if (report.isEmpty()) {

@@ -99,6 +99,8 @@ public final class PlanPrinter {
         && !call.output().json()
         && report(prepared.planned()).isEmpty()) {
       call.output().line("No backup can be rehearsed.");
+    } else if (prepared.revertsNothing() && !call.output().json()) {
+      call.output().line("Nothing in the cluster can be reverted.");
     } else {
       show(call, prepared.planned());
     }

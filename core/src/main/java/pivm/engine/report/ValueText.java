@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.plan.Change;
@@ -12,10 +14,12 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.rails.Preflight;
+import pivm.proxmox.config.CachedPatterns;
 
 /** Summarizes the values of a change: {@code memory 1 → 1.5 GiB, cores 2 → 4}. */
 public final class ValueText {
   private static final int LONGEST = 48;
+  private static final int LONGEST_VALUE = 400;
   private static final List<String> OF_NEW = List.of("memory", "cores");
 
   /**
@@ -30,7 +34,10 @@ public final class ValueText {
     for (FieldChange field : inOrder(change)) {
       if (isShown(change, field)) {
         String text = words(change, field);
-        words.add(isOfCluster(change) && text.length() > LONGEST ? text : LineWrapper.tied(text));
+        words.add(
+            isAlwaysShown(change, field) && text.length() > LONGEST
+                ? text
+                : LineWrapper.tied(text));
       }
     }
     return String.join(", ", words);
@@ -88,7 +95,9 @@ public final class ValueText {
     String from = field.from() == null ? null : PrintableText.line(field.from());
     String to = field.to() == null ? null : PrintableText.line(field.to());
     if (change.action() == ChangeAction.CREATE && to != null) {
-      return created(field, to);
+      return isOfCluster(change) && to.length() > LONGEST
+          ? field.path() + " " + cut(to)
+          : created(field, to);
     }
     if (field.effect() == ChangeEffect.REPORTED) {
       return field.path()
@@ -108,9 +117,47 @@ public final class ValueText {
       return "to " + to;
     }
     String words = inFull(field);
-    return words.length() <= (field.isLongText() || isOfCluster(change) ? 2 * LONGEST : LONGEST)
-        ? words
-        : field.path() + (to == null ? " removed" : " changes");
+    if (words.length() <= (field.isLongText() || isOfCluster(change) ? 2 * LONGEST : LONGEST)) {
+      return words;
+    }
+    if (!isAlwaysShown(change, field) || (to == null && !isOfCluster(change))) {
+      return field.path() + (to == null ? " removed" : " changes");
+    }
+    return field.path()
+        + " "
+        + differences(
+            Objects.requireNonNullElse(from == null ? field.shownFrom() : from, "none"),
+            Objects.requireNonNullElse(to, "none"));
+  }
+
+  /** True for the fields of the cluster's objects, and for a guest's devices. */
+  private static boolean isAlwaysShown(Change change, FieldChange field) {
+    return isOfCluster(change) || CachedPatterns.matches("[a-z]+\\d+", field.path());
+  }
+
+  /** Shows two long values without the items or parts that they share. */
+  private static String differences(String from, String to) {
+    String both = from + to;
+    String separator = both.contains(" | ") ? " | " : ",";
+    List<String> before = List.of(from.split(Pattern.quote(separator), -1));
+    List<String> after = List.of(to.split(Pattern.quote(separator), -1));
+    return Set.copyOf(before).equals(Set.copyOf(after))
+        ? cut(from) + " → " + cut(to)
+        : without(before, after, separator) + " → " + without(after, before, separator);
+  }
+
+  private static String without(List<String> items, List<String> others, String separator) {
+    List<String> own = new ArrayList<>(items);
+    if (own.removeAll(others)) {
+      own.addFirst("…");
+    }
+    return cut(String.join(separator, own));
+  }
+
+  private static String cut(String value) {
+    return value.codePointCount(0, value.length()) <= LONGEST_VALUE
+        ? value
+        : value.substring(0, value.offsetByCodePoints(0, LONGEST_VALUE)) + "…";
   }
 
   private static String created(FieldChange field, String to) {

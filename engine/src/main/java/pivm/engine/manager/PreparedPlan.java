@@ -213,4 +213,9 @@ public record PreparedPlan(
     return ClusterCollections.ALL.stream()
         .anyMatch(row -> row.rules().guestFields().contains(edit.path()));
   }
+
+  /** True for an undo that has changes to revert, but can't revert any of them in the cluster. */
+  public boolean revertsNothing() {
+    return !remains.isEmpty() && planned.plan().isEmpty();
+  }
 }

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.guest.restore.BackupPlanner;
 import pivm.engine.kinds.guest.restore.CopyPlanner;
@@ -39,6 +40,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.Plan;
@@ -46,6 +48,7 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.AttachmentReader;
@@ -54,6 +57,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.run.history.RunChanges;
 import pivm.engine.workers.collection.CollectionReading;
 import pivm.engine.workers.collection.CollectionsUndo;
+import pivm.engine.workers.collection.SecretComparison;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 
@@ -242,6 +246,7 @@ record RecoveryRequests(
               }
               return objects.get().plan();
             });
+    warnOfSecrets(planned.plan());
     UndoPlanner.Result result = undone.get();
     List<UndoRemainder> remains = new ArrayList<>(result.remains());
     remains.addAll(objects.get().remains());
@@ -258,6 +263,18 @@ record RecoveryRequests(
             Stream.concat(result.edits().stream(), objects.get().memberEdits().stream()).toList()),
         objects.get().edits(),
         PlanRenewal.none());
+  }
+
+  private void warnOfSecrets(Plan plan) {
+    for (Step step : plan.steps()) {
+      if (step.operation() instanceof ObjectOperation write) {
+        new SecretComparison(
+                ClusterCollections.get(write.kind().word()),
+                parts.context().services().secrets(),
+                workspace::remark)
+            .warnOfUnusable(write.id(), write.values());
+      }
+    }
   }
 
   private PlanningResult directly(

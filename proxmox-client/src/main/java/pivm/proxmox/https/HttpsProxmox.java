@@ -31,6 +31,7 @@ public final class HttpsProxmox implements Proxmox {
   private final NodeRoute route;
   private final Semaphore permits;
   private final ApiSession session;
+  private final NewCertificates certificates = new NewCertificates();
   private volatile boolean answers;
 
   public HttpsProxmox(HttpsSettings settings) {
@@ -110,13 +111,19 @@ public final class HttpsProxmox implements Proxmox {
       try {
         Response response = exchange(tries.node, call, tries.deadline);
         answers = true;
+        certificates.answered(call);
         return response;
       } catch (CallFailure failed) {
         answers = false;
         tries.next(failed);
       } catch (ProxmoxException.NodeUnreachable | ProxmoxException.Unreachable passing) {
-        // Proxmox's own proxy occasionally loses an answer; reads are simply repeated.
-        tries.next(passing);
+        if (certificates.isAwaited(call, passing, settings.time().now())) {
+          pause(call, NewCertificates.PAUSE);
+          tries = new Attempts(call);
+        } else {
+          // Proxmox's own proxy occasionally loses an answer; reads are simply repeated.
+          tries.next(passing);
+        }
       }
     }
   }

@@ -151,4 +151,22 @@ class HttpsFaultsTest {
       }
     }
   }
+
+  @Test
+  void aNodesNewCertificateIsAwaitedButALastingFaultOnlyOnce() {
+    var refusals = new AtomicInteger(5);
+    try (var server =
+            new ScriptedServer(_ ->
+                refusals.getAndDecrement() > 0
+                    ? ScriptedServer.json(596, "SSL routines::certificate verify failed", "")
+                    : ScriptedServer.data("7"));
+        var proxmox = new HttpsProxmox(server.settings().withTime(new Patient()))) {
+      assertThat(proxmox.call(WRITE).asText()).isEqualTo("7");
+      refusals.set(100);
+      assertThatThrownBy(() -> proxmox.call(READ)).hasMessageContaining("certificate");
+      int left = refusals.get();
+      assertThatThrownBy(() -> proxmox.call(READ)).hasMessageContaining("certificate");
+      assertThat(refusals).hasValue(left - 3);
+    }
+  }
 }

@@ -122,8 +122,8 @@ public final class PackageSources {
   }
 
   /** Adds an entry to a file, as an editor would. */
-  public void write(String file, String uri, String components) {
-    add(file, source(uri, SUITE, components, "proxmox"));
+  public void write(String file, String uri, String suite, String components) {
+    add(file, source(uri, suite, components, "proxmox"));
   }
 
   private void put(Standard one) {
@@ -142,6 +142,15 @@ public final class PackageSources {
               .put("repositories", List.copyOf(sources))
               .put("digest", bytes(Digests.sha256(sources.toString()))));
       for (int i = 0; i < sources.size(); i++) {
+        if (List.of("bookworm").equals(sources.get(i).get("Suites"))) {
+          origins.add(
+              new Doc()
+                  .put("path", path)
+                  .put("index", i)
+                  .put("property", "Suites")
+                  .put("kind", "warning")
+                  .put("message", "old suite 'bookworm' configured!"));
+        }
         boolean debian = !String.valueOf(sources.get(i).get("URIs")).contains("proxmox.com/");
         origins.add(
             new Doc()

@@ -44,7 +44,7 @@ public final class ClusterCollection {
   private String list;
   private String keys = "[A-Za-z0-9][A-Za-z0-9._:+-]*";
   private String keysInWords = "a name made up of letters, digits, dots and dashes";
-  private String newIdsInWords = "a letter followed by letters, digits or dashes";
+  private String newIdsInWords = "2 or more letters, digits or dashes, a letter first";
   private String example = "ID FIELD=VALUE";
   private String newIds = "[A-Za-z][A-Za-z0-9_-]+";
   private RequiredPrivileges toSee;
@@ -209,14 +209,10 @@ public final class ClusterCollection {
    * Sets the pattern for the ids of new objects. Existing ids don't have to match the pattern,
    * because they may predate Proxmox's naming rule.
    */
-  public ClusterCollection newIds(String pattern) {
-    newIds = pattern;
-    return this;
-  }
-
   public ClusterCollection newIds(String pattern, String inWords) {
     newIdsInWords = inWords;
-    return newIds(pattern);
+    newIds = pattern;
+    return this;
   }
 
   /**

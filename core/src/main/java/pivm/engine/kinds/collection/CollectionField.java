@@ -436,7 +436,9 @@ public record CollectionField(
       case SECRET -> secret.worded(value);
       case PROSE -> value.replace("\n", "\\n");
       case WHOLE, TEXT, SET, LINES, PARTS ->
-          value.replace("\n", knownParts.isEmpty() ? "," : " | ");
+          value.replace(
+              "\n",
+              knownParts.isEmpty() && !value.contains(",") ? "," : CollectionEditor.NEXT_LINE);
     };
   }
 }

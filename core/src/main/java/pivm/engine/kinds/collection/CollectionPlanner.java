@@ -108,6 +108,11 @@ public final class CollectionPlanner implements KindPlanner {
   }
 
   @Override
+  public int declaresAbsent(DesiredState desired) {
+    return (int) declared.objects().values().stream().filter(DesiredObject::absent).count();
+  }
+
+  @Override
   public SortedSet<Integer> managed(DesiredState desired) {
     return new TreeSet<>();
   }
@@ -149,6 +154,18 @@ public final class CollectionPlanner implements KindPlanner {
                 one.action() == ChangeAction.CHANGE
                     && !ObjectReview.of(row, one, facts).risks().isEmpty()));
     return all;
+  }
+
+  /** Returns the differences that may send secrets. */
+  public List<ObjectDifference> sendingSecrets() {
+    if (row.secrets.isEmpty()) {
+      return List.of();
+    }
+    ObjectFacts facts = new ObjectFacts(row, reader, reader.inventory(), List.of()).having(seen);
+    return wanted(facts).values().stream()
+        .filter(one -> !isMet(one))
+        .flatMap(one -> Stream.ofNullable(difference(one, facts)))
+        .toList();
   }
 
   private boolean isMet(DesiredObject entry) {
@@ -285,7 +302,7 @@ public final class CollectionPlanner implements KindPlanner {
   /** Plans the collection, taking the steps of other kinds into account. */
   public Fragment among(Inventory inventory, List<Step> others) {
     ObjectFacts now = new ObjectFacts(row, reader, inventory, others).having(seen);
-    List<Change> changes = new ArrayList<>();
+    List<ObjectDifference> planned = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
     ObjectFacts then = new ObjectFacts(row, reader, inventory, others).having(seen);
     SortedMap<String, DesiredObject> wanted = wanted(now);
@@ -315,12 +332,13 @@ public final class CollectionPlanner implements KindPlanner {
             .forEach(earlier -> review.after().add(earlier.id()));
       }
       steps.add(step(difference, review, then));
-      changes.add(change(difference, changes.isEmpty() ? commitNotes(now) : List.of()));
+      planned.add(difference);
       then.assume(difference);
       if (row.rules().waitsForRoom()) {
         blocked.keySet().stream().filter(one -> !waiting.contains(one)).forEach(waiting::add);
       }
     }
+    List<Change> changes = changes(planned, then);
     List<Obstacle> obstacles = new ArrayList<>(blocked.values());
     if (!fields.hasAll(kind())) {
       addManualChanges(changes, now);
@@ -474,6 +492,16 @@ public final class CollectionPlanner implements KindPlanner {
         : List.of();
   }
 
+  private List<Change> changes(List<ObjectDifference> planned, ObjectFacts then) {
+    List<Change> changes = new ArrayList<>();
+    for (ObjectDifference difference : planned) {
+      List<String> notes = new ArrayList<>(row.rules().warnings(difference, then));
+      notes.addAll(changes.isEmpty() ? commitNotes(then) : List.of());
+      changes.add(change(difference, notes));
+    }
+    return changes;
+  }
+
   private Change change(ObjectDifference difference, List<String> notes) {
     List<FieldChange> fields = new ArrayList<>();
     for (CollectionField field : row.fields().values()) {
@@ -498,10 +526,8 @@ public final class CollectionPlanner implements KindPlanner {
       if (setting instanceof Setting.Secret(SecretReference reference)
           && difference.action() == ChangeAction.CHANGE
           && field.secret().shows() == SecretForm.Shown.NOTHING
-          && field.secret().isRecorded(reference)) {
-        fields.add(
-            new FieldChange(
-                field.name(), "(hidden)", "(" + reference.shown() + ")", ChangeEffect.NONE, ""));
+          && row.secret(field.name()).isUsedWith(difference.before())) {
+        fields.add(FieldChange.ofHidden(field.name(), "(" + reference.shown() + ")"));
       } else if (setting != null
           && !setting.equals(Setting.of(difference.before().getOrDefault(field.name(), "")))) {
         String to =

@@ -168,6 +168,15 @@ public interface CollectionRules {
     return List.of();
   }
 
+  /**
+   * Returns the side effects and likely mistakes of a change that need no approval.
+   *
+   * @param then the objects after all changes of the plan
+   */
+  default List<String> warnings(ObjectDifference change, ObjectFacts then) {
+    return List.of();
+  }
+
   /** True if a guest's entry declares the whole object, so that it must not have its own entry. */
   default boolean isDeclaredByGuest(String id, DesiredState guests) {
     return false;
@@ -248,7 +257,7 @@ public interface CollectionRules {
     return id;
   }
 
-  /** Returns the effects of a run's change that stay when its fields are reverted. */
+  /** Returns the effects of a run's change or removal that stay when the fields are restored. */
   default List<UndoRemainder> lasting(ObjectRunChanges done) {
     return List.of();
   }

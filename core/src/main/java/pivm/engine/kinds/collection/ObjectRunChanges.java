@@ -3,14 +3,17 @@ package pivm.engine.kinds.collection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.UndoRemainder;
 
 /**
  * The changes that a run made to an object of a collection.
@@ -59,7 +62,7 @@ public record ObjectRunChanges(ClusterCollection row, String id, List<FieldChang
     return fields.stream().anyMatch(one -> one.path().equals(ID) && one.from() == null);
   }
 
-  boolean removed() {
+  public boolean removed() {
     return fields.stream().anyMatch(one -> one.path().equals(ID) && one.to() == null);
   }
 
@@ -72,10 +75,26 @@ public record ObjectRunChanges(ClusterCollection row, String id, List<FieldChang
 
   /** Returns the names of the secrets that were set, replaced or removed. */
   List<String> secrets() {
-    List<String> names = fields.stream().map(FieldChange::path).filter(row::isSecret).toList();
-    // A field with named secrets changes along with them.
-    return names.stream()
-        .filter(name -> names.stream().noneMatch(one -> one.startsWith(name + ".")))
+    return fields.stream()
+        .filter(one -> row.isSecret(one.path()))
+        .flatMap(this::secrets)
+        .distinct()
         .toList();
+  }
+
+  /** A field with named secrets lists their names, and so shows those that were removed. */
+  private Stream<String> secrets(FieldChange change) {
+    String path = change.path();
+    if (!row.secrets.containsKey(path) || !row.secret(path).isNamed()) {
+      return Stream.of(path);
+    }
+    Set<String> names = CollectionField.words(change.from());
+    names.removeAll(CollectionField.words(change.to()));
+    return names.stream().map(name -> path + "." + name);
+  }
+
+  /** Describes something of the object that an undo doesn't restore. */
+  public List<UndoRemainder> lost(String what, String way) {
+    return List.of(new UndoRemainder(subject(), what, way));
   }
 }

@@ -101,23 +101,25 @@ public final class ObjectUndo {
     Json.Builder former = Json.object();
     done.values().forEach(one -> former.put(one.path(), Objects.requireNonNull(one.from())));
     Json.Obj fields = former.build();
-    if (now == null && !addSecrets()) {
-      remain(
-          "it can't be restored, because its secret isn't stored in the history or in its entry",
-          "declare it again, then run: pivm apply " + row.word());
-      return;
-    }
     if (now != null
         && !done.values().stream().allMatch(one -> has(row.values(now), one.path(), one.from()))) {
       remain("another object with this id has been created since the run", "");
       return;
     }
-    planned = true;
     SortedMap<String, String> values = row.values(fields);
     row.rules().dropDerived(done.id(), values, new DesiredState(List.of()));
-    CollectionImport.dropInvalid(row, done.id(), values)
-        .forEach(
-            (name, problem) -> remain("it is restored without " + name + ", which " + problem, ""));
+    Map<String, String> invalid = CollectionImport.dropInvalid(row, done.id(), values);
+    if (now == null) {
+      List<String> missing = addSecrets();
+      if (!missing.isEmpty()) {
+        remains.add(new SecretUndo(done).ofRemoval(values, missing));
+        return;
+      }
+      remains.addAll(row.rules().lasting(done));
+    }
+    planned = true;
+    invalid.forEach(
+        (name, problem) -> remain("it is restored without " + name + ", which " + problem, ""));
     values.forEach((name, value) -> settings.put(name, Setting.of(value)));
     if (entry == null ? others == DesiredGuest.Others.REMOVE : entry.absent()) {
       edits.add("state=present");
@@ -129,21 +131,23 @@ public final class ObjectUndo {
     }
   }
 
-  /** Takes the secrets of a removed object from its entry; false if one is missing there. */
-  private boolean addSecrets() {
+  /** Takes the secrets of a removed object from its entry, and returns those that it lacks. */
+  private List<String> addSecrets() {
+    List<String> missing = new ArrayList<>();
     Json.Builder fields = Json.object();
     done.fields().forEach(one -> fields.put(one.path(), Objects.requireNonNull(one.from())));
     Json.Obj former = fields.build();
     for (String field : row.secrets.keySet()) {
       for (String name : row.secret(field).settings(field, former)) {
         if (entry == null || !(entry.settings().get(name) instanceof Setting.Secret secret)) {
-          return false;
+          missing.add(name);
+          continue;
         }
         settings.put(name, secret);
         settings.putIfAbsent(field, Setting.of(former.text(field, "")));
       }
     }
-    return true;
+    return missing;
   }
 
   private void change(Json.Obj object, DesiredState guests) {
@@ -154,28 +158,15 @@ public final class ObjectUndo {
     // Declaring one field can clear others. For example, setting "all" on a backup job clears its
     // "vmid".
     List<String> displaced = new ArrayList<>();
-    done.secrets()
-        .forEach(name ->
-            remain(
-                name + " is not reverted, because secrets aren't stored in the history",
-                "declare the earlier secret and apply it; if there was none, "
-                    + row.secret(name).removal(SecretField.of(name))));
+    var secrets = new SecretUndo(done);
+    remains.addAll(secrets.ofChange(now));
     for (FieldChange one : done.values()) {
       String name = one.path();
       if (!has(now, name, one.to()) && !has(now, name, one.from())) {
         remain(name + " has been changed since the run", "");
         continue;
       }
-      if (row.secrets.values().stream()
-          .anyMatch(secret -> secret.sentWith().contains(name) && secret.used().test(object))) {
-        remain(
-            name + " is not reverted, because its previous secret isn't stored in the history",
-            "declare "
-                + name
-                + "="
-                + Objects.requireNonNullElse(one.from(), "")
-                + " with its secret, then run: pivm apply "
-                + row.word());
+      if (secrets.holdsBack(name)) {
         continue;
       }
       String problem =
@@ -190,6 +181,7 @@ public final class ObjectUndo {
       }
       planned = true;
       settings.put(name, setting(one.from()));
+      resendSecrets(name);
       Setting declared = entry == null ? null : entry.settings().get(name);
       if (members.covers(name)) {
         added(one).forEach(member -> members.leave(done.id(), member));
@@ -221,6 +213,18 @@ public final class ObjectUndo {
     if (!edits.isEmpty()) {
       edits.addAll(displaced);
     }
+  }
+
+  /** A secret that Proxmox shows may be stored within the field that it goes with. */
+  private void resendSecrets(String field) {
+    row.secrets.forEach((name, secret) -> {
+      if (secret.sentWith().contains(field)
+          && secret.form().isComparable()
+          && entry != null
+          && entry.settings().get(name) instanceof Setting.Secret declared) {
+        settings.put(name, declared);
+      }
+    });
   }
 
   private static Set<String> added(FieldChange members) {

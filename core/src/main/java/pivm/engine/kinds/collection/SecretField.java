@@ -24,7 +24,17 @@ public record SecretField(SecretForm form, Predicate<Json.Obj> used, List<String
   }
 
   /** Says how to get rid of the secret. */
-  public String removal(String field) {
+  public String removal(String setting) {
+    String field = of(setting);
+    if (!field.equals(setting)) {
+      return "delete "
+          + name(setting)
+          + " from the entry's \""
+          + field
+          + "\" (if it is the last one, write \""
+          + field
+          + "\": null)";
+    }
     return form.shows() == SecretForm.Shown.NOTHING
         ? "leave "
             + field

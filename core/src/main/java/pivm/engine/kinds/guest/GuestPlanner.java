@@ -304,6 +304,12 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   @Override
+  public int declaresAbsent(DesiredState desired) {
+    return (int)
+        desired.guests().stream().filter(one -> one.power() == DesiredGuest.Power.ABSENT).count();
+  }
+
+  @Override
   public SortedSet<Integer> managed(DesiredState desired) {
     var managed = new TreeSet<Integer>();
     for (DesiredGuest guest : desired.guests()) {

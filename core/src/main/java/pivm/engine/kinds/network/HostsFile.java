@@ -87,6 +87,23 @@ public record HostsFile(String text, String digest) {
     return withLines(lines);
   }
 
+  /**
+   * Describes how writing an address changes the file's layout.
+   *
+   * @param stays false if the address is removed
+   */
+  public List<String> rewrites(String address, boolean stays) {
+    List<String> notes = new ArrayList<>();
+    String own = normal(address);
+    if (stays && text.lines().filter(line -> own.equals(address(line))).count() > 1) {
+      notes.add("its lines are merged into one");
+    }
+    if (text.lines().anyMatch(line -> line.contains("#") && !words(line).isEmpty())) {
+      notes.add("comments at the end of a line move above it, because Proxmox refuses them there");
+    }
+    return notes;
+  }
+
   /** Proxmox only reads whole lines of comments as UTF-8, and all others byte by byte. */
   private static String decoded(String comment) {
     String text = new String(comment.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);

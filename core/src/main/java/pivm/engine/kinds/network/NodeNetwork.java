@@ -105,6 +105,10 @@ public record NodeNetwork(
    * @param search the search domain; empty if not set
    */
   public record Dns(String search, List<String> servers) {
+    /** The side effect of each write (pve-common, {@code update_etc_resolv_conf} in INotify.pm). */
+    public static final String LOSS =
+        "if /etc/resolv.conf has more than one search domain or three name servers, Proxmox drops the others, which its API doesn't show";
+
     public Dns {
       servers = List.copyOf(servers);
     }

@@ -21,6 +21,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Obstacle;
 import pivm.proxmox.ApiCall;
 
@@ -205,7 +206,11 @@ record NodePlan(
           action,
           reason,
           fields,
-          notes);
+          notes,
+          notes.stream()
+              .filter(NodeNetwork.Dns.LOSS::equals)
+              .map(note -> MarkedNote.of(note, MarkedNote.Mark.PROMINENT))
+              .toList());
     }
 
     private static Subject subject(String name) {
@@ -230,7 +235,8 @@ record NodePlan(
       if (fields.isEmpty()) {
         return;
       }
-      otherChanges.add(change("dns", ChangeAction.CHANGE, "declared", fields, List.of()));
+      otherChanges.add(
+          change("dns", ChangeAction.CHANGE, "declared", fields, List.of(NodeNetwork.Dns.LOSS)));
       ApiCall call = ApiCall.put("/nodes/" + node + "/dns").with("search", search);
       for (int i = 0; i < servers.size(); i++) {
         call = call.with("dns" + (i + 1), servers.get(i));

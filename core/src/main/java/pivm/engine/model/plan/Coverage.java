@@ -14,9 +14,13 @@ import pivm.engine.model.inventory.UnreadPart;
  * @param compares false for the plan of a command, which compares nothing
  * @param byKind number of declared objects of each compared kind
  * @param unseen objects that could not be compared, with the reason
+ * @param absent how many of the declared objects of each kind must not exist
  */
 public record Coverage(
-    boolean compares, SortedMap<ObjectKind, Integer> byKind, List<UnreadPart> unseen) {
+    boolean compares,
+    SortedMap<ObjectKind, Integer> byKind,
+    List<UnreadPart> unseen,
+    Map<ObjectKind, Integer> absent) {
 
   /**
    * The coverage of a plan that only carries out a command, and therefore compares nothing with the
@@ -27,10 +31,11 @@ public record Coverage(
   public Coverage {
     byKind = Collections.unmodifiableSortedMap(new TreeMap<>(byKind));
     unseen = List.copyOf(unseen);
+    absent = Map.copyOf(absent);
   }
 
   public Coverage(boolean compares, Map<ObjectKind, Integer> byKind, List<UnreadPart> unseen) {
-    this(compares, new TreeMap<>(byKind), unseen);
+    this(compares, new TreeMap<>(byKind), unseen, Map.of());
   }
 
   /** Constructor for manifests that only declare guests. */

@@ -1,6 +1,7 @@
 package pivm.engine.model.plan;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ImageMark;
@@ -26,6 +27,7 @@ public record FieldChange(
     @Fingerprint.Omitted String why) {
 
   private static final int LONGEST = 60;
+  private static final String HIDDEN = "Proxmox doesn't show the present value";
   private static final Pattern MEMORY = Pattern.compile("\\d{1,12}");
   private static final Pattern DISK =
       Pattern.compile("\\d{1,9}(?:\\.\\d+)?[KMG]|\\d{1,6}(?:\\.\\d+)?T");
@@ -37,6 +39,16 @@ public record FieldChange(
     }
     from = from == null ? null : RedactedValue.of(path, from);
     to = to == null ? null : RedactedValue.of(path, to);
+  }
+
+  /** Replaces a value that can't be read. That fact isn't part of an approval's fingerprint. */
+  public static FieldChange ofHidden(String path, String to) {
+    return new FieldChange(path, null, to, ChangeEffect.NONE, HIDDEN);
+  }
+
+  /** Returns {@link #from} for people. */
+  public @Nullable String shownFrom() {
+    return why.equals(HIDDEN) ? "(hidden)" : from;
   }
 
   /**
@@ -61,7 +73,9 @@ public record FieldChange(
     Long after = to == null ? null : bytes(to);
     return before != null && after != null
         ? SizeText.change(before, after)
-        : (from == null ? "none" : counted(from)) + " → " + (to == null ? "none" : counted(to));
+        : counted(Objects.requireNonNullElse(shownFrom(), "none"))
+            + " → "
+            + (to == null ? "none" : counted(to));
   }
 
   /** Describes the change for people, omitting long values: {@code memory 1 → 1.5 GiB}. */

@@ -29,8 +29,13 @@ public record ImageOffers(String storage, Map<Integer, Offer> offers) {
    */
   public record Current(ImageReference image, String architecture, int failures) implements Offer {}
 
-  /** The registry gave no usable answer. */
-  public record Unanswered(String reason) implements Offer {}
+  /**
+   * The registry named no image.
+   *
+   * @param wrongName true if it says that the image doesn't exist, and the container isn't known to
+   *     have come from that name
+   */
+  public record Unanswered(String reason, boolean wrongName) implements Offer {}
 
   /**
    * The container's previous root disk, to which an undo goes back.
@@ -57,6 +62,13 @@ public record ImageOffers(String storage, Map<Integer, Offer> offers) {
       }
     }
     return new ImageOffers(storage, offers);
+  }
+
+  /** Returns why a container's entry can't be applied; null if its image may exist. */
+  public @Nullable String obstacle(int vmid) {
+    return of(vmid) instanceof Unanswered(String reason, boolean wrongName) && wrongName
+        ? "the image " + reason + "; correct its name or tag in \"template\""
+        : null;
   }
 
   public @Nullable Offer of(int vmid) {

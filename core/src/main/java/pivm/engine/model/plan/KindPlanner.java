@@ -24,6 +24,11 @@ public interface KindPlanner {
    */
   int declares(DesiredState desired, Inventory inventory);
 
+  /** Returns how many of the declared objects must not exist. */
+  default int declaresAbsent(DesiredState desired) {
+    return 0;
+  }
+
   /** Returns the guests whose configuration is needed. */
   SortedSet<Integer> managed(DesiredState desired);
 

@@ -178,7 +178,8 @@ public record Plan(
         new Coverage(
             coverage.compares(),
             coverage.byKind(),
-            coverage.unseen().stream().filter(isKnown).toList()),
+            coverage.unseen().stream().filter(isKnown).toList(),
+            coverage.absent()),
         basis);
   }
 

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
@@ -35,7 +36,7 @@ public final class Planner {
 
   /** Plans all kinds. The same input always results in the same plan with the same id. */
   public Plan plan(DesiredState desired, Inventory inventory, PlanOptions options) {
-    return plan(fragments(desired, inventory, options), declares(desired, inventory), inventory);
+    return plan(fragments(desired, inventory, options), desired, inventory);
   }
 
   /** Drafts a plan for all kinds of resources, using only the initial inventory. */
@@ -45,13 +46,12 @@ public final class Planner {
     for (int i = 0; i < kinds.size(); i++) {
       needs = needs.and(kinds.get(i).needs(desired, inventory, fragments.get(i).steps()));
     }
-    return new Draft(plan(fragments, declares(desired, inventory), inventory), needs);
+    return new Draft(plan(fragments, desired, inventory), needs);
   }
 
-  private SortedMap<ObjectKind, Integer> declares(DesiredState desired, Inventory inventory) {
+  private SortedMap<ObjectKind, Integer> count(ToIntFunction<KindPlanner> objects) {
     var declared = new TreeMap<ObjectKind, Integer>();
-    kinds.forEach(
-        kind -> declared.merge(kind.kind(), kind.declares(desired, inventory), Integer::sum));
+    kinds.forEach(kind -> declared.merge(kind.kind(), objects.applyAsInt(kind), Integer::sum));
     return declared;
   }
 
@@ -108,9 +108,7 @@ public final class Planner {
   }
 
   private Plan plan(
-      List<KindPlanner.Fragment> fragments,
-      SortedMap<ObjectKind, Integer> declares,
-      Inventory inventory) {
+      List<KindPlanner.Fragment> fragments, DesiredState desired, Inventory inventory) {
     List<Change> changes = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
     List<Obstacle> obstacles = new ArrayList<>();
@@ -137,7 +135,11 @@ public final class Planner {
         obstacles,
         foreign,
         unknown,
-        new Coverage(true, declares, unseen),
+        new Coverage(
+            true,
+            count(kind -> kind.declares(desired, inventory)),
+            unseen,
+            count(kind -> kind.declaresAbsent(desired))),
         basis);
   }
 

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.UnreadPart;
@@ -13,6 +15,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.report.PrintableText;
 
 /** Common phrases for all text formats. */
@@ -128,7 +131,7 @@ final class PlanWords {
     }
     return field.to() == null && field.from() != null
         ? field.counted(from) + " → (none)"
-        : field.from() == null ? from + " → " + to : PrintableText.line(field.values());
+        : field.shownFrom() == null ? from + " → " + to : PrintableText.line(field.values());
   }
 
   /** {@code lxc 210 proxy-01 on pve-02}. */
@@ -186,9 +189,7 @@ final class PlanWords {
           CountedNouns.of(more, "guest has", "guests have")
               + " settings that no manifest declares. They are left alone.");
     }
-    return sentences.isEmpty()
-        ? managed(coverage) + " in sync with the manifests."
-        : String.join(" ", sentences);
+    return sentences.isEmpty() ? inSync(coverage) : String.join(" ", sentences);
   }
 
   /** {@code 1 guest is held.} */
@@ -196,22 +197,31 @@ final class PlanWords {
     return CountedNouns.of(report.held(), "guest is", "guests are") + " held.";
   }
 
-  /** {@code All 195 managed guests and 3 images are}. */
-  private static String managed(Coverage coverage) {
+  private static String inSync(Coverage coverage) {
+    var present = new TreeMap<>(coverage.byKind());
+    coverage.absent().forEach((kind, count) -> present.merge(kind, -count, Integer::sum));
+    String existing = counted(present);
+    String absent = counted(new TreeMap<>(coverage.absent()));
+    return (existing.isEmpty()
+            ? absent + " absent,"
+            : existing.startsWith("1 ") ? existing : "All " + existing)
+        + " in sync with the manifests."
+        + (existing.isEmpty() || absent.isEmpty() ? "" : " " + absent + " absent, as declared.");
+  }
+
+  /** {@code 195 guests and 3 images are}; empty if there are none. */
+  private static String counted(SortedMap<ObjectKind, Integer> counts) {
     List<String> parts = new ArrayList<>();
-    coverage
-        .byKind()
-        .forEach((kind, count) -> {
-          if (count > 0) {
-            parts.add(
-                kind.noun().endsWith("options")
-                    ? CountedNouns.of(count, "set") + " of " + kind.noun()
-                    : CountedNouns.of(count, kind.noun()));
-          }
-        });
-    return coverage.declared() == 1
-        ? parts.getFirst() + " is"
-        : (listed(parts).startsWith("1 ") ? "" : "All ") + listed(parts) + " are";
+    counts.forEach((kind, count) -> {
+      if (count > 0) {
+        parts.add(
+            kind.noun().endsWith("options")
+                ? CountedNouns.of(count, "set") + " of " + kind.noun()
+                : CountedNouns.of(count, kind.noun()));
+      }
+    });
+    int total = counts.values().stream().mapToInt(Integer::intValue).sum();
+    return total == 0 ? "" : listed(parts) + (total == 1 ? " is" : " are");
   }
 
   /** {@code one, two and three}. */

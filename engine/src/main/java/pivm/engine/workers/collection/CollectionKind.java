@@ -68,7 +68,9 @@ public final class CollectionKind implements KindObserver {
   public KindPlanner observe(Inventory inventory) {
     ObjectReader reader = reading.apply(inventory);
     try {
-      return Objects.requireNonNullElseGet(prepared, () -> planner(reader));
+      CollectionPlanner planner = Objects.requireNonNullElseGet(prepared, () -> planner(reader));
+      planner.sendingSecrets().forEach(one -> secrets.warnOfUnusable(one.id(), one.written()));
+      return planner;
     } catch (ProxmoxException refused) {
       return new UnreadableKind(kind(), ObjectReader.reason(refused));
     }

@@ -3,6 +3,7 @@ package pivm.engine.workers.collection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -98,7 +99,11 @@ public final class ObjectWorker implements OperationWorker {
       var calls = new ArrayList<>(row.shape().calls(row, change, ObjectFacts.now(row, reading)));
       calls.set(0, completed(calls.getFirst(), write, seen));
       UnaryOperator<String> redaction = secrets.redaction(write, seen, reading);
-      context.changing(ObjectRunChanges.fields(change));
+      Set<String> same = secrets.unchanged(write, seen, reading);
+      context.changing(
+          ObjectRunChanges.fields(change).stream()
+              .filter(one -> !same.contains(one.path()))
+              .toList());
       String failure = send(calls, row.shape().afterFailure(row, change), redaction, context);
       if (created && failure == null) {
         series.facts().assume(change);

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
@@ -23,7 +24,7 @@ import pivm.proxmox.json.Json;
  * Compares declared secrets with what Proxmox shows of them, or with the versions that were sent,
  * so that planners never see a secret.
  *
- * @param warnings is told about each secret that is set, but couldn't be compared
+ * @param warnings is told about each secret that can't be compared or sent
  */
 public record SecretComparison(
     ClusterCollection row, SecretReader secrets, Consumer<String> warnings) {
@@ -90,6 +91,30 @@ public record SecretComparison(
     } catch (SecretUnavailable missing) {
       warn(secret, String.valueOf(missing.getMessage()));
       return false;
+    }
+  }
+
+  /** Warns of each secret that a run on this machine couldn't send. Another machine may have it. */
+  public void warnOfUnusable(String id, Map<String, Setting> written) {
+    written.forEach((name, setting) -> {
+      String problem =
+          setting instanceof Setting.Secret(SecretReference reference)
+              ? problem(row.secretOf(id, name), reference)
+              : null;
+      if (problem != null) {
+        warnings.accept(
+            "warning: %s: %s can't be sent from here: %s"
+                .formatted(row.subject(id), name, problem));
+      }
+    });
+  }
+
+  private @Nullable String problem(ObjectSecret secret, SecretReference reference) {
+    try {
+      String problem = row.secret(secret.field()).form().problem(secrets.read(reference, secret));
+      return problem == null ? null : "it " + problem;
+    } catch (SecretUnavailable missing) {
+      return missing.getMessage();
     }
   }
 

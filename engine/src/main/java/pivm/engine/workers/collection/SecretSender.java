@@ -10,6 +10,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.collection.SecretField;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.manifest.SecretReference;
@@ -105,6 +106,32 @@ public record SecretSender(ClusterCollection row, SecretReader secrets, SecretVe
     return arrived
         ? due.stream().noneMatch(name -> row.secret(name).form().isComparable())
         : due.isEmpty() && uncompared.isEmpty();
+  }
+
+  /**
+   * Returns the secrets that a step sends although the object is known to have them. A file or
+   * variable may have new content under the same version.
+   */
+  Set<String> unchanged(ObjectOperation write, Json.@Nullable Obj seen, ObjectReader reader) {
+    SortedMap<String, SecretReference> same = references(write);
+    same.entrySet().removeIf(one -> seen == null || !has(write, one, seen, reader));
+    return same.keySet();
+  }
+
+  private boolean has(
+      ObjectOperation write,
+      Map.Entry<String, SecretReference> one,
+      Json.Obj seen,
+      ObjectReader reader) {
+    String name = one.getKey();
+    SecretField field = row.secret(name);
+    if (!field.settings(SecretField.of(name), seen).contains(name)) {
+      return false;
+    }
+    return field.form().isComparable()
+        ? field.form().compare(read(write, one), seen.text(name, "")) == SecretForm.Comparison.SAME
+        : one.getValue().isEncrypted()
+            && SecretVersions.isSent(row.secretOf(write.id(), name), one.getValue(), reader);
   }
 
   /** Records the versions after the step's call. If that fails, the next plan sends them again. */

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -143,9 +144,18 @@ public final class ContainerImages implements OperationWorker {
           vmid,
           problem == null
               ? new ImageOffers.Current(image, wanted.architecture(), records.failures(vmid, image))
-              : new ImageOffers.Unanswered(problem));
+              : new ImageOffers.Unanswered(
+                  problem,
+                  problem.equals(RegistryClient.missing(wanted.image()))
+                      && !cameFrom(inventory.guest(vmid), wanted.image())));
     });
     return new ImageOffers(storage, offers);
+  }
+
+  /** A tag that the registry has dropped must not hold up its container's other changes. */
+  private static boolean cameFrom(@Nullable ObservedGuest guest, ImageReference image) {
+    ImageReference has = guest == null ? null : ImageMark.imageOf(guest.config());
+    return has != null && !image.pinned() && has.tagged().equals(image.tagged());
   }
 
   /** Returns the previous root disks that these containers still have. */

@@ -117,13 +117,18 @@ public final class RegistryClient {
     return accepted(reply, image);
   }
 
+  /** Returns the problem that is reported if the registry doesn't have an image. */
+  static String missing(ImageReference image) {
+    return image.text() + " doesn't exist";
+  }
+
   private static Reply accepted(Reply reply, ImageReference image) throws IOException {
     if (reply.status() == HttpURLConnection.HTTP_OK) {
       return reply;
     }
     throw new IOException(
         switch (reply.status()) {
-          case HttpURLConnection.HTTP_NOT_FOUND -> image.text() + " doesn't exist";
+          case HttpURLConnection.HTTP_NOT_FOUND -> missing(image);
           case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
               image.tagged() + " doesn't exist, or needs a login (see docs/oci.md)";
           case TOO_MANY_REQUESTS -> "the rate limit of " + image.registry() + " is reached";

@@ -113,10 +113,16 @@ record SdnResults(WorkContext context, NodeShell shell) {
   /** Waits for the nodes, and returns what is worse than before. */
   List<String> problems(Baseline before) throws InterruptedException {
     List<String> problems = new ArrayList<>();
+    Map<String, List<String>> logs = new TreeMap<>();
     before
         .reloads()
-        .forEach(
-            (node, last) -> Stream.ofNullable(reloadProblem(node, last)).forEach(problems::add));
+        .forEach((node, last) -> {
+          String problem = reloadProblem(node, last, logs);
+          if (problem != null) {
+            problems.add(problem);
+            show(node, logs);
+          }
+        });
     if (!problems.isEmpty()) {
       return problems;
     }
@@ -126,6 +132,7 @@ record SdnResults(WorkContext context, NodeShell shell) {
         context.remark(fault.sentence() + ", as before");
       } else {
         problems.add(fault.sentence());
+        show(fault.node(), logs);
       }
     }
     Instant since = context.now();
@@ -145,7 +152,18 @@ record SdnResults(WorkContext context, NodeShell shell) {
     return problems;
   }
 
-  private @Nullable String reloadProblem(String node, String last) {
+  /** Shows a node's log once. A reload that skips a vnet succeeds, and only its log says why. */
+  private void show(String node, Map<String, List<String>> logs) {
+    Stream.ofNullable(logs.remove(node))
+        .flatMap(List::stream)
+        .filter(line -> !line.isBlank() && !line.equals("TASK OK"))
+        .forEach(line -> context.log(node + ": " + line));
+  }
+
+  /**
+   * @param logs receives the log of the node's reload
+   */
+  private @Nullable String reloadProblem(String node, String last, Map<String, List<String>> logs) {
     String missing =
         context.await(
             RELOAD,
@@ -161,9 +179,7 @@ record SdnResults(WorkContext context, NodeShell shell) {
       return missing;
     }
     TaskEnd end = context.follow(task, _ -> {});
-    if (!end.ok()) {
-      end.log().forEach(line -> context.log(node + ": " + line));
-    }
+    logs.put(node, end.log());
     return end.ok() ? null : node + " failed to reload its network: " + end.exitStatus();
   }
 

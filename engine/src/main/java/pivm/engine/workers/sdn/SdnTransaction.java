@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
@@ -136,7 +137,10 @@ final class SdnTransaction {
   private void apply() {
     Upid task = Upid.parse(lock.send(commit.activation().with("release-lock", "0")).asText());
     if (task != null) {
-      context.follow(task);
+      TaskEnd end = context.follow(task, _ -> {});
+      if (!end.ok()) {
+        end.log().forEach(context::log);
+      }
     }
   }
 

@@ -203,4 +203,13 @@ class ContainerImagesTest extends ImageFixture {
     assertThat(RegistryLogins.file(Map.of("INVOCATION_ID", "1")))
         .isEqualTo(System.getProperty("user.home") + "/.config/containers/auth.json");
   }
+
+  @Test
+  void aWrongTagIsBlockedButADroppedOneIsNot() throws InterruptedException {
+    registry.refuse(404);
+    world.later();
+    assertThat(world.plan().plan().obstacles()).isEmpty();
+    world.template += "x";
+    assertThat(world.plan().plan().obstacles().toString()).contains("doesn't exist");
+  }
 }

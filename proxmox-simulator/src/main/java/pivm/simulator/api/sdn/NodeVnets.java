@@ -36,6 +36,17 @@ public final class NodeVnets {
               "root@pam",
               task -> {
                 node.network().commit();
+                Pending.running(cluster.settings(), "vnets")
+                    .keySet()
+                    .forEach(id -> {
+                      Doc zone = zone(cluster, node.name(), id);
+                      String bridge = zone == null ? null : zone.text("bridge");
+                      if (bridge != null && !node.interfaces().containsKey(bridge)) {
+                        task.log(
+                            "zone %s : vnet %s : can't find bridge %s"
+                                .formatted(zoneName(cluster, id), id, bridge));
+                      }
+                    });
                 task.after(
                     Pace.LINK,
                     _ -> {

@@ -74,6 +74,12 @@ public record PlanViews(
         .toList();
   }
 
+  private String nothingToDo() {
+    return seen.prepared().revertsNothing()
+        ? "Nothing in the cluster can be reverted"
+        : "There is nothing to do";
+  }
+
   /** Describes how an undo affects the manifests, and which changes it can't revert. */
   private List<PlanView.NoteSection> noteSections() {
     List<String> remains =
@@ -205,7 +211,7 @@ public record PlanViews(
                             ? CountedNouns.of(userPlan.report().held(), "guest is", "guests are")
                                 + " held"
                             : userPlan.report().waiting().isEmpty()
-                                ? "There is nothing to do"
+                                ? nothingToDo()
                                 : CountedNouns.of(
                                         userPlan.report().waiting().size(),
                                         "change waits",

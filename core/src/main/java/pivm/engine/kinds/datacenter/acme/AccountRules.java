@@ -1,14 +1,17 @@
 package pivm.engine.kinds.datacenter.acme;
 
+import java.util.List;
 import java.util.Map;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.UndoRemainder;
 
 /** An account lives at its certificate authority, which keeps only some of what it was sent. */
 final class AccountRules implements CollectionRules {
@@ -45,5 +48,12 @@ final class AccountRules implements CollectionRules {
       review.block(
           "Let's Encrypt requires you to accept its terms of service; read them, and set tos_url to their URL, which this shows on a node: pvesh get /cluster/acme/meta");
     }
+  }
+
+  @Override
+  public List<UndoRemainder> lasting(ObjectRunChanges done) {
+    return done.removed()
+        ? done.lost("the former account stays deactivated, so a new one is registered", "")
+        : List.of();
   }
 }

@@ -17,7 +17,8 @@ public final class BackupRows {
           .seenWith("/", "Sys.Audit")
           .changedWith("/", "Sys.Modify")
           // Proxmox creates a job with a longer id, but then refuses to change or remove it.
-          .newIds("[A-Za-z][A-Za-z0-9_-]{1,49}")
+          .newIds(
+              "[A-Za-z][A-Za-z0-9_-]{1,49}", "2 to 50 letters, digits or dashes, a letter first")
           .field("schedule", "Schedule of the job: 02:00, sat 03:00")
           .field("storage", "Storage for the backups")
           .field("all", "true: backs up all guests")

@@ -13,6 +13,7 @@ import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
@@ -20,6 +21,7 @@ import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.SizeText;
+import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -163,7 +165,8 @@ final class CephPoolRules implements CollectionRules {
     if (fewest < number(change.before(), "min_size", 2)) {
       review.risk("accept writes with only {}", fewest == 1 ? "one copy" : fewest + " copies");
     }
-    if (fewest == size && (change.changes("size") || change.changes("min_size"))) {
+    if (fewest == size
+        && (change.written().containsKey("size") || change.written().containsKey("min_size"))) {
       review.risk("stop reading and writing whenever {} is offline", "one copy");
     }
     if (change.changes("crush_rule")) {
@@ -219,5 +222,14 @@ final class CephPoolRules implements CollectionRules {
       review.block(
           pool.text("pool_name") + " holds " + SizeText.of(used) + " of data, counting all copies");
     }
+  }
+
+  @Override
+  public List<UndoRemainder> lasting(ObjectRunChanges done) {
+    return done.removed()
+        ? done.lost(
+            "it is created anew, without any settings that Proxmox doesn't show, such as quotas, compression or an erasure code's profile",
+            "")
+        : List.of();
   }
 }

@@ -72,7 +72,7 @@ public final class MappingRows {
     return new ClusterCollection(
             noun + " mapping", "/cluster/mapping/" + type, new KeyedShape("id"))
         .listedAs(type)
-        .keys("[A-Za-z][A-Za-z0-9_-]+", "a letter followed by letters, digits or dashes")
+        .keys("[A-Za-z][A-Za-z0-9_-]+", "2 or more letters, digits or dashes, a letter first")
         .seenWith("/mapping/" + type + "/{id}", "Mapping.Audit", "Mapping.Use", "Mapping.Modify")
         .changedWith("/mapping/" + type + "/{id}", "Mapping.Modify")
         .field("map", map)

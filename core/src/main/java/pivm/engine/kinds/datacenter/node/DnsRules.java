@@ -12,10 +12,13 @@ import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.config.Subnet;
 
 /**
@@ -92,5 +95,17 @@ final class DnsRules implements CollectionRules {
           }
         });
     return places;
+  }
+
+  @Override
+  public List<UndoRemainder> lasting(ObjectRunChanges done) {
+    return done.lost(
+        "any further search domains or name servers that the run dropped stay lost",
+        "if there were any, add them to /etc/resolv.conf on the node");
+  }
+
+  @Override
+  public List<String> warnings(ObjectDifference change, ObjectFacts then) {
+    return List.of(NodeNetwork.Dns.LOSS);
   }
 }

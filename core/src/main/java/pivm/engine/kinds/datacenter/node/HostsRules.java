@@ -1,19 +1,23 @@
 package pivm.engine.kinds.datacenter.node;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.network.HostsFile;
 import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.Place;
+import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
@@ -94,5 +98,44 @@ final class HostsRules implements CollectionRules {
                     places.put(
                         NodeRows.HOSTS.id(node, Subnet.shortened(host.address())), host.place())));
     return places;
+  }
+
+  @Override
+  public List<UndoRemainder> lasting(ObjectRunChanges done) {
+    return done.removed()
+        ? done.lost(
+            "its line returns at the end of /etc/hosts, because its position isn't stored in the history",
+            "the order only matters if another line has one of its names")
+        : List.of();
+  }
+
+  @Override
+  public List<String> warnings(ObjectDifference change, ObjectFacts then) {
+    ClusterCollection row = NodeRows.HOSTS;
+    String node = row.owner(change.id());
+    String address = row.key(change.id());
+    List<String> warnings =
+        new ArrayList<>(
+            HostsShape.file(row.path(node), then.reader()).rewrites(address, !change.removes()));
+    List<String> names = HostsShape.names(change.after());
+    then.objects()
+        .forEach((id, values) -> {
+          // It is usual for a name to have both an IPv4 and an IPv6 address.
+          if (!id.equals(change.id())
+              && id.contains(":") == address.contains(":")
+              && row.owner(id).equals(node)) {
+            HostsShape.names(values).stream()
+                .filter(name -> names.stream().anyMatch(name::equalsIgnoreCase))
+                .findFirst()
+                .ifPresent(name ->
+                    warnings.add(
+                        "the name "
+                            + name
+                            + " also stands for "
+                            + row.key(id)
+                            + ", so programs may use either address"));
+          }
+        });
+    return warnings;
   }
 }

@@ -71,7 +71,7 @@ final class HostsShape extends ObjectShape {
     return before.with(Map.of(NodeRows.HOSTS.key(change.id()), names(change.after())));
   }
 
-  private static List<String> names(Map<String, String> values) {
+  static List<String> names(Map<String, String> values) {
     return values.getOrDefault("names", "").lines().toList();
   }
 

@@ -102,7 +102,9 @@ public final class NodeRows {
               "uri",
               ValueKind.TEXT,
               "For FILE:INDEX, the address that the source at this position must have")
-          .fixed("uri")
+          .ownField(
+              "suites", ValueKind.TEXT, "For FILE:INDEX, the Debian releases that it must name")
+          .fixed("uri", "suites")
           .computed(PackageSources.CONFIGURED)
           .rules(new SourcesRules());
 

@@ -2,6 +2,7 @@ package pivm.engine.kinds.datacenter.node;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -81,8 +82,13 @@ record PackageSources(Json.Obj answer) {
         others.removeAll(own);
       }
     }
-    others.forEach(
-        one -> objects.put(one.position(), object(one.isEnabled()).put("uri", one.uri()).build()));
+    others.forEach(one ->
+        objects.put(
+            one.position(),
+            object(one.isEnabled())
+                .put("uri", one.uri())
+                .put("suites", String.join(" ", one.words("Suites")))
+                .build()));
     return objects;
   }
 
@@ -135,14 +141,21 @@ record PackageSources(Json.Obj answer) {
   }
 
   private boolean isForOtherRelease(Entry entry) {
-    return answer.get("infos").objects().stream()
-        .anyMatch(info ->
-            entry.path().equals(info.text("path"))
-                && info.integer("index", -1) == entry.index()
-                && "Suites".equals(info.text("property")));
+    return suiteWarning(entry).isPresent();
   }
 
-  private List<Entry> entries() {
+  /** Returns Proxmox's objection to the Debian release that an entry names. */
+  Optional<String> suiteWarning(Entry entry) {
+    return answer.get("infos").objects().stream()
+        .filter(info ->
+            entry.path().equals(info.text("path"))
+                && info.integer("index", -1) == entry.index()
+                && "Suites".equals(info.text("property")))
+        .map(info -> info.text("message", "").replaceFirst("!$", ""))
+        .findFirst();
+  }
+
+  List<Entry> entries() {
     List<Entry> all = new ArrayList<>();
     for (Json.Obj file : answer.get("files").objects()) {
       List<Json.Obj> entries = file.get("repositories").objects();

@@ -1,9 +1,13 @@
 package pivm.engine.kinds.datacenter.node;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
@@ -36,9 +40,11 @@ final class SourcesRules implements CollectionRules {
 
   @Override
   public Map<String, String> problems(String id, Map<String, String> values) {
-    return values.containsKey("uri") && !id.contains(":")
-        ? Map.of("uri", "is chosen by Proxmox for this source; leave it out")
-        : Map.of();
+    return Stream.of("uri", "suites")
+        .filter(name -> values.containsKey(name) && !id.contains(":"))
+        .collect(
+            Collectors.toMap(
+                name -> name, _ -> "is chosen by Proxmox for this source; leave it out"));
   }
 
   @Override
@@ -136,5 +142,31 @@ final class SourcesRules implements CollectionRules {
     } catch (ProxmoxException refused) {
       return !ObjectReader.reason(refused).matches("(?s).*not (installed|initialized).*");
     }
+  }
+
+  @Override
+  public List<String> warnings(ObjectDifference change, ObjectFacts then) {
+    ClusterCollection row = NodeRows.PACKAGE_SOURCES;
+    String node = row.owner(change.id());
+    var sources = PackageSources.read(row.path(node), then.reader());
+    List<String> warnings = new ArrayList<>();
+    for (PackageSources.Entry entry : sources.entries()) {
+      String id = row.id(node, entry.position());
+      if (isEnabled(then.objects().getOrDefault(id, new TreeMap<>()))) {
+        sources
+            .suiteWarning(entry)
+            .ifPresent(warning ->
+                warnings.add(
+                    "the enabled source "
+                        + id
+                        + " doesn't name the node's Debian release ("
+                        + warning
+                        + ")"));
+      }
+    }
+    if (!change.id().contains(":") && !sources.isConfigured(row.key(change.id()))) {
+      warnings.add("it is added to the node's files; an undo can only disable it");
+    }
+    return warnings;
   }
 }

@@ -7,12 +7,14 @@ import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -97,5 +99,14 @@ final class PoolRules implements CollectionRules {
       case Operation.SetPool move -> id.equals(move.pool());
       default -> false;
     };
+  }
+
+  @Override
+  public List<UndoRemainder> lasting(ObjectRunChanges done) {
+    return done.removed()
+        ? done.lost(
+            "any permissions on it were deleted with it",
+            "grant them again under Datacenter > Permissions")
+        : List.of();
   }
 }

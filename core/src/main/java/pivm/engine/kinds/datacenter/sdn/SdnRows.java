@@ -18,7 +18,7 @@ public final class SdnRows {
   private static final String AUDIT = "SDN.Audit";
   private static final String ALLOCATE = "SDN.Allocate";
   private static final String NAME = "[A-Za-z][A-Za-z0-9]+";
-  private static final String NAME_IN_WORDS = "a letter followed by letters or digits";
+  private static final String NAME_IN_WORDS = "2 or more letters or digits, a letter first";
   private static final String SHORT_NAME = "[A-Za-z][A-Za-z0-9]{1,7}";
   private static final String SHORT_NAME_IN_WORDS = "a letter followed by 1 to 7 letters or digits";
   private static final String ANY_ZONE = "nodes mtu dns reversedns dnszone ipam ";
@@ -111,7 +111,9 @@ public final class SdnRows {
               "SDN controller", "/cluster/sdn/controllers", new KeyedShape("controller"))
           .listedAs("controllers")
           .example("evpn type=evpn asn=65000 peers=10.0.0.1,10.0.0.2")
-          .newIds("[A-Za-z][A-Za-z0-9_-]{0,62}[A-Za-z0-9]")
+          .newIds(
+              "[A-Za-z][A-Za-z0-9_-]{0,62}[A-Za-z0-9]",
+              "2 to 64 letters or digits, a letter first, with dashes inside")
           .seenWith("/sdn/controllers/{id}", AUDIT, ALLOCATE)
           .changedWith("/sdn/controllers", ALLOCATE)
           .field("type", "Routing protocol")

@@ -19,7 +19,9 @@ public final class StorageRows {
           .example("nas type=nfs server=10.0.0.5 export=/backups content=backup")
           .seenWith("/storage/{id}", "Datastore.Audit", "Datastore.AllocateSpace")
           .changedWith("/storage", "Datastore.Allocate")
-          .newIds("[A-Za-z][A-Za-z0-9._-]*[A-Za-z0-9]")
+          .newIds(
+              "[A-Za-z][A-Za-z0-9._-]*[A-Za-z0-9]",
+              "2 or more letters or digits, a letter first, with dots or dashes inside")
           .field("type", "Kind of storage")
           .field(
               "content",

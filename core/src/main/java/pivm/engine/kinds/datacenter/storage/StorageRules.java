@@ -15,6 +15,7 @@ import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
@@ -26,6 +27,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.operation.SetupHandOver;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -344,6 +346,15 @@ final class StorageRules implements CollectionRules {
             "keep a copy of /etc/pve/priv/storage/"
                 + change.id()
                 + ".enc outside the cluster; no backup can be restored without this key")
+        : List.of();
+  }
+
+  @Override
+  public List<UndoRemainder> lasting(ObjectRunChanges done) {
+    return done.removed()
+        ? done.lost(
+            "any permissions on it, and its membership in pools, were deleted with it",
+            "set them again under Datacenter > Permissions")
         : List.of();
   }
 }

@@ -154,7 +154,7 @@ public final class GuestChangePlanner {
           + " \"template\" or"
           + " leave state out";
     }
-    return null;
+    return options.images().obstacle(desired.vmid());
   }
 
   private boolean stops() {

@@ -47,7 +47,7 @@ final class ImageChange {
   }
 
   @Nullable UnreadPart unknown() {
-    return offer instanceof ImageOffers.Unanswered(String reason)
+    return offer instanceof ImageOffers.Unanswered(String reason, _)
         ? new UnreadPart(desired.asSubject(), "its image can't be compared: " + reason)
         : null;
   }

@@ -122,12 +122,16 @@ public final class CreationPlanner {
   }
 
   private GuestPlan fromImage(DesiredGuest guest) {
+    String obstacle = options.images().obstacle(guest.vmid());
+    if (obstacle != null) {
+      return GuestPlan.obstacle(guest.asSubject(), obstacle);
+    }
     ImageOffers.Offer offer = options.images().of(guest.vmid());
     if (!(offer instanceof ImageOffers.Current)) {
       return GuestPlan.unknown(
           guest.asSubject(),
           "its image can't be pulled now: "
-              + (offer instanceof ImageOffers.Unanswered(String reason)
+              + (offer instanceof ImageOffers.Unanswered(String reason, _)
                   ? reason
                   : "its registry wasn't asked"));
     }

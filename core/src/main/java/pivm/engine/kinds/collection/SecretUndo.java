@@ -1,0 +1,106 @@
+package pivm.engine.kinds.collection;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.command.NodeCommand;
+
+/** Says what an undo leaves because the history has no secrets, and which commands restore it. */
+record SecretUndo(ObjectRunChanges done) {
+  private static final String FROM_FILE = "=file:PATH";
+
+  /** True if a field's former value may only work with a secret that the run has replaced. */
+  boolean holdsBack(String field) {
+    return done.secrets().stream()
+        .flatMap(secret -> companions(secret).stream())
+        .anyMatch(one -> one.path().equals(field));
+  }
+
+  private List<FieldChange> companions(String secret) {
+    boolean sent =
+        done.fields().stream().anyMatch(one -> one.path().equals(secret) && one.to() != null);
+    return done.values().stream()
+        .filter(one -> sent && done.row().secret(secret).sentWith().contains(one.path()))
+        .toList();
+  }
+
+  /**
+   * @param now the object's present fields
+   */
+  List<UndoRemainder> ofChange(Map<String, String> now) {
+    var former = new TreeMap<>(now);
+    done.fields().forEach(one -> former.compute(one.path(), (_, _) -> one.from()));
+    return done.secrets().stream().map(name -> remainder(name, former)).toList();
+  }
+
+  private UndoRemainder remainder(String name, Map<String, String> former) {
+    SecretField secret = done.row().secret(name);
+    List<String> fields = new ArrayList<>();
+    var kept = new StringBuilder();
+    for (FieldChange one : companions(name)) {
+      fields.add(one.path() + "=" + Objects.requireNonNullElse(one.from(), ""));
+      kept.append("; ").append(one.path()).append(" is not reverted either, since it goes with it");
+    }
+    String removal = secret.removal(name) + ", then run: " + commands("set", fields);
+    if (!existed(name, former)) {
+      return new UndoRemainder(
+          done.subject(),
+          name + " is not reverted, because an undo deletes no secrets" + kept,
+          removal);
+    }
+    fields.add(name + FROM_FILE);
+    return new UndoRemainder(
+        done.subject(),
+        name + " is not reverted, because secrets aren't stored in the history" + kept,
+        (secret.form().shows() == SecretForm.Shown.NOTHING
+                ? "if there was an earlier secret, put it"
+                : "put the earlier secret")
+            + " into a file, then run: "
+            + commands("set", fields));
+  }
+
+  private boolean existed(String name, Map<String, String> former) {
+    SecretField secret = done.row().secret(name);
+    return secret.isNamed()
+        ? CollectionField.words(former.get(SecretField.of(name))).contains(SecretField.name(name))
+        : former.containsKey(name) || secret.isUsedWith(former);
+  }
+
+  /**
+   * @param missing the secrets that the removed object's entry lacks
+   */
+  UndoRemainder ofRemoval(SortedMap<String, String> values, List<String> missing) {
+    List<String> fields = new ArrayList<>();
+    values.forEach((name, value) ->
+        fields.add(
+            name
+                + "="
+                + (done.row().field(name).form() == CollectionField.Form.LINES
+                    ? value.replace("\n", CollectionEditor.NEXT_LINE)
+                    : value)));
+    missing.forEach(name -> fields.add(name + FROM_FILE));
+    return new UndoRemainder(
+        done.subject(),
+        "it can't be restored, because its secret isn't stored in the history or in its entry",
+        "put each secret into a file, then run: " + commands("add", fields));
+  }
+
+  private String commands(String verb, List<String> fields) {
+    ClusterCollection row = done.row();
+    String apply = "pivm apply " + row.word();
+    List<String> words =
+        new ArrayList<>(List.of("pivm", row.kind().entry().replace('_', '-'), verb));
+    if (!row.isOnly()) {
+      words.add(done.id());
+    }
+    words.addAll(fields);
+    return fields.isEmpty()
+        ? apply
+        : String.join(" ", words.stream().map(NodeCommand::quoted).toList()) + " && " + apply;
+  }
+}
