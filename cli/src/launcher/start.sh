@@ -102,7 +102,8 @@ case "${1-status} ${2-}" in
     ((EUID == 0)) || state=${XDG_STATE_HOME:-${HOME-}/.local/state}/pivm
     manager=${PIVM_SETUP_STATE_DIR:-$state}/serve/commands
     client=${BASH_SOURCE[0]%/*}/manager.pl
-    if [[ ${PIVM_ACTOR-} != timer* && -r $client && -x /usr/bin/perl && -d /proc/self &&
+    if [[ ${PIVM_ACTOR-} != timer* && (${PIVM_STANDBY-} != off || -S $manager) &&
+      -r $client && -x /usr/bin/perl && -d /proc/self &&
       -e /dev/stdin && -e /dev/stdout && -e /dev/stderr ]]; then
       PERL_BADLANG=0 exec /usr/bin/perl "$client" "$manager" "$dist/lib/pivm.jar" "${call[@]}"
     fi

@@ -1,8 +1,8 @@
 package pivm.engine.kinds.datacenter;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
@@ -49,7 +49,10 @@ public final class ClusterCollections {
 
   /** The families in the order in which they are shown. */
   public static final List<Family> FAMILIES =
-      TABLE.stream().sorted(Comparator.comparing(family -> !family.is(Trait.FEATURED))).toList();
+      Stream.concat(
+              TABLE.stream().filter(family -> family.is(Trait.FEATURED)),
+              TABLE.stream().filter(family -> !family.is(Trait.FEATURED)))
+          .toList();
 
   /** Returns the collections in the order in which they are shown. */
   public static List<ClusterCollection> shown() {

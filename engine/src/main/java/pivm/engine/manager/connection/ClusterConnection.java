@@ -184,7 +184,14 @@ public record ClusterConnection(
           null);
     }
     String user = token(workspace, SettingKeys.TOKEN).owner();
-    Proxmox proxmox = https(workspace, user);
+    Proxmox proxmox =
+        workspace.environment().getOrDefault("PIVM_ACTOR", "").startsWith("timer")
+            ? new TimerConnection(
+                new ClusterFilesystem(folder),
+                StateFolder.of(workspace),
+                login(workspace),
+                () -> https(workspace, user))
+            : https(workspace, user);
     // Root on a node can also use that node's lock and open shells in its containers.
     return new ClusterConnection(
         proxmox,
@@ -194,6 +201,19 @@ public record ClusterConnection(
         rootOn(folder, workspace),
         folder,
         null);
+  }
+
+  private static String login(Workspace workspace) {
+    Settings settings = workspace.settings();
+    String login =
+        settings.text(SettingKeys.ENDPOINT) + " " + settings.text(SettingKeys.FINGERPRINT);
+    for (SettingKey key : List.of(SettingKeys.TOKEN, SettingKeys.READ_ONLY_TOKEN)) {
+      if (settings.text(key) != null) {
+        Credentials.ApiToken token = token(workspace, key);
+        login += " " + token.owner() + "=" + token.secret();
+      }
+    }
+    return login;
   }
 
   /** False if PIVM only has a copy of the cluster file system. */
