@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,13 +13,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
+import pivm.simulator.command.ClusterFiles;
 
 /** A timer on a node only connects if the files can't answer. */
 class IdleTimerTest extends CollectionsFixture {
   private final AtomicInteger calls = new AtomicInteger();
+  private ClusterFiles files;
 
   @BeforeEach
   void runOnce() throws IOException {
+    files = simulation.cluster().writeClusterFilesystem(folder.resolve("pve"));
     guests(existing(101, "'memory': 512"));
     assertThat(timer(simulation.token())).isEqualTo(ExitCode.DONE);
     simulation
@@ -28,7 +30,7 @@ class IdleTimerTest extends CollectionsFixture {
         .intercept((request, answer) -> {
           calls.incrementAndGet();
           var response = answer.apply(request);
-          simulation.mirror();
+          simulation.cluster().refresh(files);
           return response;
         });
   }
@@ -36,11 +38,11 @@ class IdleTimerTest extends CollectionsFixture {
   private ExitCode timer(String token) {
     var environment = new HashMap<>(here().environment());
     environment.putAll(Map.of("PIVM_ACTOR", "timer:pivm-guests", "PIVM_TOKEN", token));
-    Path files = simulation.clusterFilesystem(folder.resolve("pve"));
-    simulation.mirror();
+
+    simulation.cluster().refresh(files);
     return InProcess.in(folder)
         .with(environment)
-        .run("apply", "guests", "--yes", "--pmxcfs", files.toString())
+        .run("apply", "guests", "--yes", "--pmxcfs", files.root().toString())
         .exit();
   }
 
