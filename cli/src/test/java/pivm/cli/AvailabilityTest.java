@@ -566,8 +566,8 @@ final class AvailabilityTest extends CollectionsFixture {
     guests(vm(102, "'ha': null"));
     assertThat(pivm("apply", "--yes"))
         .contains("out of the HA rule pin, which is then deleted", "--confirm");
-    applied(here().confirmed("apply", "--yes"));
-    assertThat(pivm("undo", "--yes")).contains("Can't be undone", "any HA rules");
+    applyAndUndo();
+    assertThat(members("pin")).isEqualTo("vm:102");
   }
 
   @ParameterizedTest

@@ -18,6 +18,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.EditChanges;
@@ -27,6 +28,7 @@ import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
@@ -86,10 +88,27 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
               ? image(call, manager, asked)
               : change(checked(call, ObjectListing.read(manager, kind), asked));
     }
+    warn(call.workspace(), asked);
     return flow.save(
         Stream.concat(Stream.of(change), secrets.stream()).toList(),
         call.parsed().command() + " " + String.join(" ", words),
         "Next: pivm apply " + kind.word());
+  }
+
+  private void warn(Workspace workspace, Edit asked) {
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    if (row != null && verb == Edit.Verb.CHANGE) {
+      for (String field : asked.set()) {
+        String[] word = field.split("=", 2);
+        row.rules()
+            .warnings(
+                asked.id(),
+                word[0],
+                word[1],
+                () -> GuestManifests.of(workspace).read(NewerKeys.of(workspace)).value())
+            .forEach(workspace::remark);
+      }
+    }
   }
 
   private boolean isSecret(String field) {

@@ -122,14 +122,11 @@ final class HostingReading {
     failed.removeIf(service -> !"error".equals(services.get(service).asObject().text("state")));
     boolean byCount =
         scheduler == null || !(scheduler.contains("static") || scheduler.contains("dynamic"));
-    boolean rebalances =
-        crs instanceof Json.Obj options
-            ? options.flag("ha-auto-rebalance")
-            : scheduler != null && scheduler.contains("ha-auto-rebalance=1");
     return new HaManager(
         status.text("master_node"),
         byCount,
-        rebalances && !byCount,
+        isOn(crs, "ha-auto-rebalance") && !byCount,
+        isOn(crs, "ha-rebalance-on-start"),
         status.has("disarm"),
         maintenance,
         failed,
@@ -137,6 +134,12 @@ final class HostingReading {
             .filter(rule -> rule.has("errors"))
             .map(rule -> rule.text("rule", ""))
             .collect(Collectors.toSet()));
+  }
+
+  private static boolean isOn(Json crs, String option) {
+    return crs instanceof Json.Obj options
+        ? options.flag(option)
+        : String.valueOf(crs.asText()).contains(option + "=1");
   }
 
   private Map<Listing, Set<String>> files(

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.RefusalAdvice;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -20,6 +19,7 @@ import pivm.engine.run.follow.Postcondition;
 import pivm.engine.run.follow.SentCall;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.follow.TaskTypes;
+import pivm.engine.run.history.HaRuleChanges;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.progress.RunRecorder;
 import pivm.engine.run.settle.TaskLeftovers;
@@ -29,8 +29,6 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.ProxmoxMessages;
 import pivm.proxmox.Upid;
 import pivm.proxmox.config.GuestConfig;
-import pivm.proxmox.config.WordList;
-import pivm.proxmox.json.Json;
 
 /**
  * Sends a call about a guest once and determines the result. A journal entry is written before the
@@ -74,11 +72,14 @@ final class CallSender {
       return StepAttempt.failed("the disk to change no longer exists", List.of());
     }
     ApiCall call;
+    HaBeforeCall ha;
     try {
       call = calls.of(operation, node, digest);
-      if (operation instanceof Operation.JoinHaRule join) {
-        call = withCurrentMembers(call, join);
-      }
+      ha = HaBeforeCall.read(operation, call, context.connection().proxmox());
+      call = ha.withCurrentMembers(call, operation);
+    } catch (ProxmoxException.Unreachable lost) {
+      attempts.refused(lost);
+      return new StepAttempt.Retry(text(lost), context.limits().pauseAfter(attempts.tries()));
     } catch (RuntimeException unprepared) {
       return StepAttempt.failed(String.valueOf(unprepared.getMessage()), List.of());
     }
@@ -90,7 +91,10 @@ final class CallSender {
       recorder.call(step, operation, node, digest);
     } else {
       if (before != null) {
-        recorder.changing(step, CallFields.of(operation, before));
+        recorder.changing(step, CallFields.of(operation, before, ha.settings()));
+      }
+      if (HaRuleChanges.isMadeBy(operation)) {
+        recorder.write(HaRuleChanges.before(step.id(), ha.rules(), recorder.now()));
       }
       recorder.intent(step, number, node, digest);
     }
@@ -115,16 +119,6 @@ final class CallSender {
     return operation instanceof Operation.SetDiskOptions options
         ? config == null ? null : options.on(config)
         : operation;
-  }
-
-  /**
-   * The call replaces the rule's list, which other guests may have joined or left since the plan.
-   */
-  private ApiCall withCurrentMembers(ApiCall call, Operation.JoinHaRule join) {
-    Json.Obj rule = context.connection().proxmox().call(ApiCall.get(call.path())).asObject();
-    var services = new TreeSet<>(WordList.split(rule.text("resources", "")));
-    services.add(OperationCalls.serviceId(join.type(), join.vmid()));
-    return call.with("resources", String.join(",", services));
   }
 
   /** A call being sent. */

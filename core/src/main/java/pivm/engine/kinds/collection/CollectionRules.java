@@ -182,6 +182,17 @@ public interface CollectionRules {
     return false;
   }
 
+  /** Returns how to change an object that {@link #isDeclaredByGuest}. */
+  default String changeThroughGuest(String id) {
+    return "";
+  }
+
+  /** Returns the warnings for someone who sets a field of an entry to a value. */
+  default List<String> warnings(
+      String id, String field, String value, Supplier<DesiredState> guests) {
+    return List.of();
+  }
+
   /**
    * Returns the id under which a guest's entry requests an object whose own id the entry doesn't
    * know.

@@ -125,10 +125,10 @@ public final class ObjectUndo {
       edits.add("state=present");
       if (entry == null || Setting.values(entry.settings()).isEmpty()) {
         values.forEach((name, value) -> edits.add(name + "=" + value));
-      } else {
-        moved = memberChange().orElse(null);
+        return;
       }
     }
+    moved = memberChange().orElse(null);
   }
 
   /** Takes the secrets of a removed object from its entry, and returns those that it lacks. */
@@ -275,7 +275,7 @@ public final class ObjectUndo {
    */
   public ManifestChange.@Nullable SetObject edit() {
     List<String> all = new ArrayList<>(edits);
-    if (moved != null && entry != null) {
+    if (moved != null) {
       all.addAll(relisted(moved, entry));
     }
     return all.isEmpty() ? null : new ManifestChange.SetObject(row.word(), done.id(), all);
@@ -286,9 +286,10 @@ public final class ObjectUndo {
   }
 
   /** Declares each returning guest once: in its own entry, or else in the object's list. */
-  private List<String> relisted(FieldChange change, DesiredObject object) {
-    Set<String> declared = CollectionField.words(object.value(change.path()));
-    SortedSet<String> listed = CollectionField.words(object.value(change.path()));
+  private List<String> relisted(FieldChange change, @Nullable DesiredObject object) {
+    Set<String> declared =
+        CollectionField.words(object == null ? null : object.value(change.path()));
+    SortedSet<String> listed = new TreeSet<>(declared);
     listed.removeAll(added(change));
     Set<String> returning = CollectionField.words(change.from());
     returning.removeAll(CollectionField.words(change.to()));
@@ -298,7 +299,9 @@ public final class ObjectUndo {
         listed.add(member);
       }
     }
-    if (listed.equals(declared) || !object.settings().containsKey(change.path())) {
+    if (listed.equals(declared)
+        || object == null
+        || !object.settings().containsKey(change.path())) {
       return List.of();
     }
     return List.of(change.path() + "=" + CollectionField.set(listed));

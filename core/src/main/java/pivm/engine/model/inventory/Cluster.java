@@ -192,4 +192,17 @@ public record Cluster(
     });
     return names;
   }
+
+  /** Adds a service to an HA rule, if that exists. */
+  public Cluster withHaMember(String id, String service) {
+    var rules = new TreeMap<>(haRules);
+    rules.computeIfPresent(
+        id,
+        (_, rule) -> {
+          var services = new TreeSet<>(rule.services());
+          services.add(service);
+          return rule.withServices(services);
+        });
+    return withHaRules(rules);
+  }
 }

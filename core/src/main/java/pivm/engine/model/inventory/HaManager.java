@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param byCount true for the scheduler {@code basic}, which counts guests; the others weigh CPU
  *     and memory
  * @param rebalances true if it moves running guests to balance the load
+ * @param rebalancesOnStart true if it chooses a node for each guest that it starts
  * @param disarmed true if HA is disarmed and doesn't recover any guests
  * @param maintenance nodes in maintenance mode, on which HA places no guests
  * @param failed service IDs in the state {@code error}, which it leaves alone
@@ -19,11 +20,12 @@ public record HaManager(
     @Nullable String master,
     boolean byCount,
     boolean rebalances,
+    boolean rebalancesOnStart,
     boolean disarmed,
     Set<String> maintenance,
     Set<String> failed,
     Set<String> droppedRules) {
 
   public static final HaManager IDLE =
-      new HaManager(null, true, false, false, Set.of(), Set.of(), Set.of());
+      new HaManager(null, true, false, false, false, Set.of(), Set.of(), Set.of());
 }

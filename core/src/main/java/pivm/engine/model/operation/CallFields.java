@@ -3,8 +3,8 @@ package pivm.engine.model.operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.HighAvailability;
@@ -28,9 +28,11 @@ public final class CallFields {
   public static final String HIDDEN = "(hidden)";
 
   private final ObservedGuest before;
+  private final Map<String, String> resource;
   private final List<FieldChange> fields = new ArrayList<>();
 
-  private CallFields(ObservedGuest before) {
+  private CallFields(ObservedGuest before, Map<String, String> resource) {
+    this.resource = resource;
     this.before = before;
   }
 
@@ -38,9 +40,11 @@ public final class CallFields {
    * Returns the fields, with secrets hidden.
    *
    * @param before the guest right before the call
+   * @param haSettings the settings of its HA resource, if the call changes that
    */
-  public static List<FieldChange> of(Operation.Call call, ObservedGuest before) {
-    var found = new CallFields(before);
+  public static List<FieldChange> of(
+      Operation.Call call, ObservedGuest before, Map<String, String> haSettings) {
+    var found = new CallFields(before, haSettings);
     found.add(call);
     return List.copyOf(found.fields);
   }
@@ -64,8 +68,9 @@ public final class CallFields {
       case Operation.Migrate migrate -> add("node", before.node(), migrate.target());
       case Operation.ConvertToTemplate _ -> add("template", null, "1");
       case Operation.SetPool pool -> add("pool", pool.from(), pool.pool());
-      case Operation.SetHa ha -> ha(ha.ha());
-      case Operation.RemoveHa _ -> add("ha.state", state(), null);
+      case Operation.SetHa ha -> ha(ha);
+      case Operation.RemoveHa _ ->
+          resource.forEach((name, value) -> add("ha." + name, value, null));
       case Operation.JoinHaRule join -> add("ha.rules", null, join.rule());
       case Operation.Rollback rollback -> add("snapshot", null, rollback.name());
       case Operation.SetDiskOptions _,
@@ -99,20 +104,20 @@ public final class CallFields {
         .forEach(key -> add(key, next(key), config == null ? null : config.value(key)));
   }
 
-  private void ha(HighAvailability wanted) {
-    HaResource now = before.ha();
-    String state = now == null && wanted.state() == null ? "started" : wanted.state();
-    if (state != null) {
-      add("ha.state", state(), state);
+  private void ha(Operation.SetHa set) {
+    HighAvailability wanted = set.ha();
+    ha("state", set.starts() ? "started" : wanted.state());
+    ha("failback", wanted.failback());
+    ha("max_restart", wanted.maxRestart());
+    ha("max_relocate", wanted.maxRelocate());
+    if (before.running() ? set.stops() : set.starts()) {
+      add("power", power(), set.stops() ? "stopped" : "running");
     }
-    add("ha.failback", now == null ? null : now.failback(), wanted.failback());
-    add("ha.max_restart", now == null ? null : now.maxRestart(), wanted.maxRestart());
-    add("ha.max_relocate", now == null ? null : now.maxRelocate(), wanted.maxRelocate());
   }
 
-  private void add(String path, @Nullable Object from, @Nullable Object to) {
+  private void ha(String name, @Nullable Object to) {
     if (to != null) {
-      add(path, from == null ? null : from.toString(), to.toString());
+      add("ha." + name, resource.get(name), to.toString());
     }
   }
 
@@ -143,10 +148,5 @@ public final class CallFields {
 
   private String power() {
     return before.power().name().toLowerCase(Locale.ROOT);
-  }
-
-  private @Nullable String state() {
-    HaResource ha = before.ha();
-    return ha == null ? null : ha.state();
   }
 }

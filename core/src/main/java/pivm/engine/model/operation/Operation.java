@@ -330,8 +330,22 @@ public sealed interface Operation permits Operation.Call, Work {
 
   /**
    * @param exists true if the guest is already an HA resource
+   * @param further settings that no entry declares, such as the comment that an undo restores
    */
-  record SetHa(GuestType type, int vmid, HighAvailability ha, boolean exists) implements Call {
+  record SetHa(
+      GuestType type,
+      int vmid,
+      HighAvailability ha,
+      boolean exists,
+      SortedMap<String, String> further)
+      implements Call {
+    public SetHa {
+      further = Collections.unmodifiableSortedMap(new TreeMap<>(further));
+    }
+
+    public SetHa(GuestType type, int vmid, HighAvailability ha, boolean exists) {
+      this(type, vmid, ha, exists, new TreeMap<>());
+    }
 
     /**
      * True if HA starts the guest as a result of this operation. New HA resources are {@code

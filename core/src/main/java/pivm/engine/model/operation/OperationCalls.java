@@ -182,6 +182,9 @@ public final class OperationCalls {
         set.exists()
             ? ApiCall.put("/cluster/ha/resources/" + service)
             : ApiCall.post("/cluster/ha/resources").with("sid", service);
+    for (var setting : set.further().entrySet()) {
+      call = call.with(setting.getKey(), setting.getValue());
+    }
     HighAvailability ha = set.ha();
     call = ha.state() == null ? call : call.with("state", ha.state());
     call = ha.failback() == null ? call : call.with("failback", ha.failback());

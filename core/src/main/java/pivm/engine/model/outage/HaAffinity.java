@@ -74,6 +74,11 @@ public final class HaAffinity {
     return together.getOrDefault(service, Set.of(service));
   }
 
+  /** True if a rule keeps the service with others, or apart from them. */
+  public boolean tiesToOthers(String service) {
+    return together.containsKey(service) || antiAffinity.containsKey(service);
+  }
+
   /** Returns the name of the rule that names a service's nodes; empty if there is none. */
   public String nodeRule(String service) {
     return name(rule -> rule.equals(nodeRules.get(service)));

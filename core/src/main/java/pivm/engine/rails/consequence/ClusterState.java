@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.outage.GuestOutcome;
+import pivm.engine.model.outage.HaAffinity;
 import pivm.engine.model.outage.NodeFailures;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.rails.backup.BackupName;
@@ -24,6 +25,7 @@ final class ClusterState {
   private final Map<String, Map<Integer, List<Storage.Volume>>> backups = new HashMap<>();
   private final Map<Integer, StartCheck> starts = new HashMap<>();
   private @Nullable NodeFailures failures;
+  private @Nullable HaAffinity affinity;
   private @Nullable ClusterState settled;
   private final Map<ClusterState, Boolean> sameHa = new HashMap<>();
 
@@ -71,6 +73,11 @@ final class ClusterState {
                       ObservedGuest was = earlier.inventory.guest(will.vmid());
                       return Objects.equals(was == null ? null : was.ha(), will.ha());
                     }));
+  }
+
+  HaAffinity affinity() {
+    affinity = affinity == null ? new HaAffinity(inventory) : affinity;
+    return affinity;
   }
 
   NodeFailures failures() {

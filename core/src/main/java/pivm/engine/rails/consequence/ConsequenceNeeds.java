@@ -5,15 +5,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import pivm.engine.model.backup.GuestJobs;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
@@ -70,6 +73,11 @@ public final class ConsequenceNeeds {
     boolean crowded =
         affected.stream()
             .anyMatch(will -> HostingChanges.addsLoad(before.guest(will.vmid()), will));
+    Set<Integer> started =
+        steps.stream()
+            .filter(step -> step.operation() instanceof Operation.Start)
+            .map(Step::vmid)
+            .collect(Collectors.toSet());
     List<ObservedGuest> hosted = new ArrayList<>();
     for (ObservedGuest will : affected) {
       ObservedGuest was = before.guest(will.vmid());
@@ -81,6 +89,7 @@ public final class ConsequenceNeeds {
       if (all
           || differs
           || (ha && !Objects.equals(before.cluster().replication(), after.cluster().replication()))
+          || (ha && started.contains(will.vmid()))
           || (ha && was != null && !was.running() && will.running())
           || (ha && (crowded || !before.cluster().haRules().equals(after.cluster().haRules())))) {
         hosted.add(will);

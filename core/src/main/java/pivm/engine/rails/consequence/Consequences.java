@@ -2,7 +2,6 @@ package pivm.engine.rails.consequence;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,12 +17,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.BackupOutlook;
+import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.outage.GuestOutcome;
@@ -172,13 +173,23 @@ public final class Consequences {
               shared.isEmpty() && one.topic() == Consequence.Topic.BACKUP_JOBS
                   ? one.withoutApproval()
                   : one);
+      ObservedGuest was = guest.was();
+      if (was != null && !was.node().equals(will.node())) {
+        HostingChanges.movedByHa(guest);
+      }
       return guest.found();
     }
     DiskChanges.compare(guest);
     ReplicaChanges.compare(guest);
+    ReplicaChanges.storages(guest);
     HostingChanges.start(guest);
+    HostingChanges.nextStart(guest);
     HostingChanges.leftHa(guest);
-    if (!maintenance || !guest.sameHaRules()) {
+    HostingChanges.leftAlone(guest);
+    if (own.getOrDefault(vmid, List.of()).stream().anyMatch(step -> starts(step, guest.was()))) {
+      HostingChanges.startedByHa(guest);
+    }
+    if (!(maintenance ? guest.sameHaRules() : guest.sameHa())) {
       HostingChanges.movedByHa(guest);
     }
     if (!maintenance) {
@@ -186,6 +197,13 @@ public final class Consequences {
     }
     WayBackChanges.compare(guest);
     return guest.found();
+  }
+
+  private static boolean starts(Step step, @Nullable ObservedGuest was) {
+    return step.operation() instanceof Operation.Start
+        || (step.operation() instanceof Operation.SetHa set
+            && set.starts()
+            && (was == null || !was.running()));
   }
 
   /** Returns the changes that may affect a guest. */
@@ -241,6 +259,46 @@ public final class Consequences {
    * causes it on its own, and of as many others as are needed to prevent it.
    */
   public List<Step> causes(Consequence consequence) {
+    Set<Step> waiting = directCauses(consequence);
+    List<Step> its = own.getOrDefault(consequence.vmid(), List.of());
+    GuestOutcome outcome =
+        consequence.topic() == Consequence.Topic.NODE_FAILURE
+            ? after.afterFailure(consequence.vmid())
+            : null;
+    boolean noRoom = outcome != null && outcome.fate() == GuestOutcome.Result.NO_ROOM;
+    boolean moves = consequence.topic() == Consequence.Topic.HA_MOVE;
+    if (moves && its.stream().noneMatch(Consequences::concernsHa)) {
+      its.forEach(waiting::remove);
+    }
+    boolean byOthers =
+        moves
+            ? waiting.isEmpty() || followsOthers(consequence.vmid())
+            : outcome != null && !noRoom && !after.hasHaOf(before);
+    if (byOthers && occursWithout(consequence, waiting)) {
+      // Changes to other guests, or to their rules, can drive this one away.
+      List<Step> others =
+          steps.stream().filter(step -> concernsHa(step) && !waiting.contains(step)).toList();
+      waiting.addAll(others);
+      release(consequence, units(others), waiting);
+      release(consequence, units(its), waiting);
+    } else if (!its.stream().allMatch(Step::onGuest) && units(its).size() > 1) {
+      release(consequence, units(its), waiting);
+    }
+    if (waiting.isEmpty() || noRoom) {
+      waiting.addAll(crowding());
+    }
+    if (waiting.isEmpty()) {
+      // A rule for other guests can send them to the node that this one needs.
+      steps.stream()
+          .filter(step ->
+              ChangeReach.name(step) != null || step.operation() instanceof Operation.JoinHaRule)
+          .forEach(waiting::add);
+    }
+    return List.copyOf(waiting);
+  }
+
+  /** Finds the causes among the guest's own changes and the shared ones that reach it. */
+  private Set<Step> directCauses(Consequence consequence) {
     List<List<Step>> all = changes(consequence.vmid());
     List<List<Step>> causes = new ArrayList<>(all);
     if (all.size() > 1) {
@@ -259,38 +317,17 @@ public final class Consequences {
     }
     var waiting = new LinkedHashSet<Step>();
     causes.forEach(waiting::addAll);
-    List<Step> its = own.getOrDefault(consequence.vmid(), List.of());
-    GuestOutcome outcome =
-        consequence.topic() == Consequence.Topic.NODE_FAILURE
-            ? after.afterFailure(consequence.vmid())
-            : null;
-    boolean noRoom = outcome != null && outcome.fate() == GuestOutcome.Result.NO_ROOM;
-    boolean moves = consequence.topic() == Consequence.Topic.HA_MOVE;
-    if (moves && its.stream().noneMatch(Consequences::concernsHa)) {
-      its.forEach(waiting::remove);
-    }
-    if ((moves || (outcome != null && !noRoom && !after.hasHaOf(before)))
-        && occursWithout(consequence, waiting)) {
-      // Changes to other guests, or to their rules, can drive this one away.
-      List<Step> others =
-          steps.stream().filter(step -> concernsHa(step) && !waiting.contains(step)).toList();
-      waiting.addAll(others);
-      release(consequence, others, waiting);
-      release(consequence, its, waiting);
-    } else if (!its.stream().allMatch(Step::onGuest) && units(its).size() > 1) {
-      release(consequence, its, waiting);
-    }
-    if (waiting.isEmpty() || noRoom) {
-      waiting.addAll(crowding());
-    }
-    if (waiting.isEmpty()) {
-      // A rule for other guests can send them to the node that this one needs.
-      steps.stream()
-          .filter(step ->
-              ChangeReach.name(step) != null || step.operation() instanceof Operation.JoinHaRule)
-          .forEach(waiting::add);
-    }
-    return List.copyOf(waiting);
+    return waiting;
+  }
+
+  /** True if the changes to other guests can make HA move this one, or revive its rules. */
+  private boolean followsOthers(int vmid) {
+    ObservedGuest guest = Objects.requireNonNull(after().guest(vmid));
+    String service = OperationCalls.serviceId(guest.type(), vmid);
+    HaManager manager = before.inventory().hosting().ha();
+    return before.affinity().tiesToOthers(service)
+        || after.affinity().tiesToOthers(service)
+        || (manager != null && !manager.droppedRules().isEmpty());
   }
 
   private static boolean concernsHa(Step step) {
@@ -311,20 +348,26 @@ public final class Consequences {
     };
   }
 
-  private static Collection<List<Step>> units(List<Step> steps) {
-    return steps.stream()
-        .collect(Collectors.groupingBy(Step::unit, LinkedHashMap::new, Collectors.toList()))
-        .values();
+  private static List<List<Step>> units(List<Step> steps) {
+    return List.copyOf(
+        steps.stream()
+            .collect(Collectors.groupingBy(Step::unit, LinkedHashMap::new, Collectors.toList()))
+            .values());
   }
 
-  /** Takes those of the suspects out of the waiting steps that can run without the consequence. */
-  private void release(Consequence consequence, List<Step> suspects, Set<Step> waiting) {
-    for (List<Step> unit : units(suspects)) {
-      var rest = new HashSet<>(waiting);
-      unit.forEach(rest::remove);
-      if (rest.size() < waiting.size() && !occursWithout(consequence, rest)) {
-        waiting.retainAll(rest);
-      }
+  /**
+   * Takes those of the suspects out of the waiting steps that can run without the consequence. Each
+   * try predicts the whole plan, so the suspects are halved instead of being tried one by one.
+   */
+  private void release(Consequence consequence, List<List<Step>> suspects, Set<Step> waiting) {
+    var rest = new HashSet<>(waiting);
+    suspects.forEach(unit -> unit.forEach(rest::remove));
+    if (rest.size() == waiting.size() || !occursWithout(consequence, rest)) {
+      waiting.retainAll(rest);
+    } else if (suspects.size() > 1) {
+      int half = suspects.size() / 2;
+      release(consequence, suspects.subList(0, half), waiting);
+      release(consequence, suspects.subList(half, suspects.size()), waiting);
     }
   }
 

@@ -1,5 +1,7 @@
 package pivm.engine.rails.consequence;
 
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.HaResource;
@@ -57,10 +59,67 @@ final class HostingChanges {
     }
   }
 
+  /** HA leaves a stopped guest where it is, and only follows its rules at the next start. */
+  static void nextStart(GuestComparison guest) {
+    ObservedGuest was = guest.was();
+    String obstacle =
+        was == null || guest.will().running() ? null : obstacleByRule(guest.after(), guest.will());
+    if (was != null && obstacle != null && obstacleByRule(guest.before(), was) == null) {
+      guest.worse(
+          Topic.START,
+          "can no longer start where its HA rule sends it: " + obstacle,
+          Approval.of("leave {} unable to start on the nodes of its HA rule")
+              .about("no-start-by-rule"));
+    }
+  }
+
+  /**
+   * Returns null if the guest may stay on its node, or may be able to start on its rule's nodes.
+   */
+  private static @Nullable String obstacleByRule(ClusterState state, ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    HaResource ha = guest.ha();
+    if (config == null || ha == null || ha.ignores()) {
+      return null;
+    }
+    String service = OperationCalls.serviceId(guest.type(), guest.vmid());
+    List<String> nodes =
+        state.affinity().preferred(service, List.copyOf(state.inventory().nodes().keySet()));
+    if (nodes.isEmpty()
+        || nodes.contains(guest.node())
+        || (Boolean.FALSE.equals(ha.failback())
+            && !state.affinity().preferred(service, List.of(guest.node())).isEmpty())) {
+      return null;
+    }
+    List<StartCheck> checks =
+        nodes.stream()
+            .map(node -> StartCheck.arriving(state.inventory(), guest, StartNeeds.of(config), node))
+            .toList();
+    return checks.stream().allMatch(one -> one.answer() == StartCheck.Answer.NO)
+        ? checks.getFirst().reason()
+        : null;
+  }
+
+  /** Notes that HA may choose another node for a guest that the plan starts. */
+  static void startedByHa(GuestComparison guest) {
+    Inventory after = guest.after().inventory();
+    HaManager manager = after.hosting().ha();
+    if (manager != null
+        && manager.rebalancesOnStart()
+        && guest.will().byHa()
+        && guest.will().running()
+        && after.nodes().size() > 1) {
+      guest.note(
+          Topic.HA_MOVE,
+          Direction.CHANGED,
+          "may be started on another node: crs has ha-rebalance-on-start");
+    }
+  }
+
   /** HA moves a running guest as soon as its rules and its failback call for another node. */
   static void movedByHa(GuestComparison guest) {
     ObservedGuest will = guest.will();
-    if (!will.byHa() || guest.sameHa()) {
+    if (!will.byHa()) {
       return;
     }
     String target = guest.after().failures().movedTo(will.vmid());
@@ -121,6 +180,30 @@ final class HostingChanges {
                 Topic.HA_RULES,
                 "no longer in " + named,
                 Approval.of("take {} out of " + named).about("left", id, kept));
+          }
+        });
+  }
+
+  /** HA ignores a rule between guests once only one of them is left. */
+  static void leftAlone(GuestComparison guest) {
+    String service = OperationCalls.serviceId(guest.will().type(), guest.will().vmid());
+    if (!guest.will().byHa() || !guest.before().affinity().tiesToOthers(service)) {
+      return;
+    }
+    guest
+        .after()
+        .inventory()
+        .cluster()
+        .haRules()
+        .forEach((id, rule) -> {
+          if (rule.enabled()
+              && !rule.ofNodes()
+              && rule.services().equals(Set.of(service))
+              && !rule.equals(guest.before().inventory().cluster().haRules().get(id))) {
+            guest.note(
+                Topic.HA_RULES,
+                Direction.CHANGED,
+                "left alone in the HA rule " + id + ", which HA then ignores");
           }
         });
   }

@@ -3,7 +3,13 @@ package pivm.engine.rails.consequence;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.outage.StartNeeds;
+import pivm.proxmox.config.GuestConfig;
 
 /** Compares the nodes that a guest is replicated to. */
 final class ReplicaChanges {
@@ -35,6 +41,38 @@ final class ReplicaChanges {
             "replicated to " + target + " once the job has run");
       }
     });
+  }
+
+  /** A job fails as a whole if its target lacks the storage of one disk. */
+  static void storages(GuestComparison guest) {
+    ObservedGuest was = guest.was();
+    if (was == null || (guest.sameHosting() && !HostingChanges.needsDiffer(was, guest.will()))) {
+      return;
+    }
+    for (String target : targets(guest.after(), was.vmid()).values()) {
+      String missing = missingOn(target, guest.after(), guest.will());
+      if (missing != null && missingOn(target, guest.before(), was) == null) {
+        guest.worse(
+            Consequence.Topic.REPLICATION,
+            "its replication fails: " + target + " has no storage " + missing,
+            Consequence.Approval.of("break the replication of {} to " + target)
+                .about("no-storage", target));
+      }
+    }
+  }
+
+  private static @Nullable String missingOn(
+      String target, ClusterState state, ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return config == null
+        ? null
+        : StartNeeds.of(config).items().stream()
+            .filter(item -> item.sort() == StartNeeds.Kind.DISK)
+            .flatMap(item -> Stream.ofNullable(state.inventory().storage(item.storage())))
+            .filter(storage -> !storage.shared() && !storage.onNode(target))
+            .map(Storage::id)
+            .findFirst()
+            .orElse(null);
   }
 
   private static Map<String, String> targets(ClusterState state, int vmid) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -103,10 +104,23 @@ public final class NodePlacement {
   /** Chooses among the nodes to which the plan has assigned the fewest guests. */
   public static Choice choose(
       Requirements requirements, Inventory inventory, RailPolicy policy, Allocations allocations) {
+    return choose(requirements, inventory, policy, allocations, _ -> null);
+  }
+
+  /**
+   * @param excluded returns a further reason against a node, or null
+   */
+  public static Choice choose(
+      Requirements requirements,
+      Inventory inventory,
+      RailPolicy policy,
+      Allocations allocations,
+      Function<String, @Nullable String> excluded) {
     List<Candidate> candidates = new ArrayList<>();
     List<String> reasons = new ArrayList<>();
     for (Node node : inventory.nodes().values()) {
       String unmet = unmetRequirement(requirements, node, inventory);
+      unmet = unmet == null ? excluded.apply(node.name()) : unmet;
       if (unmet != null) {
         reasons.add(unmet);
         continue;

@@ -39,6 +39,7 @@ final class AvailabilityEffects {
             old.master(),
             old.byCount(),
             old.rebalances(),
+            old.rebalancesOnStart(),
             old.disarmed(),
             old.maintenance(),
             old.failed(),

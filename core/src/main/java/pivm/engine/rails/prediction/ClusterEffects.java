@@ -18,7 +18,6 @@ import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.operation.AttachmentCalls;
 import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.ObjectOperation;
-import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.ApiCall;
@@ -133,18 +132,6 @@ final class ClusterEffects {
           HA_RESOURCE ->
           cluster;
     };
-  }
-
-  static Cluster joined(Cluster cluster, Operation.JoinHaRule join) {
-    var rules = new TreeMap<>(cluster.haRules());
-    rules.computeIfPresent(
-        join.rule(),
-        (_, rule) -> {
-          var services = new TreeSet<>(rule.services());
-          services.add(OperationCalls.serviceId(join.type(), join.vmid()));
-          return rule.withServices(services);
-        });
-    return cluster.withHaRules(rules);
   }
 
   /** A job turns round when its guest moves to the job's target. */

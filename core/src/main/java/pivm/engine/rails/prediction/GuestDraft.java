@@ -73,6 +73,19 @@ final class GuestDraft {
     }
   }
 
+  /** Starting or stopping a guest that HA manages changes its HA state. */
+  void request(PowerState state) {
+    power(state);
+    if (ha != null && !ha.ignores()) {
+      ha =
+          new HaResource(
+              state == PowerState.RUNNING ? "started" : "stopped",
+              ha.failback(),
+              ha.maxRestart(),
+              ha.maxRelocate());
+    }
+  }
+
   ObservedGuest guest() {
     GuestConfig known = config;
     String name = known == null ? null : known.name();

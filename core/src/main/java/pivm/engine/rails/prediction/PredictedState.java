@@ -38,6 +38,7 @@ import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.model.operation.ReattachOperation;
@@ -145,8 +146,10 @@ public final class PredictedState {
       case Operation.DeleteSnapshot delete ->
           change(vmid, guest -> snapshotDeleted(guest, delete.name()));
       case Operation.Rollback rollback -> change(vmid, guest -> rolledBack(guest, rollback.name()));
-      case Operation.Start _, Operation.Reboot _ -> power(vmid, PowerState.RUNNING);
-      case Operation.Shutdown _, Operation.Stop _ -> power(vmid, PowerState.STOPPED);
+      case Operation.Reboot _ -> power(vmid, PowerState.RUNNING);
+      case Operation.Start _ -> change(vmid, guest -> guest.request(PowerState.RUNNING));
+      case Operation.Shutdown _, Operation.Stop _ ->
+          change(vmid, guest -> guest.request(PowerState.STOPPED));
       case Operation.Migrate migrate -> migrated(migrate);
       case Operation.ConvertToTemplate _ -> change(vmid, guest -> guest.template = true);
       case Operation.SetPool move -> change(vmid, guest -> guest.pool = move.pool());
@@ -159,7 +162,12 @@ public final class PredictedState {
                 cluster = ClusterEffects.withoutHa(cluster, guest.guest());
               });
       case Operation.JoinHaRule join ->
-          change(vmid, _ -> cluster = ClusterEffects.joined(cluster, join));
+          change(
+              vmid,
+              _ ->
+                  cluster =
+                      cluster.withHaMember(
+                          join.rule(), OperationCalls.serviceId(join.type(), vmid)));
       // PIVM's own backups are protected, so they don't affect what jobs keep.
       case Operation.Backup _, Operation.RemoveBackup _, Operation.RegenerateCloudInit _ ->
           Set.of();

@@ -44,7 +44,7 @@ class CallFieldsTest {
                 "memory", "512",
                 "cipassword", "$5$salt$hash",
                 "args", "-object secret,id=a,data=geheim"));
-    return CallFields.of(call, before).stream()
+    return CallFields.of(call, before, Map.of()).stream()
         .map(field -> field.path() + ": " + field.from() + " > " + field.to())
         .toList();
   }

@@ -31,7 +31,6 @@ import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.EntryEdit;
@@ -180,18 +179,12 @@ public final class ManifestTexts {
     }
   }
 
-  /** A second declaration of a replication job would make the manifests invalid. */
+  /** A second declaration of an object would make the manifests invalid. */
   private void requireOwnEntry(ClusterCollection row, String id) throws IOException {
-    if (row.equals(HaRows.REPLICATION_JOBS)
-        && id.matches("\\d{1,9}-\\d+")
-        && row.rules().isDeclaredByGuest(id, entries.desired())) {
-      int vmid = ReplicationJob.guestOf(id);
+    String advice = id.matches(row.ids()) ? row.rules().changeThroughGuest(id) : "";
+    if (!advice.isEmpty() && row.rules().isDeclaredByGuest(id, entries.desired())) {
       throw refused(
-          ExitCode.WRONG_USAGE,
-          "The entry of guest " + vmid + " declares its replication jobs.",
-          "Change its replicate or replicate_schedule. To remove all its jobs: pivm guest set "
-              + vmid
-              + " replicate=null");
+          ExitCode.WRONG_USAGE, "A guest's entry declares the " + row.subject(id) + ".", advice);
     }
   }
 

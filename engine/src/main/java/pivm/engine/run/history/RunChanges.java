@@ -53,7 +53,14 @@ public record RunChanges(
     var guests = new TreeMap<Integer, GuestSteps>();
     List<Work> works = new ArrayList<>();
     var objects = new TreeMap<String, ObjectRunChanges>();
-    runs.forEach(run -> add(run, guests, objects, works));
+    var rules = new HaRuleChanges();
+    runs.forEach(run -> add(run, guests, objects, works, rules));
+    rules.mergeInto(
+        objects,
+        vmid -> {
+          GuestSteps guest = guests.get(vmid);
+          return guest != null && guest.destroyed && !guest.created;
+        });
     var byGuest = new TreeMap<Integer, GuestRunChanges>();
     guests.forEach((vmid, one) -> {
       if (one.any) {
@@ -67,7 +74,8 @@ public record RunChanges(
       Run run,
       SortedMap<Integer, GuestSteps> guests,
       SortedMap<String, ObjectRunChanges> objects,
-      List<Work> works) {
+      List<Work> works,
+      HaRuleChanges rules) {
     var fields = new TreeMap<String, List<FieldChange>>();
     for (JournalRecord one : run.records()) {
       if (one instanceof JournalRecord.Changing changing) {
@@ -109,10 +117,16 @@ public record RunChanges(
           }
         }
         case Work work -> works.add(work);
-        case Operation.Call call ->
-            guests
-                .computeIfAbsent(call.vmid(), _ -> new GuestSteps(call.type(), call.vmid()))
-                .add(call, fields.get(step.step()), step.step(), result.equals("done"));
+        case Operation.Call call -> {
+          GuestSteps guest =
+              guests.computeIfAbsent(call.vmid(), _ -> new GuestSteps(call.type(), call.vmid()));
+          guest.add(call, fields.get(step.step()), step.step(), result.equals("done"));
+          // A failed removal is known to have had no effect.
+          boolean refused = call instanceof Operation.RemoveHa && result.equals("failed");
+          if (HaRuleChanges.isMadeBy(call) && !refused && !rules.add(step.step(), call, fields)) {
+            guest.undescribed.add(step.step() + " to HA rules");
+          }
+        }
       }
     }
   }

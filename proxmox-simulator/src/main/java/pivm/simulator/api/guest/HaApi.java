@@ -236,17 +236,43 @@ public final class HaApi {
     }
   }
 
-  /** Moves the running resources that a node rule wants elsewhere. */
-  static void followRules(Cluster cluster, List<String> sids) {
-    for (String sid : sids) {
-      var resource = cluster.haResources().get(sid);
-      var guest = guestOf(cluster, sid);
-      if (resource != null
-          && guest != null
-          && resource.requestedState().equals("started")
-          && resource.crmState().equals("started")) {
-        settle(cluster, resource, guest, guest.node());
-      }
+  /**
+   * In the manager's next cycle, moves those of these resources, and of the others in their rules,
+   * that the rules want elsewhere.
+   */
+  static void followRules(Cluster cluster, List<String> changed) {
+    var rules = new HaChoice(cluster, Set.of());
+    Set<String> sids = rules.related(changed);
+    if (!sids.isEmpty()) {
+      cluster
+          .time()
+          .after(
+              cluster.tasks().paced(ROUND), () -> sids.forEach(sid -> follow(cluster, rules, sid)));
+    }
+  }
+
+  private static void follow(Cluster cluster, HaChoice rules, String sid) {
+    var resource = cluster.haResources().get(sid);
+    var guest = guestOf(cluster, sid);
+    if (resource == null
+        || guest == null
+        || !guest.isRunning()
+        || guest.lock() != null
+        || !resource.requestedState().equals("started")
+        || !resource.crmState().equals("started")) {
+      return;
+    }
+    String target = rules.node(sid, List.of());
+    if (target != null
+        && (rules.leaves(resource, guest.node()) || rules.isDrivenTo(sid, guest.node(), target))) {
+      resource.crmState("migrate");
+      Migration.byHa(cluster, guest, target)
+          .afterwards(() -> {
+            resource.crmState(guest.isRunning() ? "started" : "stopped");
+            if (guest.node().equals(target)) {
+              followRules(cluster, List.of(sid));
+            }
+          });
     }
   }
 
@@ -304,7 +330,10 @@ public final class HaApi {
               resource.crmState(resource.requestedState());
               boolean on = resource.requestedState().equals("started");
               if (on && !guest.isRunning() && !guest.isTemplate()) {
-                Power.startTask(cluster, guest, "root@pam");
+                Power.startTask(cluster, guest, "root@pam")
+                    .afterwards(() -> followRules(cluster, List.of(resource.sid())));
+              } else if (on) {
+                followRules(cluster, List.of(resource.sid()));
               } else if (resource.requestedState().equals("stopped") && guest.isRunning()) {
                 boolean vm = guest.kind() == Kind.QEMU;
                 Power.shutdownTask(cluster, guest, "root@pam", timeout, vm);

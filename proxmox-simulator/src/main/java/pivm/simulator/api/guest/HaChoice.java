@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
@@ -38,7 +39,7 @@ record HaChoice(Cluster cluster, Set<String> moved) {
         .map(Node::name)
         .forEach(nodes::add);
     for (Doc rule : rules("node-affinity", null)) {
-      if (!Collections.disjoint(members(rule), group)) {
+      if (applies(rule, group)) {
         nodes.removeIf(node -> "1".equals(rule.text("strict")) && priority(rule, node) < 0);
         int best = nodes.stream().mapToInt(node -> priority(rule, node)).max().orElse(0);
         nodes.removeIf(node -> priority(rule, node) < best);
@@ -46,16 +47,17 @@ record HaChoice(Cluster cluster, Set<String> moved) {
     }
     nodes.removeAll(tried);
     for (Doc rule : rules("resource-affinity", "negative")) {
-      if (!Collections.disjoint(members(rule), group)) {
+      if (applies(rule, group)) {
         for (String other : members(rule)) {
           Set<String> avoided = members(rule).contains(sid) ? group(other) : Set.of(other);
           nodes.removeIf(node -> !group.contains(other) && count(avoided, node) > 0);
         }
       }
     }
+    Set<String> partners = Set.copyOf(partners(sid));
     return nodes.stream()
         .min(
-            Comparator.comparingLong((String node) -> -count(group, node))
+            Comparator.comparingLong((String node) -> -count(partners, node))
                 .thenComparingLong(load)
                 .thenComparing(node -> node))
         .orElse(null);
@@ -73,8 +75,8 @@ record HaChoice(Cluster cluster, Set<String> moved) {
   List<String> rivals(String sid, String node) {
     Set<String> group = group(sid);
     return rules("resource-affinity", "negative").stream()
+        .filter(rule -> applies(rule, group))
         .map(HaChoice::members)
-        .filter(members -> !Collections.disjoint(members, group))
         .flatMap(List::stream)
         .filter(other -> !group.contains(other) && isManaged(other))
         .filter(other -> {
@@ -88,13 +90,45 @@ record HaChoice(Cluster cluster, Set<String> moved) {
   /** True if a node rule makes HA move a running resource away from this node. */
   boolean leaves(HaResource resource, String node) {
     String best = node(resource.sid(), List.of());
+    Set<String> group = group(resource.sid());
     boolean failback = !"0".equals(resource.options().get("failback"));
     return best != null
         && rules("node-affinity", null).stream()
-            .filter(rule -> !Collections.disjoint(members(rule), group(resource.sid())))
+            .filter(rule -> applies(rule, group))
             .anyMatch(rule ->
                 ("1".equals(rule.text("strict")) && priority(rule, node) < 0)
                     || (failback && priority(rule, node) < priority(rule, best)));
+  }
+
+  /** Returns the members of all rules that name one of these resources or their partners. */
+  Set<String> related(List<String> sids) {
+    var groups = new HashSet<String>();
+    sids.forEach(sid -> groups.addAll(group(sid)));
+    var related = new TreeSet<String>();
+    cluster.haRules().values().stream()
+        .map(HaChoice::members)
+        .filter(members -> !Collections.disjoint(groups, members))
+        .forEach(related::addAll);
+    return related;
+  }
+
+  /** True if the rules between resources move this one. They move one resource at a time. */
+  boolean isDrivenTo(String sid, String node, String target) {
+    Set<String> partners = Set.copyOf(partners(sid));
+    return !node.equals(target)
+        && (count(Set.copyOf(rivals(sid, node)), node) > 0
+            || count(partners, target) > count(partners, node))
+        && related(List.of(sid)).stream()
+            .map(cluster.haResources()::get)
+            .noneMatch(other -> other != null && other.crmState().equals("migrate"));
+  }
+
+  /** HA ignores the rules that conflict. */
+  private boolean applies(Doc rule, Set<String> group) {
+    return !Collections.disjoint(members(rule), group)
+        && new HaRuleCheck(cluster.haRules().values(), cluster.nodes().size())
+            .errors(rule)
+            .isEmpty();
   }
 
   private boolean isManaged(String sid) {
@@ -107,7 +141,7 @@ record HaChoice(Cluster cluster, Set<String> moved) {
     for (int size = 0; size != group.size(); ) {
       size = group.size();
       for (Doc rule : rules("resource-affinity", "positive")) {
-        if (!Collections.disjoint(members(rule), group)) {
+        if (applies(rule, group)) {
           group.addAll(members(rule));
         }
       }

@@ -56,9 +56,15 @@ final class HaRuleApi {
               + "' is invalid.\nresources: "
               + String.join(", ", errors));
     }
-    cluster.haRules().put(name, rule);
+    revisit(cluster, cluster.haRules().put(name, rule));
     cluster.changed();
-    HaApi.followRules(cluster, Call.list(rule.text("resources")));
+    revisit(cluster, rule);
+  }
+
+  private static void revisit(Cluster cluster, @Nullable Doc rule) {
+    if (rule != null) {
+      HaApi.followRules(cluster, Call.list(rule.text("resources")));
+    }
   }
 
   /**
@@ -138,6 +144,7 @@ final class HaRuleApi {
 
   /** Removes a resource from all rules, and deletes rules that become empty. */
   static void forget(Cluster cluster, String sid) {
+    HaApi.followRules(cluster, List.of(sid));
     cluster
         .haRules()
         .values()
@@ -202,7 +209,7 @@ final class HaRuleApi {
   }
 
   private static @Nullable Void delete(Call call) {
-    call.cluster().haRules().remove(call.need("rule"));
+    revisit(call.cluster(), call.cluster().haRules().remove(call.need("rule")));
     call.cluster().changed();
     return null;
   }

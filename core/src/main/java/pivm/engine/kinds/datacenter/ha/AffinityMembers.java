@@ -46,10 +46,10 @@ public final class AffinityMembers implements GuestMembership {
     return rulesOf(guest);
   }
 
+  /** If the entry takes its guest out of HA, the undo of the guest has reverted that first. */
   @Override
   public @Nullable EntryEdit naming(DesiredGuest guest, List<String> ids) {
     return guest.ha() == null
-            || HighAvailability.NONE.equals(guest.ha())
             || (guest.ignored().contains("ha") && !rulesOf(guest).containsAll(ids))
         ? null
         : new EntryEdit(
@@ -210,10 +210,17 @@ public final class AffinityMembers implements GuestMembership {
 
   /** Returns the command that takes all absent rules out of a guest's entry. */
   private static String leaving(DesiredGuest guest, DesiredObjects declared) {
+    return leaving(
+        guest,
+        declared.objects().values().stream()
+            .filter(DesiredObject::absent)
+            .map(DesiredObject::id)
+            .toList());
+  }
+
+  private static String leaving(DesiredGuest guest, List<String> rules) {
     List<String> kept = new ArrayList<>(rulesOf(guest));
-    declared.objects().values().stream()
-        .filter(DesiredObject::absent)
-        .forEach(rule -> kept.remove(rule.id()));
+    kept.removeAll(rules);
     return "pivm guest set " + guest.vmid() + " ha.rules=" + String.join(",", kept);
   }
 
@@ -266,5 +273,18 @@ public final class AffinityMembers implements GuestMembership {
       }
     }
     return inventory.withCluster(inventory.cluster().withHaRules(rules));
+  }
+
+  /** Names the guests that stay in a rule although its list leaves them out. */
+  static List<String> staying(String id, List<String> listed, DesiredState guests) {
+    return guests.guests().stream()
+        .filter(guest -> rulesOf(guest).contains(id) && !listed.contains(service(guest)))
+        .map(guest ->
+            guest.subject()
+                + " stays in "
+                + id
+                + ", because its entry names the rule; to take it out: "
+                + leaving(guest, List.of(id)))
+        .toList();
   }
 }

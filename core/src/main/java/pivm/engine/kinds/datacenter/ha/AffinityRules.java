@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
@@ -27,13 +28,13 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.outage.HaConflicts;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.proxmox.config.WordList;
 import pivm.proxmox.json.Json;
 
 /**
@@ -52,6 +53,14 @@ final class AffinityRules implements CollectionRules {
   @Override
   public boolean isNamed(String id, DesiredState guests) {
     return guests.guests().stream().anyMatch(guest -> AffinityMembers.rulesOf(guest).contains(id));
+  }
+
+  @Override
+  public List<String> warnings(
+      String id, String field, String value, Supplier<DesiredState> guests) {
+    return field.equals(FIELD)
+        ? AffinityMembers.staying(id, WordList.split(value), guests.get())
+        : List.of();
   }
 
   @Override
@@ -122,7 +131,10 @@ final class AffinityRules implements CollectionRules {
     return changes;
   }
 
-  /** A declared rule gets all its guests with one call, so they needn't join it themselves. */
+  /**
+   * A declared rule gets all its guests with one call, so they needn't join it themselves. New
+   * guests are placed by the rules as they will be.
+   */
   @Override
   public Inventory anticipate(
       DesiredObjects declared,
@@ -130,20 +142,38 @@ final class AffinityRules implements CollectionRules {
       RequestedObjects requested,
       Inventory inventory) {
     var rules = new TreeMap<>(inventory.cluster().haRules());
-    AffinityMembers.naming(guests)
-        .forEach((id, members) -> {
-          DesiredObject entry = declared.objects().get(id);
+    Map<String, List<DesiredGuest>> naming = AffinityMembers.naming(guests);
+    declared
+        .objects()
+        .forEach((id, entry) -> {
           FieldSelection asked = requested.asked(id);
-          if (entry != null && (rules.containsKey(id) || asked.isAll() || asked.has("absent"))) {
-            HaRule rule = rules.getOrDefault(id, rule(Setting.values(entry.settings())));
+          if (rules.containsKey(id) || (!entry.absent() && asked.has("absent"))) {
+            HaRule rule = anticipated(rules.get(id), entry, asked);
             var services = new TreeSet<>(rule.services());
-            members.stream()
-                .filter(guest -> asked.has(member(guest)))
-                .forEach(guest -> services.add(AffinityMembers.service(guest)));
+            Stream.concat(
+                    naming.getOrDefault(id, List.of()).stream().map(AffinityMembers::service),
+                    CollectionField.words(entry.value(FIELD)).stream())
+                .filter(service -> asked.has(FIELD + "." + service))
+                .forEach(services::add);
             rules.put(id, rule.withServices(services));
           }
         });
     return inventory.withCluster(inventory.cluster().withHaRules(rules));
+  }
+
+  private static HaRule anticipated(
+      @Nullable HaRule present, DesiredObject entry, FieldSelection asked) {
+    var fields = new TreeMap<String, String>(present == null ? Map.of() : present.fields());
+    entry.settings().keySet().stream()
+        .filter(name ->
+            present == null
+                || asked.has(name)
+                || (name.equals("nodes") && !asked.parts(name).isEmpty()))
+        .forEach(name -> fields.compute(name, (_, _) -> entry.value(name)));
+    if (entry.absent() && asked.has("absent")) {
+      fields.put("disable", "1");
+    }
+    return rule(fields);
   }
 
   private static HaRule rule(Map<String, String> values) {
@@ -198,7 +228,8 @@ final class AffinityRules implements CollectionRules {
     Inventory inventory = facts.inventory();
     if (rule.services().isEmpty()) {
       review.block(
-          "it would have no guests; list some in resources, name it in a guest's ha.rules, or remove it");
+          "it would have no guests; list some in resources, name it in a guest's ha.rules, or remove it: pivm ha-rule remove "
+              + change.id());
       return;
     }
     Set<String> present = rule(change.before()).services();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
@@ -13,6 +14,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.RequestedObjects;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
@@ -49,6 +51,37 @@ final class ReplicationRules implements CollectionRules {
   @Override
   public boolean isDeclaredByGuest(String id, DesiredState guests) {
     return declares(guests.guest(ReplicationJob.guestOf(id)));
+  }
+
+  @Override
+  public String changeThroughGuest(String id) {
+    return "Change its replicate or replicate_schedule. To remove all its jobs: pivm guest set "
+        + ReplicationJob.guestOf(id)
+        + " replicate=null";
+  }
+
+  /** A new guest is placed away from the targets of its jobs. */
+  @Override
+  public Inventory anticipate(
+      DesiredObjects declared,
+      DesiredState guests,
+      RequestedObjects requested,
+      Inventory inventory) {
+    List<ReplicationJob> present = inventory.cluster().replication();
+    List<ReplicationJob> coming =
+        declared.objects().values().stream()
+            .filter(job ->
+                job.value("target") != null
+                    && !job.absent()
+                    && inventory.guest(ReplicationJob.guestOf(job.id())) == null)
+            .map(job -> ReplicationJob.of(job.id(), job::value))
+            .toList();
+    return present == null || coming.isEmpty()
+        ? inventory
+        : inventory.withCluster(
+            inventory
+                .cluster()
+                .withReplication(Stream.concat(present.stream(), coming.stream()).toList()));
   }
 
   @Override

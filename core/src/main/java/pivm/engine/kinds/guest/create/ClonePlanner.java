@@ -430,4 +430,19 @@ final class ClonePlanner {
     }
     return notes;
   }
+
+  /**
+   * Returns the declared settings, and the source's devices that the clone's node must have too.
+   */
+  Map<String, Setting> withInheritedDevices() {
+    var settings = new TreeMap<>(guest.settings());
+    inherited(fullCopyStorage())
+        .values()
+        .forEach((key, value) -> {
+          if (key.matches("(?:net|usb|hostpci|virtiofs)\\d+")) {
+            settings.putIfAbsent(key, Setting.of(value));
+          }
+        });
+    return settings;
+  }
 }

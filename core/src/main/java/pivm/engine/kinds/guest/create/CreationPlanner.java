@@ -60,6 +60,7 @@ public final class CreationPlanner {
 
   private final Inventory inventory;
   private final PlanOptions options;
+  private final NodeLimits limits;
 
   /** Memory allocated to the guests planned so far, in bytes by node. */
   private final Map<String, Long> promised = new HashMap<>();
@@ -76,6 +77,7 @@ public final class CreationPlanner {
   public CreationPlanner(Inventory inventory, PlanOptions options) {
     this.inventory = inventory;
     this.options = options;
+    this.limits = new NodeLimits(inventory);
   }
 
   /** Records the planned state of an existing guest. */
@@ -181,8 +183,7 @@ public final class CreationPlanner {
     }
     long memory = memory(settings);
     NodeChoice choice =
-        new NodeChoice(guest, inventory, options.policy(), placedSoFar(guest))
-            .choose(settings, volume, guest.power() == Power.RUNNING ? memory : 0);
+        nodeChoice(guest).choose(settings, volume, guest.power() == Power.RUNNING ? memory : 0);
     if (choice.problem() != null) {
       return choice.problem();
     }
@@ -333,10 +334,12 @@ public final class CreationPlanner {
     }
     NodeChoice choice =
         onlyHere == null
-            ? new NodeChoice(guest, inventory, options.policy(), placedSoFar(guest))
-                .choose(guest.settings(), null, guest.power() == Power.RUNNING ? memory : 0)
-            : new NodeChoice(guest, inventory, options.policy(), placedSoFar(guest))
-                .only(sourceNode, memory);
+            ? nodeChoice(guest)
+                .choose(
+                    cloning.withInheritedDevices(),
+                    null,
+                    guest.power() == Power.RUNNING ? memory : 0)
+            : nodeChoice(guest).only(sourceNode, cloning.withInheritedDevices());
     if (choice.problem() != null) {
       return choice.problem();
     }
@@ -348,6 +351,10 @@ public final class CreationPlanner {
     predictions.put(guest.vmid(), () -> predicted);
     return created(
         guest, choice, chain, fields, obstacles, List.of(), cloning.addressNotes(predicted));
+  }
+
+  private NodeChoice nodeChoice(DesiredGuest guest) {
+    return new NodeChoice(guest, inventory, options.policy(), placedSoFar(guest), limits);
   }
 
   private NodePlacement.Allocations placedSoFar(DesiredGuest guest) {
@@ -373,6 +380,7 @@ public final class CreationPlanner {
       CloudInitSetup.plan(guest, predicted.config(), inventory, chain, obstacles);
     }
     new PlacementPlanner(guest, chain, inventory, fields, obstacles).keep();
+    limits.place(guest, chain.node());
     if (guest.node() == null) {
       spread.merge(chain.node(), 1, Integer::sum);
     }

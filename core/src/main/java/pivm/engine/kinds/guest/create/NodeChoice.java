@@ -1,5 +1,6 @@
 package pivm.engine.kinds.guest.create;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class NodeChoice {
   private final Inventory inventory;
   private final RailPolicy policy;
   private final NodePlacement.Allocations allocations;
+  private final NodeLimits limits;
   private String node = "";
   private String reason = "";
   private @Nullable GuestPlan problem;
@@ -31,7 +33,9 @@ final class NodeChoice {
       DesiredGuest guest,
       Inventory inventory,
       RailPolicy policy,
-      NodePlacement.Allocations allocations) {
+      NodePlacement.Allocations allocations,
+      NodeLimits limits) {
+    this.limits = limits;
     this.guest = guest;
     this.inventory = inventory;
     this.policy = policy;
@@ -57,8 +61,7 @@ final class NodeChoice {
    */
   NodeChoice choose(Map<String, Setting> settings, @Nullable String volume, long memory) {
     if (guest.node() != null) {
-      only(guest.node(), memory);
-      return problem == null && memory > 0 ? checkHardware(settings) : this;
+      return only(guest.node(), settings);
     }
     return best(settings, volume, memory);
   }
@@ -70,7 +73,20 @@ final class NodeChoice {
       volumes.add(volume);
     }
     var requirements = new NodePlacement.Requirements(memory, needs(settings), volumes);
-    switch (NodePlacement.choose(requirements, inventory, policy, allocations)) {
+    List<String> preferred = limits.preferred(guest);
+    NodePlacement.Choice choice =
+        NodePlacement.choose(
+            requirements,
+            inventory,
+            policy,
+            allocations,
+            name -> preferred.contains(name) ? null : name + " isn't preferred");
+    if (choice instanceof NodePlacement.NoneSuitable) {
+      choice =
+          NodePlacement.choose(
+              requirements, inventory, policy, allocations, name -> limits.excludes(guest, name));
+    }
+    switch (choice) {
       case NodePlacement.Chosen(String chosen, String why) -> {
         node = chosen;
         reason = why;
@@ -83,7 +99,7 @@ final class NodeChoice {
   }
 
   /** Allows only the given node. */
-  NodeChoice only(String name, long memory) {
+  NodeChoice only(String name, Map<String, Setting> settings) {
     Node observedNode = inventory.node(name);
     if (observedNode == null) {
       problem =
@@ -98,8 +114,27 @@ final class NodeChoice {
     } else {
       node = name;
       reason = guest.node() == null ? "the node of its template" : "";
+      checkRules();
+      if (NodeLimits.starts(guest)) {
+        checkHardware(settings);
+      }
     }
     return this;
+  }
+
+  private void checkRules() {
+    String forbidden = limits.forbids(guest, node);
+    if (forbidden != null) {
+      problem =
+          GuestPlan.obstacle(
+              guest.asSubject(),
+              guest.subject()
+                  + " can't be placed: "
+                  + forbidden
+                  + (guest.node() == null
+                      ? ", and its template can only be cloned there; migrate the template, or use shared storage"
+                      : "; change its node, or the rule"));
+    }
   }
 
   private StartNeeds needs(Map<String, Setting> settings) {
@@ -107,7 +142,7 @@ final class NodeChoice {
   }
 
   /** Storages and bridges have checks of their own, which know what else the plan creates. */
-  private NodeChoice checkHardware(Map<String, Setting> settings) {
+  private void checkHardware(Map<String, Setting> settings) {
     for (StartCheck.Finding one :
         StartCheck.arriving(inventory, null, needs(settings), node).with(StartCheck.Answer.NO)) {
       if (problem == null
@@ -124,6 +159,5 @@ final class NodeChoice {
                     + one.remedy());
       }
     }
-    return this;
   }
 }

@@ -40,7 +40,8 @@ public final class OtherNode {
                 guest,
                 inventory.withNodes(others),
                 policy,
-                new NodePlacement.Allocations(promised, Map.of()))
+                new NodePlacement.Allocations(promised, Map.of()),
+                new NodeLimits(inventory))
             .best(create.parameters(), volume, memory);
     return choice.problem() == null ? choice.node() : null;
   }

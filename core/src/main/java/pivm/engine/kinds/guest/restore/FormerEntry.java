@@ -3,12 +3,15 @@ package pivm.engine.kinds.guest.restore;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.adopt.FullEntry;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.PropertyString;
@@ -19,6 +22,8 @@ import pivm.proxmox.schema.ValueKind;
 
 /** Computes the edits that an entry needs after the changes of a run are undone. */
 final class FormerEntry {
+  private static final List<String> HA = List.of("ha");
+
   private final DesiredGuest entry;
   private final FullEntry left;
   private final FullEntry former;
@@ -41,6 +46,10 @@ final class FormerEntry {
     var paths = new LinkedHashSet<>(former.fields().keySet());
     paths.addAll(left.fields().keySet());
     List<EntryEdit> found = new ArrayList<>();
+    if (former.get(HA) instanceof Json.Obj was) {
+      paths.remove(HA);
+      found.addAll(edits.ha(was));
+    }
     for (List<String> path : paths) {
       EntryEdit edit = Objects.equals(left.get(path), former.get(path)) ? null : edits.of(path);
       if (edit != null) {
@@ -55,9 +64,6 @@ final class FormerEntry {
     String declaredValue = DeclaredField.declaredValue(entry, path);
     if (declaredValue == null && left.get(path) != null) {
       return null;
-    }
-    if (path.getFirst().equals("ha") && was instanceof Json.Obj ha && declaredValue != null) {
-      return edit(List.of("ha", "state"), declaredValue, ha.get("state"));
     }
     return edit(
         path,
@@ -100,5 +106,30 @@ final class FormerEntry {
     }
     String mergedText = text.print();
     return mergedText.equals(before) ? was : Json.of(mergedText);
+  }
+
+  /** Reverts the HA settings that the entry declares. Its rules follow their own undo. */
+  private List<EntryEdit> ha(Json.Obj was) {
+    HighAvailability declared = entry.ha();
+    if (declared == null) {
+      return List.of();
+    }
+    if (!(left.get(HA) instanceof Json.Obj then)) {
+      return HighAvailability.NONE.equals(declared)
+          ? List.of(new EntryEdit(entry.vmid(), HA, was.without("rules")))
+          : List.of();
+    }
+    Map<String, String> values =
+        Map.of(
+            "state", Objects.toString(declared.state(), ""),
+            "failback", Objects.toString(declared.failback(), ""),
+            "max_restart", Objects.toString(declared.maxRestart(), ""),
+            "max_relocate", Objects.toString(declared.maxRelocate(), ""));
+    return was.members().keySet().stream()
+        .filter(name ->
+            !values.getOrDefault(name, "").isEmpty() && !was.get(name).equals(then.get(name)))
+        .flatMap(
+            name -> Stream.ofNullable(edit(List.of("ha", name), values.get(name), was.get(name))))
+        .toList();
   }
 }

@@ -3,13 +3,16 @@ package pivm.engine.kinds.guest.restore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.UndoRemainder;
@@ -24,6 +27,7 @@ import pivm.proxmox.config.GuestConfig;
  */
 record FormerGuest(
     ObservedGuest guest, SortedMap<String, String> attached, List<UndoRemainder> remains) {
+  private static final String HA = "ha.";
 
   /**
    * @param declared true if a manifest declares the guest
@@ -37,6 +41,7 @@ record FormerGuest(
         former.putBack(field);
       }
     }
+    place.ha(done.fields());
     var remains = new ArrayList<>(former.remains());
     remains.addAll(place.remains);
     done.untold()
@@ -52,6 +57,19 @@ record FormerGuest(
         place.guest(new GuestConfig(now.type(), former.values(), new TreeMap<>(), null)),
         former.attached(),
         remains);
+  }
+
+  /** Returns the HA settings that a guest lost by leaving HA, and that no entry can declare. */
+  static SortedMap<String, String> furtherHa(GuestRunChanges done) {
+    var further = new TreeMap<String, String>();
+    done.fields()
+        .forEach((path, field) -> {
+          if (path.startsWith(HA) && field.from() != null) {
+            further.put(path.substring(HA.length()), field.from());
+          }
+        });
+    further.keySet().removeIf(name -> SchemaFields.HIGH_AVAILABILITY.find(name) != null);
+    return further;
   }
 
   GuestConfig config() {
@@ -84,13 +102,11 @@ record FormerGuest(
         case "node" -> node = isRestorable(field, node) ? known(field) : node;
         case "pool" -> pool = isRestorable(field, pool) ? field.from() : pool;
         case "power" -> power(field);
-        case "ha.state", "ha.failback", "ha.max_restart", "ha.max_relocate" -> ha(field);
-        case "ha.rules" -> stays("it stays in the HA rule " + field.to(), "");
         case "template" -> stays("it stays a template", restore);
         case "snapshot" ->
             stays("the data it lost when it was rolled back to " + field.to(), restore);
         default -> {
-          return false;
+          return field.path().startsWith(HA);
         }
       }
       return true;
@@ -104,40 +120,61 @@ record FormerGuest(
     private void power(FieldChange field) {
       if (isRestorable(field, now.power().name().toLowerCase(Locale.ROOT))) {
         power = PowerState.valueOf(known(field).toUpperCase(Locale.ROOT));
-        if (ha != null) {
+        if (ha != null && !ha.ignores()) {
           String state = power == PowerState.RUNNING ? "started" : "stopped";
           ha = new HaResource(state, ha.failback(), ha.maxRestart(), ha.maxRelocate());
         }
       }
     }
 
-    private void ha(FieldChange field) {
-      String from = field.from();
-      HaResource is = ha == null ? new HaResource("none", null, null, null) : ha;
-      boolean state = field.path().equals("ha.state");
-      if (state && isRestorable(field, ha == null ? null : is.state())) {
-        if (ha == null) {
-          stays(
-              "any HA rules and further HA settings that it had aren't restored",
-              "declare them in its entry again, with ha.state " + from);
-        }
-        ha =
-            from == null
-                ? null
-                : new HaResource(from, is.failback(), is.maxRestart(), is.maxRelocate());
-      } else if (!state && ha != null && from != null) {
-        ha =
-            switch (field.path()) {
-              case "ha.failback" ->
-                  new HaResource(
-                      is.state(), Boolean.valueOf(from), is.maxRestart(), is.maxRelocate());
-              case "ha.max_restart" ->
-                  new HaResource(
-                      is.state(), is.failback(), Integer.valueOf(from), is.maxRelocate());
-              default ->
-                  new HaResource(is.state(), is.failback(), is.maxRestart(), Integer.valueOf(from));
-            };
+    /** The guest's rules are restored by their own undo. */
+    void ha(Map<String, FieldChange> fields) {
+      HaResource is = now.ha();
+      FieldChange change = fields.get("ha.state");
+      String state = ha == null ? null : ha.state();
+      if (change != null) {
+        String present = is == null ? null : is.state();
+        state = isRestorable(change, present) ? change.from() : present;
       }
+      if (state == null) {
+        ha = null;
+        return;
+      }
+      ha =
+          new HaResource(
+              state,
+              setting(
+                  fields.get("ha.failback"),
+                  is == null ? null : is.failback(),
+                  "true",
+                  Boolean::valueOf),
+              setting(
+                  fields.get("ha.max_restart"),
+                  is == null ? null : is.maxRestart(),
+                  "1",
+                  Integer::valueOf),
+              setting(
+                  fields.get("ha.max_relocate"),
+                  is == null ? null : is.maxRelocate(),
+                  "1",
+                  Integer::valueOf));
+    }
+
+    /** An entry can't unset an HA setting, so one that wasn't set gets its default. */
+    private <T> @Nullable T setting(
+        @Nullable FieldChange field, @Nullable T is, String unset, Function<String, T> parse) {
+      if (field == null) {
+        return is;
+      }
+      String from = Objects.requireNonNullElse(field.from(), unset);
+      var effective =
+          new FieldChange(
+              field.path(),
+              from,
+              Objects.requireNonNullElse(field.to(), unset),
+              field.effect(),
+              "");
+      return isRestorable(effective, Objects.toString(is, unset)) ? parse.apply(from) : is;
     }
 
     /**

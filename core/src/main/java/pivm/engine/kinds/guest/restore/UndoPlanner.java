@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
@@ -26,6 +27,7 @@ import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.ImageOffers;
@@ -33,6 +35,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.KnownBackups;
@@ -53,6 +56,7 @@ public final class UndoPlanner {
   private final RestorePlanner.BackupConfigReader reader;
   private final List<DesiredGuest> wanted = new ArrayList<>();
   private final Map<Integer, ImageOffers.Offer> images = new TreeMap<>();
+  private final Map<Integer, SortedMap<String, String>> furtherHa = new TreeMap<>();
   private final List<Plan> plans = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
   private final List<UndoRemainder> remains = new ArrayList<>();
@@ -114,7 +118,18 @@ public final class UndoPlanner {
               List.of("undo")));
     }
     Plan plan = plans.size() == 1 ? plans.getFirst() : Planner.together(plans);
-    return new Result(plan, remains, edits);
+    List<Step> steps = plan.steps().stream().map(this::withFurtherHa).toList();
+    return new Result(
+        steps.equals(plan.steps()) ? plan : Planner.revised(plan, plan.changes(), steps),
+        remains,
+        edits);
+  }
+
+  private Step withFurtherHa(Step step) {
+    SortedMap<String, String> further = furtherHa.get(step.vmid());
+    return further != null && step.operation() instanceof Operation.SetHa set && !set.exists()
+        ? step.with(new Operation.SetHa(set.type(), set.vmid(), set.ha(), false, further))
+        : step;
   }
 
   private void add(GuestRunChanges done) {
@@ -270,6 +285,7 @@ public final class UndoPlanner {
     DesiredGuest entry = declared.guest(now.vmid());
     FormerGuest was = FormerGuest.of(now, config, done, entry != null);
     remains.addAll(was.remains());
+    furtherHa.put(now.vmid(), FormerGuest.furtherHa(done));
     var former = FullEntry.of(was.guest(), inventory);
     if (entry != null && entry.power() != DesiredGuest.Power.ABSENT) {
       var left = FormerGuest.of(was.guest(), was.config(), done.reversed(), true).guest();
