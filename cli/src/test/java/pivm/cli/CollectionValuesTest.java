@@ -281,4 +281,12 @@ class CollectionValuesTest extends CollectionsFixture {
     assertThat(pivm("apply", "--yes")).contains("/etc/pve/priv/storage/pbs.enc", "--confirm");
     assertThat(keyOnServer()).isEmpty();
   }
+
+  @Test
+  void anUndoNamesTheCommandForAJobThatOnlyRootCanRestore() throws IOException {
+    job("hooked", "schedule", "02:00", "all", "1", "storage", "local", "script", "/root/hook");
+    declare("backup-jobs", "{'id': 'hooked', 'state': 'absent'}");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(pivm("undo", "--yes")).contains("pvesh create /cluster/backup", "/root/hook");
+  }
 }

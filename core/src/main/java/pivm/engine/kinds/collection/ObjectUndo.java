@@ -17,8 +17,11 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 
 /**
@@ -110,6 +113,10 @@ public final class ObjectUndo {
     row.rules().dropDerived(done.id(), values, new DesiredState(List.of()));
     Map<String, String> invalid = CollectionImport.dropInvalid(row, done.id(), values);
     if (now == null) {
+      if (values.keySet().stream().anyMatch(row.onlyRoot::contains)) {
+        leaveToRoot(values);
+        return;
+      }
       List<String> missing = addSecrets();
       if (!missing.isEmpty()) {
         remains.add(new SecretUndo(done).ofRemoval(values, missing));
@@ -129,6 +136,21 @@ public final class ObjectUndo {
       }
     }
     moved = memberChange().orElse(null);
+  }
+
+  private void leaveToRoot(SortedMap<String, String> values) {
+    var written = new TreeMap<String, Setting>();
+    values.forEach((name, value) -> written.put(name, Setting.of(value)));
+    ApiCall call =
+        ObjectShape.withFields(
+            row.call(ApiCall.Method.POST, done.id()),
+            row,
+            new ObjectDifference(done.id(), ChangeAction.CREATE, new TreeMap<>(), written));
+    remain(
+        "it can't be restored, because only root@pam may set "
+            + String.join(", ", row.onlyRoot.stream().filter(written::containsKey).toList()),
+        "declare it with \"state\": \"present\", and run as root on a node: "
+            + NodeCommand.pvesh(call).printable());
   }
 
   /** Takes the secrets of a removed object from its entry, and returns those that it lacks. */

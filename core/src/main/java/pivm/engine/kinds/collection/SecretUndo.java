@@ -87,7 +87,8 @@ record SecretUndo(ObjectRunChanges done) {
     return new UndoRemainder(
         done.subject(),
         "it can't be restored, because its secret isn't stored in the history or in its entry",
-        "put each secret into a file, then run: " + commands("add", fields));
+        "put each secret into a file (leave out any that it didn't have), then run: "
+            + commands("add", fields));
   }
 
   private String commands(String verb, List<String> fields) {

@@ -20,6 +20,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
@@ -79,17 +80,21 @@ final class CertificateRules implements CollectionRules {
 
   @Override
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
-    boolean ordered =
+    FieldChange order =
         done.fields().stream()
-            .anyMatch(one ->
-                one.path().equals(ORDERED) && "0".equals(one.from()) && "1".equals(one.to()));
-    return ordered
-        ? List.of(
-            new UndoRemainder(
-                done.subject(),
-                "the ordered certificate stays, because Proxmox doesn't keep the one that it replaced",
-                "to return to the cluster's own, run on the node: pvenode cert delete 1"))
-        : List.of();
+            .filter(one -> one.path().equals(ORDERED) && "1".equals(one.to()))
+            .findFirst()
+            .orElse(null);
+    if (order == null) {
+      return List.of();
+    }
+    return order.from() == null
+        ? done.lost(
+            "if the order replaced an uploaded certificate, that one is lost",
+            "to upload it again, run on the node: pvenode cert set CERTIFICATE KEY --force 1 --restart 1")
+        : done.lost(
+            "the ordered certificate stays, because Proxmox doesn't keep the one that it replaced",
+            "to return to the cluster's own, run on the node: pvenode cert delete 1");
   }
 
   @Override

@@ -357,4 +357,11 @@ final class StorageRules implements CollectionRules {
             "set them again under Datacenter > Permissions")
         : List.of();
   }
+
+  @Override
+  public List<String> warnings(ObjectDifference change, ObjectFacts then) {
+    return change.removes()
+        ? List.of("Proxmox also deletes any permissions on it, and takes it out of its pools")
+        : List.of();
+  }
 }
