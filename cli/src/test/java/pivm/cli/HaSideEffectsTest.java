@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.simulator.Simulation;
 import pivm.simulator.shape.Shape;
 
@@ -195,5 +196,51 @@ final class HaSideEffectsTest extends CollectionsFixture {
     edit("import 100; guest set 100 scsi5=fast:1");
     assertThat(pivm("plan"))
         .contains("needs approval", "its replication fails: pve-2 has no storage fast");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ha=null", "state=stopped ha.state=stopped", "state=stopped ha=null"})
+  void anUndoKeepsTheDeclaredStateInAgreementWithHa(String fields) {
+    apply("import 103; guest set 103 state=running");
+    apply("guest set 103 " + fields);
+    undo();
+    assertThat(folder.resolve(ResourceKinds.GUESTS.path()))
+        .content()
+        .contains("running", "started");
+  }
+
+  @Test
+  void anUndoStopsAGuestThatHaHasStarted() throws IOException {
+    guests(fresh(300, "'state': 'stopped'"));
+    applied(here().confirmed("apply", "--yes"));
+    apply("guest set 300 state=running ha.state=started");
+    simulation.cluster().advance(Duration.ofMinutes(2));
+    undo();
+    assertThat(folder.resolve(ResourceKinds.GUESTS.path()))
+        .content()
+        .doesNotContain("running", "started");
+  }
+
+  @Test
+  void aRecreatedGuestKeepsTheHaSettingsThatItsEntryOmits() throws IOException {
+    guests(fresh(300, "'state': 'stopped', 'ha': {'state': 'stopped'}"));
+    apply(PIN + "pve-1 resources=ct:300");
+    simulation
+        .cluster()
+        .change(cluster ->
+            cluster.haResources().values().forEach(one -> one.options().put("failback", "0")));
+    String before = ha();
+    applied(here().confirmed("guest", "recreate", "300", "--yes"));
+    assertThat(ha()).isEqualTo(before);
+  }
+
+  @Test
+  void anUndoStartsAGuestThatHaIgnoresWithoutHandingItToHa() {
+    apply("import 103; guest set 103 state=running ha.state=ignored");
+    apply("guest set 103 state=stopped");
+    undo();
+    assertThat(folder.resolve(ResourceKinds.GUESTS.path()))
+        .content()
+        .contains("running", "ignored");
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.HighAvailability;
@@ -63,8 +64,8 @@ public final class CallFields {
       }
       case Operation.HandOver handOver -> add(handOver.disk(), next(handOver.disk()), null);
       case Operation.DeleteVolume delete -> add(delete.key(), next(delete.key()), null);
-      case Operation.Start _ -> add("power", power(), "running");
-      case Operation.Shutdown _, Operation.Stop _ -> add("power", power(), "stopped");
+      case Operation.Start _ -> switched("running", "started");
+      case Operation.Shutdown _, Operation.Stop _ -> switched("stopped", "stopped");
       case Operation.Migrate migrate -> add("node", before.node(), migrate.target());
       case Operation.ConvertToTemplate _ -> add("template", null, "1");
       case Operation.SetPool pool -> add("pool", pool.from(), pool.pool());
@@ -102,6 +103,15 @@ public final class CallFields {
     configure
         .revert()
         .forEach(key -> add(key, next(key), config == null ? null : config.value(key)));
+  }
+
+  /** Starting or stopping a guest that HA manages changes its HA state. */
+  private void switched(String power, String haState) {
+    add("power", power(), power);
+    HaResource ha = before.ha();
+    if (ha != null && !ha.ignores()) {
+      add("ha.state", ha.state(), haState);
+    }
   }
 
   private void ha(Operation.SetHa set) {

@@ -2,6 +2,7 @@ package pivm.engine.workers.reattach;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.AttachmentCalls;
@@ -105,9 +106,17 @@ public final class ReattachWorker implements OperationWorker {
   private static @Nullable ApiCall call(
       GuestAttachment one, AttachmentCalls calls, Proxmox proxmox) {
     if (one.kind() == Kind.HA_RESOURCE) {
-      return find(proxmox, AttachmentCalls.HA_RESOURCES, "sid", calls.service()) == null
-          ? calls.create(one)
-          : null;
+      Json.Obj present = find(proxmox, AttachmentCalls.HA_RESOURCES, "sid", calls.service());
+      if (present == null) {
+        return calls.create(one);
+      }
+      // The guest's entry has created the resource, with only the settings that it declares.
+      var missing = new TreeMap<>(one.fields());
+      missing.keySet().removeIf(present::has);
+      return missing.isEmpty()
+          ? null
+          : new ApiCall(
+              ApiCall.Method.PUT, AttachmentCalls.HA_RESOURCES + "/" + calls.service(), missing);
     }
     Json.Obj shared = null;
     String members = "resources";

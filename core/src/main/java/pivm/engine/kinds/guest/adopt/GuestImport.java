@@ -245,8 +245,8 @@ public final class GuestImport {
         guest.template()
             ? "template"
             : switch (guest.power()) {
-              case RUNNING -> guest.ha() == null ? "running" : null;
-              case STOPPED -> guest.ha() == null ? "stopped" : null;
+              case RUNNING -> guest.byHa() ? null : "running";
+              case STOPPED -> guest.byHa() ? null : "stopped";
               case SUSPENDED, UNKNOWN -> null;
             };
     if (state != null) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import pivm.proxmox.schema.ValueKind;
 /** Computes the edits that an entry needs after the changes of a run are undone. */
 final class FormerEntry {
   private static final List<String> HA = List.of("ha");
+  private static final List<String> STATE = List.of("state");
 
   private final DesiredGuest entry;
   private final FullEntry left;
@@ -49,6 +51,12 @@ final class FormerEntry {
     if (former.get(HA) instanceof Json.Obj was) {
       paths.remove(HA);
       found.addAll(edits.ha(was));
+      if (former.get(STATE) == null) {
+        paths.remove(STATE);
+        Optional.ofNullable(edits.stateUnderHa(was.text("state", ""))).ifPresent(found::add);
+      } else if (entry.power() == DesiredGuest.Power.UNMANAGED) {
+        paths.remove(STATE);
+      }
     }
     for (List<String> path : paths) {
       EntryEdit edit = Objects.equals(left.get(path), former.get(path)) ? null : edits.of(path);
@@ -131,5 +139,14 @@ final class FormerEntry {
         .flatMap(
             name -> Stream.ofNullable(edit(List.of("ha", name), values.get(name), was.get(name))))
         .toList();
+  }
+
+  /** A full entry leaves the state to HA, but one that declares it must agree with HA's. */
+  private @Nullable EntryEdit stateUnderHa(String haState) {
+    String declared = DeclaredField.declaredValue(entry, STATE);
+    boolean same = left.get(HA) instanceof Json.Obj then && haState.equals(then.text("state"));
+    return declared == null || same || haState.equals("ignored")
+        ? null
+        : edit(STATE, declared, Json.of(haState.equals("started") ? "running" : "stopped"));
   }
 }

@@ -132,7 +132,7 @@ record FormerGuest(
       HaResource is = now.ha();
       FieldChange change = fields.get("ha.state");
       String state = ha == null ? null : ha.state();
-      if (change != null) {
+      if (change != null && !Objects.equals(change.from(), change.to())) {
         String present = is == null ? null : is.state();
         state = isRestorable(change, present) ? change.from() : present;
       }
