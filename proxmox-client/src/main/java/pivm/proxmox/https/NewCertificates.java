@@ -22,6 +22,8 @@ final class NewCertificates {
 
   boolean isAwaited(ApiCall call, ProxmoxException failure, Instant now) {
     return failure instanceof ProxmoxException.NodeUnreachable
+        // Other reads fail at once, or a node with a wrong certificate would delay every command.
+        && (!call.isRead() || call.path().matches("/nodes/[^/]+/(certificates|config|tasks/).*"))
         && ProxmoxErrors.isUnknownCertificate(String.valueOf(failure.getMessage()))
         && now.isBefore(refused.computeIfAbsent(node(call), _ -> now).plus(LONGEST));
   }

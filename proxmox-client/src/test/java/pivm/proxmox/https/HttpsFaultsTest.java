@@ -164,9 +164,11 @@ class HttpsFaultsTest {
       assertThat(proxmox.call(WRITE).asText()).isEqualTo("7");
       refusals.set(100);
       assertThatThrownBy(() -> proxmox.call(READ)).hasMessageContaining("certificate");
-      int left = refusals.get();
-      assertThatThrownBy(() -> proxmox.call(READ)).hasMessageContaining("certificate");
-      assertThat(refusals).hasValue(left - 3);
+      assertThat(refusals).as("ordinary reads don't wait").hasValue(97);
+      assertThatThrownBy(() -> proxmox.call(WRITE)).hasMessageContaining("certificate");
+      refusals.set(100);
+      assertThatThrownBy(() -> proxmox.call(WRITE)).hasMessageContaining("certificate");
+      assertThat(refusals).hasValueGreaterThanOrEqualTo(97);
     }
   }
 }
