@@ -116,7 +116,7 @@ final class HaSideEffectsTest extends CollectionsFixture {
     undo();
     assertThat(ha()).contains("resourcesvm:102").doesNotContain("failback=0");
     assertThat(pivm("guest", "remove", "102"))
-        .contains("the HA rule pin and the replication job 102-0");
+        .contains("the HA rule pin", "the replication job 102-0");
   }
 
   @Test

@@ -362,4 +362,11 @@ class NodeSettingsTest extends CollectionsFixture {
     assertThat(pivm("plan")).contains("1 hosts entry is in sync", "1 hosts entry is absent");
     assertThat(pivm("undo", "--dry-run")).contains("at the end of /etc/hosts");
   }
+
+  @Test
+  void aTimeZonesFormerNameStandsForItsPresentOne() {
+    pivm("node-options", "set", "pve-1", "timezone=Europe/Kiev", "description=null");
+    assertThat(pivm("plan")).contains("Europe/Kyiv").doesNotContain("null");
+    applied(here().run("apply", "--yes"));
+  }
 }

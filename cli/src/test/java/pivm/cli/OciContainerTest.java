@@ -12,6 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
 import pivm.simulator.LocalRegistry;
+import pivm.simulator.fault.Fault;
+import pivm.simulator.fault.Faults;
 
 /** The commands for a container that follows an image. */
 class OciContainerTest extends GuestsFixture {
@@ -213,5 +215,32 @@ class OciContainerTest extends GuestsFixture {
                 assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("sesame"));
       }
     }
+  }
+
+  @Test
+  void aPulledImageIsNoTraceOfALostContainer() throws IOException {
+    declare(Files.readString(manifest()).replace("210", "211").replace("\"web\"", "\"wiki\""));
+    Faults.in(simulation.cluster())
+        .once(
+            call -> call.method().equals("POST") && call.path().endsWith("/lxc"),
+            new Fault.ErrorResponse(400, "Parameter verification failed."));
+    assertThat(pivm.run("apply", "--yes").exit()).isEqualTo(ExitCode.FAILED);
+    done("apply", "--yes");
+    assertThat(value(211, "hostname")).isEqualTo("wiki");
+  }
+
+  @Test
+  void noImageIsPulledForALostContainer() {
+    simulation.cluster().change(all -> all.removeGuest(Objects.requireNonNull(all.findGuest(210))));
+    InProcess.Result result = pivm.run("apply", "--yes");
+    assertThat(result.out().replaceAll("\\s+", " "))
+        .containsOnlyOnce("no longer exists")
+        .doesNotContain("changed in");
+  }
+
+  @Test
+  void aTimeZoneThatContainersDontTakeIsInvalid() throws IOException {
+    declare(Files.readString(manifest()).replace("\"env\"", "\"timezone\": \"Etc/UTC\", \"env\""));
+    assertThat(pivm.run("validate").toString()).contains("host, UTC or");
   }
 }

@@ -81,6 +81,7 @@ class RecommendedCommandsTest {
           Map.entry("pvecm status", Set.of()),
           Map.entry("pvenode cert info", Set.of()),
           Map.entry("pvenode cert delete", Set.of()),
+          Map.entry("pvenode cert set", Set.of("--force", "--restart")),
           Map.entry("pvenode acme cert order", Set.of("--force")),
           Map.entry("pvesm set", Set.of("--content")),
           Map.entry("pvesm remove", Set.of()),

@@ -75,7 +75,12 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
       }
     }
     List<ManifestChange> secrets = secrets(asked);
-    asked = asked.with(asked.set().stream().filter(field -> !isSecret(field)).toList());
+    asked =
+        asked.with(
+            asked.set().stream()
+                .filter(field -> !isSecret(field))
+                .map(field -> field.replaceFirst("^([^=]+=)null$", "$1"))
+                .toList());
     if (followed.proposals(call) == null) {
       // Fails outside a manifest folder.
       GuestManifests.of(call.workspace()).main();

@@ -147,9 +147,13 @@ public final class ValueText {
   }
 
   private static String without(List<String> items, List<String> others, String separator) {
-    List<String> own = new ArrayList<>(items);
-    if (own.removeAll(others)) {
-      own.addFirst("…");
+    List<String> own = new ArrayList<>();
+    for (String item : items) {
+      if (!others.contains(item)) {
+        own.add(item);
+      } else if (own.isEmpty() || !own.getLast().equals("…")) {
+        own.add("…");
+      }
     }
     return cut(String.join(separator, own));
   }

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.schema.TimeZoneNames;
 import pivm.proxmox.schema.ValueConstraint;
 
 /**
@@ -68,6 +69,7 @@ final class ValueFormats {
           value.equals("0") || value.equals("1")
               ? null
               : each(value, HOTPLUG::contains, "a hotplug feature");
+      case "pve-ct-timezone" -> containerZone(value);
       case "pve-volume-id" -> expected(volume(value), value, "STORAGE:VOLUME");
       case "pve-lxc-mp-string" ->
           expected(!DOTTED.matcher(value).find(), value, "a path without dots");
@@ -86,6 +88,16 @@ final class ValueFormats {
       }
     }
     return null;
+  }
+
+  /** Containers only take UTC and the zones of countries. */
+  private static @Nullable String containerZone(String value) {
+    String present = TimeZoneNames.present(value);
+    boolean ofCountry = present.contains("/") && !present.startsWith("Etc/");
+    return expected(
+        value.equals("host") || value.equals("UTC") || (ofCountry && present.equals(value)),
+        value,
+        "host, UTC or a time zone such as " + (ofCountry ? present : "Europe/Vienna"));
   }
 
   private static boolean dnsName(String value) {

@@ -20,8 +20,10 @@ import pivm.engine.model.plan.UndoRemainder;
  *
  * @param fields the changed fields in normalized form, with only the marks of secrets; {@link #ID}
  *     if the object was created or removed
+ * @param failed true if the step failed, so that it may have had no effect
  */
-public record ObjectRunChanges(ClusterCollection row, String id, List<FieldChange> fields) {
+public record ObjectRunChanges(
+    ClusterCollection row, String id, List<FieldChange> fields, boolean failed) {
   private static final String ID = "id";
 
   public ObjectRunChanges {

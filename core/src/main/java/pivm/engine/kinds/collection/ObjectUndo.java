@@ -55,7 +55,11 @@ public final class ObjectUndo {
     this.row = done.row();
     this.entry = declared.entry(row, done.id());
 
-    if (done.isCreated()) {
+    if (done.isCreated() && done.failed() && now == null) {
+      remain(
+          "the run failed to create it, so there is nothing to remove",
+          "correct its entry, or delete it");
+    } else if (done.isCreated()) {
       remove(now, guests);
     } else if (done.removed()) {
       create(now, declared.others());

@@ -169,14 +169,7 @@ public sealed interface GuestActionPlanner {
     var basis = new TreeMap<Integer, PlanBasis>();
     basis.put(guest.vmid(), GuestBasis.of(guest.vmid(), guest));
     return Planner.assemble(
-        List.of(
-            change.withMomentary(
-                this instanceof Destroy ? GuestRemoval.ties(guest, inventory) : null)),
-        chain.steps(),
-        List.of(),
-        inventory.unknown(),
-        basis,
-        List.of(toString()));
+        List.of(change), chain.steps(), List.of(), inventory.unknown(), basis, List.of(toString()));
   }
 
   private static List<MarkedNote> prominent(List<String> notes) {

@@ -8,6 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.FormerGuestRecord;
@@ -29,14 +30,17 @@ public final class MissingGuestRail implements RailRule {
 
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {
-    boolean makes = step.operation().makesGuest();
     int vmid = step.vmid();
+    boolean pulls =
+        step.operation() instanceof ContainerImageOperation.PullImage
+            && before.request().inventory().guest(vmid) == null;
+    boolean makes = pulls || step.operation().makesGuest();
     if (!makes
         || before.request().named().contains(vmid)
         || DiskKeeper.of(vmid, before.request().inventory()) != null) {
       return List.of();
     }
-    GuestType type = ExistenceRail.type(step.operation());
+    GuestType type = pulls ? GuestType.LXC : ExistenceRail.type(step.operation());
     FormerGuestRecord former =
         before.request().background().former().getOrDefault(vmid, FormerGuestRecord.UNKNOWN);
     Storage.Volume backup = youngest(vmid, type, former.destroyed(), before);

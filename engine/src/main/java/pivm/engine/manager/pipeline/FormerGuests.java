@@ -4,7 +4,10 @@ import java.time.Instant;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.SetupHandOver;
+import pivm.engine.model.operation.SetupTakeBack;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.FormerGuestRecord;
@@ -52,7 +55,7 @@ final class FormerGuests {
         continue;
       }
       Operation operation = step.intents().getLast().operation();
-      if (operation.vmid() == vmid) {
+      if (operation.vmid() == vmid && !needsNoGuest(operation)) {
         Instant at = outcome.at();
         // A guest that was destroyed for a restore is still wanted, with its data.
         restoring |= BackupPurpose.of(operation) == BackupPurpose.BEFORE_RESTORE;
@@ -62,5 +65,12 @@ final class FormerGuests {
       }
     }
     return last;
+  }
+
+  /** True for the steps that prepare a creation, or clean up after one that failed. */
+  private static boolean needsNoGuest(Operation operation) {
+    return operation instanceof ContainerImageOperation.PullImage
+        || operation instanceof SetupHandOver
+        || operation instanceof SetupTakeBack;
   }
 }

@@ -92,7 +92,9 @@ public final class HaRuleChanges {
             (_, own) -> {
               List<FieldChange> fields =
                   merged(id, rule, own == null ? List.of() : own.fields(), gone);
-              return fields.isEmpty() ? null : new ObjectRunChanges(HaRows.RULES, id, fields);
+              return fields.isEmpty()
+                  ? null
+                  : new ObjectRunChanges(HaRows.RULES, id, fields, own != null && own.failed());
             }));
   }
 

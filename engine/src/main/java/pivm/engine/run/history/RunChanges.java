@@ -88,6 +88,7 @@ public record RunChanges(
       if (step.intents().isEmpty() || !MAYBE.contains(result)) {
         continue;
       }
+      boolean failed = result.equals("failed");
       switch (step.intents().getLast().operation()) {
         case RehearsalOperation _ -> {}
         case ObjectOperation write when fields.containsKey(step.step()) ->
@@ -96,7 +97,8 @@ public record RunChanges(
                 new ObjectRunChanges(
                     ClusterCollections.get(write.kind().word()),
                     write.id(),
-                    Objects.requireNonNull(fields.get(step.step()))));
+                    Objects.requireNonNull(fields.get(step.step())),
+                    failed));
         case CommitOperation commit ->
             commit
                 .writes()
@@ -106,7 +108,8 @@ public record RunChanges(
                         new ObjectRunChanges(
                             ClusterCollections.get(one.operation().kind().word()),
                             one.operation().id(),
-                            ObjectRunChanges.fields(ObjectDifference.madeBy(one)))));
+                            ObjectRunChanges.fields(ObjectDifference.madeBy(one)),
+                            failed)));
         case ObjectOperation write when objects.containsKey(write.subject()) -> {}
         case ContainerImageOperation work -> {
           List<FieldChange> changed = fields.get(step.step());
@@ -122,7 +125,7 @@ public record RunChanges(
               guests.computeIfAbsent(call.vmid(), _ -> new GuestSteps(call.type(), call.vmid()));
           guest.add(call, fields.get(step.step()), step.step(), result.equals("done"));
           // A failed removal is known to have had no effect.
-          boolean refused = call instanceof Operation.RemoveHa && result.equals("failed");
+          boolean refused = call instanceof Operation.RemoveHa && failed;
           if (HaRuleChanges.isMadeBy(call) && !refused && !rules.add(step.step(), call, fields)) {
             guest.undescribed.add(step.step() + " to HA rules");
           }

@@ -10,12 +10,13 @@ import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.proxmox.schema.TimeZoneNames;
 
 /** The formats and privileges of a node's options. */
 final class NodeOptionsRules implements CollectionRules {
   static final FieldFormat TIME_ZONE =
       FieldFormat.of(Zones::has, "a time zone such as Europe/Vienna or UTC")
-          .normalized(Zones::spelled);
+          .normalized(zone -> TimeZoneNames.present(Zones.spelled(zone)));
 
   /** Proxmox drops the spaces at the end of each line when it reads the file. */
   static final FieldFormat NOTES =

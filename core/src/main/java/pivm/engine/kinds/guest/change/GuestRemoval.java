@@ -11,14 +11,12 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.PlanOptions;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.config.DiskValue;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
@@ -62,9 +60,7 @@ public final class GuestRemoval {
             observed.running() ? List.of("it is running and will be shut down first") : List.of());
     boolean withReplicas = guest.replication().declared() && guest.replication().nodes().isEmpty();
     return new GuestPlan(
-        change
-            .withMomentary(ties(observed, inventory))
-            .withMomentary(withReplicas ? null : replicas(observed, guest, inventory)),
+        change.withMomentary(withReplicas ? null : replicas(observed, guest, inventory)),
         chain.steps(),
         List.of(),
         null);
@@ -114,27 +110,5 @@ public final class GuestRemoval {
             .formatted(
                 String.join(" and ", jobs.stream().map(ReplicationJob::target).toList()),
                 String.join("; ", edits));
-  }
-
-  /** Names the HA rules and replication jobs that a destroyed guest loses; null if it has none. */
-  public static @Nullable String ties(ObservedGuest observed, Inventory inventory) {
-    String service = OperationCalls.serviceId(observed.type(), observed.vmid());
-    List<String> lost = new ArrayList<>();
-    inventory
-        .cluster()
-        .haRules()
-        .forEach((id, rule) -> {
-          if (rule.services().contains(service)) {
-            lost.add(
-                (rule.services().size() == 1 ? "the HA rule " : "its place in the HA rule ") + id);
-          }
-        });
-    inventory
-        .cluster()
-        .replicationOf(observed.vmid())
-        .forEach(job -> lost.add("the replication job " + job.id()));
-    return lost.isEmpty()
-        ? null
-        : "Proxmox also removes " + SpelledNumbers.list(lost) + ", which no backup contains";
   }
 }
