@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.fault.Fault;
+import pivm.simulator.fault.Faults;
 import pivm.simulator.shape.Shape;
 
 /** What HA does besides a change: how it is predicted, avoided and undone. */
@@ -242,5 +247,47 @@ final class HaSideEffectsTest extends CollectionsFixture {
     assertThat(folder.resolve(ResourceKinds.GUESTS.path()))
         .content()
         .contains("running", "ignored");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"guest set 103 ha=null", "guest set 102 ha=null; guest set 103 ha=null"})
+  void anUndoKeepsTheRulesOfAGuestThatFailedToLeaveHa(String change) {
+    apply(
+        "import 102 103; " + PIN + "pve-2; guest set 102 ha.rules=pin; guest set 103 ha.rules=pin");
+    String before = ha();
+    edit(change);
+    applyFailingAt(request -> request.path().endsWith("103"));
+
+    undo();
+
+    assertThat(pivm("ha-rule", "set", "pin", "resources="))
+        .contains("guest set 102 ha.rules=", "guest set 103 ha.rules=");
+
+    assertThat(ha()).isEqualTo(before);
+  }
+
+  @Test
+  void anUndoTakesGuestsOutOfARuleThatAnotherFailedToJoin() throws IOException {
+    guests(fresh(300, "'state': 'stopped', 'ha': {'state': 'stopped'}"));
+    apply("import 102 103; " + PIN + "pve-1,pve-2 resources=ct:300");
+    declare("ha-rules", "");
+    String before = ha();
+    edit("guest set 102 ha.rules=pin; guest set 103 ha.rules=pin");
+    var joins = new AtomicInteger();
+    applyFailingAt(request -> request.path().endsWith("/pin") && joins.incrementAndGet() == 2);
+
+    undo();
+
+    assertThat(ha()).isEqualTo(before);
+  }
+
+  private void applyFailingAt(Predicate<SimRequest> write) {
+    Faults faults =
+        Faults.in(simulation.cluster())
+            .once(
+                request -> request.isWrite() && write.test(request),
+                new Fault.ErrorResponse(500, "disk full"));
+    here().confirmed("apply", "--yes");
+    assertThat(faults.history()).hasSize(1);
   }
 }

@@ -20,7 +20,7 @@ import pivm.engine.model.plan.UndoRemainder;
  *
  * @param fields the changed fields in normalized form, with only the marks of secrets; {@link #ID}
  *     if the object was created or removed
- * @param failed true if the step failed, so that it may have had no effect
+ * @param failed true if a step failed, so that it may have had no effect
  */
 public record ObjectRunChanges(
     ClusterCollection row, String id, List<FieldChange> fields, boolean failed) {

@@ -109,7 +109,9 @@ public final class ObjectUndo {
     done.values().forEach(one -> former.put(one.path(), Objects.requireNonNull(one.from())));
     Json.Obj fields = former.build();
     if (now != null
-        && !done.values().stream().allMatch(one -> has(row.values(now), one.path(), one.from()))) {
+        && !done.values().stream()
+            .allMatch(one ->
+                has(row.values(now), one.path(), one.from()) || isHalfWay(one, row.values(now)))) {
       remain("another object with this id has been created since the run", "");
       return;
     }
@@ -188,7 +190,7 @@ public final class ObjectUndo {
     remains.addAll(secrets.ofChange(now));
     for (FieldChange one : done.values()) {
       String name = one.path();
-      if (!has(now, name, one.to()) && !has(now, name, one.from())) {
+      if (!has(now, name, one.to()) && !has(now, name, one.from()) && !isHalfWay(one, now)) {
         remain(name + " has been changed since the run", "");
         continue;
       }
@@ -251,6 +253,18 @@ public final class ObjectUndo {
         settings.put(name, declared);
       }
     });
+  }
+
+  /** Guests join and leave in steps of their own, so a failed run may have moved only some. */
+  private boolean isHalfWay(FieldChange change, Map<String, String> now) {
+    if (!done.failed() || !members.covers(change.path())) {
+      return false;
+    }
+    Set<String> present = CollectionField.words(now.get(change.path()));
+    Set<String> from = CollectionField.words(change.from());
+    Set<String> to = CollectionField.words(change.to());
+    return present.stream().allMatch(one -> from.contains(one) || to.contains(one))
+        && from.stream().filter(to::contains).allMatch(present::contains);
   }
 
   private static Set<String> added(FieldChange members) {

@@ -2,9 +2,11 @@ package pivm.engine.run.history;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -40,6 +42,9 @@ public final class HaRuleChanges {
 
   private final SortedMap<String, Rule> rules = new TreeMap<>();
 
+  /** The rules with a step that may have had no effect. */
+  private final Set<String> uncertain = new HashSet<>();
+
   HaRuleChanges() {}
 
   public static boolean isMadeBy(Operation operation) {
@@ -64,7 +69,8 @@ public final class HaRuleChanges {
    * @param recorded the fields in a run's records, by step
    * @return false if the step's rules weren't recorded
    */
-  boolean add(String step, Operation.Call call, Map<String, List<FieldChange>> recorded) {
+  boolean add(
+      String step, Operation.Call call, Map<String, List<FieldChange>> recorded, boolean done) {
     String service = OperationCalls.serviceId(call.type(), call.vmid());
     for (FieldChange field : recorded.getOrDefault(step + RECORD, List.of())) {
       String[] path = field.path().split("\\.", 2);
@@ -75,6 +81,9 @@ public final class HaRuleChanges {
       if (path[1].equals(MEMBERS)) {
         rule.before().putIfAbsent(service, CollectionField.words(field.from()).contains(service));
         rule.after().put(service, call instanceof Operation.JoinHaRule);
+        if (!done) {
+          uncertain.add(path[0]);
+        }
       }
     }
     return recorded.containsKey(step + RECORD);
@@ -94,7 +103,11 @@ public final class HaRuleChanges {
                   merged(id, rule, own == null ? List.of() : own.fields(), gone);
               return fields.isEmpty()
                   ? null
-                  : new ObjectRunChanges(HaRows.RULES, id, fields, own != null && own.failed());
+                  : new ObjectRunChanges(
+                      HaRows.RULES,
+                      id,
+                      fields,
+                      uncertain.contains(id) || (own != null && own.failed()));
             }));
   }
 

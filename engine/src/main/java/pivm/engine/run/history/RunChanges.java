@@ -124,9 +124,8 @@ public record RunChanges(
           GuestSteps guest =
               guests.computeIfAbsent(call.vmid(), _ -> new GuestSteps(call.type(), call.vmid()));
           guest.add(call, fields.get(step.step()), step.step(), result.equals("done"));
-          // A failed removal is known to have had no effect.
-          boolean refused = call instanceof Operation.RemoveHa && failed;
-          if (HaRuleChanges.isMadeBy(call) && !refused && !rules.add(step.step(), call, fields)) {
+          if (HaRuleChanges.isMadeBy(call)
+              && !rules.add(step.step(), call, fields, result.equals("done"))) {
             guest.undescribed.add(step.step() + " to HA rules");
           }
         }
