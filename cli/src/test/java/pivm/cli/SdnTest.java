@@ -99,7 +99,7 @@ class SdnTest extends CollectionsFixture {
             "missing vmbr9", "SDN was reverted", "pve-1: zone lan : vnet shop : can't find bridge")
         .doesNotContain("TASK OK");
     assertThat(vnets()).isEmpty();
-    assertThat(here().run("undo", "--yes").exit()).isEqualTo(ExitCode.BLOCKED);
+    assertThat(pivm("undo", "--yes")).contains("the run failed to create it");
     assertThat(folder.resolve("cluster/sdn.json")).content().doesNotContain("absent");
     sdn(LAN, SHOP, "");
     assertThat(pivm("plan")).contains("bridge=shop");

@@ -79,8 +79,7 @@ class UndoTest extends UndoFixture {
     nothingIsLeft();
 
     // An undo can't restore the guest, and reports that.
-    assertThat(pivm.run("undo", "--yes").out())
-        .contains("Can't be undone", "lxc 900: it was destroyed");
+    assertThat(done("undo").out()).contains("Can't be undone", "lxc 900: it was destroyed");
     assertThat(value(900, "hostname")).isEqualTo("gone");
   }
 
@@ -206,8 +205,7 @@ class UndoTest extends UndoFixture {
     declare(BEFORE.replace("640}, // web", "640, \"storage\": \"local-lvm:20\"}, // web"));
     done("apply", "--yes");
 
-    assertThat(ends(ExitCode.BLOCKED, "undo").out())
-        .contains("rootfs stays 20G", "disks can't shrink");
+    assertThat(done("undo").out()).contains("rootfs stays 20G", "disks can't shrink");
     assertThat(value(100, "rootfs")).contains("size=20G");
   }
 
@@ -280,7 +278,7 @@ class UndoTest extends UndoFixture {
       }
     }
 
-    assertThat(pivm.run("undo", "--yes").out()).contains("Can't be undone", "didn't record");
+    assertThat(done("undo").out()).contains("Can't be undone", "didn't record");
     assertThat(value(100, "memory")).isEqualTo("768");
   }
 

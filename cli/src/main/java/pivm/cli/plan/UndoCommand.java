@@ -9,7 +9,6 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -44,12 +43,12 @@ public final class UndoCommand implements Command {
       call.printProgress("Undoing run " + request.run() + ".");
       var flow = new ApplyFlow(call, manager, request);
       if (call.parsed().has("--dry-run")) {
-        PreparedPlan shown = flow.show();
-        return result(shown, flow.shown());
+        flow.show();
+        return flow.shown();
       }
       ExitCode exit = flow.apply();
       if (git == null || exit != ExitCode.DONE) {
-        return result(flow.outcome().prepared(), exit);
+        return exit;
       }
       // One proposal holds all edits, since a guest's and a rule's may only be valid together.
       List<ManifestChange> changes =
@@ -65,14 +64,7 @@ public final class UndoCommand implements Command {
         new ProposalPrinter(call)
             .send(git, git.draft(changes, "Undo run " + request.run(), Actors.of(call.shell())));
       }
-      return result(flow.outcome().prepared(), exit);
-    }
-  }
-
-  private static ExitCode result(PreparedPlan plan, ExitCode exit) {
-    if (exit != ExitCode.DONE || !plan.revertsNothing()) {
       return exit;
     }
-    return plan.editsManifests() ? ExitCode.PARTLY_DONE : ExitCode.BLOCKED;
   }
 }
