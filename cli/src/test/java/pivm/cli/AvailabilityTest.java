@@ -411,7 +411,10 @@ final class AvailabilityTest extends CollectionsFixture {
     pivm("ha-rule", "add", "three", "type=node-affinity", "nodes=pve-2");
     pivm("guest", "set", "103", "ha.rules=three");
     applyAndUndo();
+    String naming = Files.readString(file);
     pivm("ha-rule", "remove", "one");
+    assertThat(here().run("validate").exit()).isEqualTo(ExitCode.DONE);
+    Files.writeString(file, naming);
     assertThat(pivm("validate")).contains("pivm guest set 101 ha.rules=");
     pivm("guest", "set", "101", "ha.rules=");
     applyAndUndo();

@@ -14,6 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.ExitCode;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.SimulatedCluster;
+import pivm.simulator.fault.Fault;
+import pivm.simulator.fault.Faults;
 import pivm.simulator.state.Pool;
 
 /** Values that Proxmox would refuse, drop or rewrite, and what an import can't declare. */
@@ -288,5 +290,18 @@ class CollectionValuesTest extends CollectionsFixture {
     declare("backup-jobs", "{'id': 'hooked', 'state': 'absent'}");
     applied(here().confirmed("apply", "--yes"));
     assertThat(pivm("undo", "--yes")).contains("pvesh create /cluster/backup", "/root/hook");
+  }
+
+  @Test
+  void anIncompleteUndoNamesTheCommandThatShowsTheRest() throws IOException {
+    declare("pools", "{'id': 'shop'}");
+    applied(here().run("apply", "--yes"));
+    declare("pools", "{'id': 'shop', 'comment': 'Shop'}");
+    applied(here().run("apply", "--yes"));
+    Faults.in(simulation.cluster())
+        .once(
+            call -> call.method().equals("PUT") && call.toString().contains("shop"),
+            new Fault.ErrorResponse(400, "Parameter verification failed."));
+    assertThat(pivm("undo", "--yes")).containsPattern("pivm undo \\S+ --dry-run shows them");
   }
 }

@@ -243,4 +243,16 @@ class OciContainerTest extends GuestsFixture {
     declare(Files.readString(manifest()).replace("\"env\"", "\"timezone\": \"Etc/UTC\", \"env\""));
     assertThat(pivm.run("validate").toString()).contains("host, UTC or");
   }
+
+  @Test
+  void aFractionalSizeStaysAsItWasWritten() throws IOException {
+    declare(
+        Files.readString(manifest())
+            .replace("\"env\"", "\"mp1\": \"local-lvm:0.1,mp=/a\", \"env\""));
+    assertThat(done("apply", "--yes").out()).contains("local-lvm:0.1,");
+    declare(Files.readString(manifest()).replace("mp=/a", "mp=/b"));
+    ends(ExitCode.PARTLY_DONE, "apply", "--yes");
+    done("undo", "--yes");
+    assertThat(manifest()).content().contains("local-lvm:0.1,mp=/a");
+  }
 }

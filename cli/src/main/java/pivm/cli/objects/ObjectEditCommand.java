@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import pivm.cli.plan.EditFlow;
@@ -16,6 +17,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.GuestMembership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.NewerKeys;
@@ -23,8 +25,11 @@ import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.EditChanges;
 import pivm.engine.manager.query.ObjectListing;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.workspace.GuestManifests;
@@ -87,17 +92,40 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
     }
     var flow = new EditFlow(call, followed);
     ManifestChange change;
+    List<ManifestChange> leaving;
     try (ClusterManager manager = flow.manager()) {
       change =
           kind.equals(ResourceKinds.IMAGES)
               ? image(call, manager, asked)
               : change(checked(call, ObjectListing.read(manager, kind), asked));
+      leaving = leaving(manager.workspace(), asked);
     }
     warn(call.workspace(), asked);
     return flow.save(
-        Stream.concat(Stream.of(change), secrets.stream()).toList(),
+        Stream.of(leaving, List.of(change), secrets).flatMap(List::stream).toList(),
         call.parsed().command() + " " + String.join(" ", words),
         "Next: pivm apply " + kind.word());
+  }
+
+  /** An entry that names a removed HA rule or backup job would make the manifests invalid. */
+  private List<ManifestChange> leaving(Workspace workspace, Edit asked) {
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    GuestMembership membership = row == null ? null : row.rules().membership();
+    if (membership == null || (verb != Edit.Verb.REMOVE && !asked.set().contains("state=absent"))) {
+      return List.of();
+    }
+    List<EntryEdit> edits = new ArrayList<>();
+    for (DesiredGuest guest : guests(workspace).guests()) {
+      List<String> named = new ArrayList<>(membership.named(guest));
+      if (named.remove(asked.id())) {
+        Optional.ofNullable(membership.naming(guest, named)).ifPresent(edits::add);
+      }
+    }
+    return edits.isEmpty() ? List.of() : List.of(new ManifestChange.EditEntries(edits));
+  }
+
+  private static DesiredState guests(Workspace workspace) {
+    return GuestManifests.of(workspace).read(NewerKeys.of(workspace)).value();
   }
 
   private void warn(Workspace workspace, Edit asked) {
@@ -106,11 +134,7 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
       for (String field : asked.set()) {
         String[] word = field.split("=", 2);
         row.rules()
-            .warnings(
-                asked.id(),
-                word[0],
-                word[1],
-                () -> GuestManifests.of(workspace).read(NewerKeys.of(workspace)).value())
+            .warnings(asked.id(), word[0], word[1], () -> guests(workspace))
             .forEach(workspace::remark);
       }
     }

@@ -473,14 +473,23 @@ public final class ApplyFlow implements ApplyClient {
     long open =
         report.changes().stream().filter(one -> one.action() != ChangeAction.PENDING).count();
     int blocked = report.summary().blocked();
+    String shows =
+        request instanceof Request.Undo undo
+            ? "pivm undo " + undo.run() + " --dry-run"
+            : "pivm plan";
     if (open == 0 && blocked > 0) {
       print(
-          CountedNouns.of(blocked, "change is", "changes are") + " blocked: pivm plan shows why.");
+          CountedNouns.of(blocked, "change is", "changes are")
+              + " blocked: "
+              + shows
+              + " shows why.");
       return ExitCode.PARTLY_DONE;
     }
     print(
         CountedNouns.of(open, "difference is left", "differences are left")
-            + ": pivm plan shows them, and pivm history "
+            + ": "
+            + shows
+            + " shows them, and pivm history "
             + result.run()
             + " shows what was done.");
     return ExitCode.PARTLY_DONE;

@@ -30,7 +30,7 @@ public final class DeclaredField {
       default ->
           switch (entry.settings().get(key(entry.type(), path))) {
             case null -> null;
-            case Setting.Value(String text) -> text;
+            case Setting.Value(String text) -> Size.shortened(text);
             case Setting.Secret _ -> null;
             case Setting.Unset _ -> "";
           };

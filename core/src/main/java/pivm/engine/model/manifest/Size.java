@@ -1,6 +1,7 @@
 package pivm.engine.model.manifest;
 
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.proxmox.config.ByteSize;
@@ -24,6 +25,9 @@ public final class Size {
 
   private static final Pattern SIZE_LIKE =
       Pattern.compile("[+-]?[\\d.]*\\d[\\d.]*\\s*(?:[a-z]|[a-z]?i?b)?", Pattern.CASE_INSENSITIVE);
+
+  private static final Pattern FRACTION =
+      Pattern.compile("[\\w.-]+:(\\d{1,6}\\.\\d{21,30})(?:,|$)");
 
   private Size() {}
 
@@ -147,5 +151,18 @@ public final class Size {
         .divide(BigDecimal.valueOf(GIB))
         .stripTrailingZeros()
         .toPlainString();
+  }
+
+  /** Shortens a disk's exact number of GiB to what was written: {@code local:0.1,mp=/srv}. */
+  public static String shortened(String disk) {
+    Matcher size = FRACTION.matcher(disk);
+    if (!size.lookingAt()) {
+      return disk;
+    }
+    var exact = new BigDecimal(size.group(1));
+    String brief = exact.setScale(6, RoundingMode.UP).stripTrailingZeros().toPlainString();
+    return parse(brief) == parse(size.group(1))
+        ? disk.substring(0, size.start(1)) + brief + disk.substring(size.end(1))
+        : disk;
   }
 }

@@ -61,7 +61,7 @@ public record FieldChange(
   /** Returns a value for people: {@code 8 GiB} for the memory {@code 8192}. */
   public String counted(String value) {
     Long bytes = bytes(value);
-    return bytes == null ? value : SizeText.of(bytes);
+    return bytes == null ? Size.shortened(value) : SizeText.of(bytes);
   }
 
   /** Returns both values for people: {@code 12 → 16 GiB}, {@code none → web}. */
