@@ -143,4 +143,17 @@ class CephPoolsTest extends CollectionsFixture {
     declare("ceph-pools", "{'id': 'vms', 'size': 2}");
     assertThat(pivm("apply", "--yes")).contains("whenever one copy is offline", "--confirm");
   }
+
+  @Test
+  void aLowerNumberOfGroupsIsUndoneWhileCephStillMerges() throws IOException {
+    install();
+    pool("vms").putAll(Map.of("pg_autoscale_mode", "warn", "pg_num", "8", "pg_num_min", "8"));
+    Map<String, String> before = Map.copyOf(pool("vms"));
+    declare("ceph-pools", "{'id': 'vms', 'pg_num': 4, 'pg_num_min': null, 'target_size': '1G'}");
+    assertThat(pivm("plan")).doesNotContain("target_size 0");
+    applied(here().run("apply", "--yes"));
+    pool("vms").putAll(Map.of("pg_num", "8", "pg_num_target", "4"));
+    applied(here().run("undo", "--yes"));
+    assertThat(pool("vms")).isEqualTo(before);
+  }
 }

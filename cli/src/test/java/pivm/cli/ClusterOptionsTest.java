@@ -281,4 +281,12 @@ class ClusterOptionsTest extends CollectionsFixture {
     declare("datacenter-options", "{'bwlimit': '" + kept + ",move=6'}");
     assertThat(pivm("plan")).contains("bwlimit …,move=5,restore=7 → …,move=6");
   }
+
+  @Test
+  void aWrongColorMapIsExplained() throws IOException {
+    for (String colors : List.of("a:ff0000,b:00ff00", "a:red")) {
+      declare("datacenter-options", "{'tag-style': 'color-map=" + colors + "'}");
+      assertThat(pivm("validate")).contains("semicolons between the colors");
+    }
+  }
 }

@@ -186,4 +186,43 @@ class CollectionsUndoTest {
         .doesNotContainEntry("all", "1");
     assertThat(pivm.run("plan").out()).contains("comment").doesNotContain("schedule", "vmid");
   }
+
+  @Test
+  void aFieldThatCannotBeUnsetStaysAndTheOthersGoBack() throws IOException {
+    Map<String, String> dns = simulation.cluster().with(cluster -> cluster.node("pve-1").dns());
+    dns.remove("search");
+    dns.put("dns1", "192.0.2.1");
+    declare("node-dns", "{'id': 'pve-1', 'search': 'lab.test', 'dns1': '192.0.2.6'}");
+    done("apply");
+    assertThat(done("undo")).contains("search stays lab.test");
+    assertThat(dns).containsEntry("dns1", "192.0.2.1");
+    isInSync();
+  }
+
+  @Test
+  void plansNameTheSecretsThatATemplateOrAnUndoNeeds() throws IOException {
+    SafeFile.write(folder.resolve("token"), "abcdefgh");
+    Files.setPosixFilePermissions(
+        folder.resolve("token"), PosixFilePermissions.fromString("rw-------"));
+    declare(
+        "notification-targets",
+        "{'id': 'hook', 'type': 'webhook', 'method': 'post', 'url': 'https://hook.invalid/{{ secrets.token }}', 'body': '{{ escape secrets.chat }}', 'secret': {'token': {'secret': 'file:"
+            + folder.resolve("token")
+            + "'}}}");
+    assertThat(done("apply")).contains("declare chat in secret").doesNotContain("declare token");
+    declare("notification-targets", "{'id': 'hook', 'state': 'absent'}");
+    assertThat(pivm.run("plan").out()).containsIgnoringWhitespaces("undo needs its secret");
+  }
+
+  @Test
+  void aFlagGoesWithTheFieldThatItRequires() throws IOException {
+    declare("backup-jobs", JOB.replace("'storage': 'nas', ", ""));
+    done("apply");
+    Map<String, String> before = job();
+    declare("backup-jobs", JOB.replace("}", ", 'protected': true}"));
+    done("apply");
+    done("undo");
+    assertThat(job()).isEqualTo(before);
+    isInSync();
+  }
 }

@@ -310,4 +310,41 @@ class SdnTest extends CollectionsFixture {
     sdn("", "{'id': 'shop', 'vlanaware': true}", "");
     assertThat(pivm("plan")).contains("is blocked", "can't be read (no answer)");
   }
+
+  @Test
+  void aRenamedVnetSaysThatASecondRunIsEnough() throws IOException {
+    sdn(LAN, SHOP, "");
+    applied(here().run("apply", "--yes"));
+    sdn(LAN, "{'id': 'shop', 'state': 'absent'}, {'id': 'store', 'zone': 'lan', 'tag': 20}", "");
+    assertThat(pivm("plan")).contains("applying again afterwards is enough");
+  }
+
+  @Test
+  void anUndoKeepsTheNewPrefixOfAFabricAndRevertsTheRest() throws IOException {
+    String mesh = "{'id': 'mesh', 'protocol': 'openfabric', 'ip_prefix': '10.9.0.0/24'";
+    declare("sdn-fabrics", mesh + "}");
+    applied(here().run("apply", "--yes"));
+    declare("sdn-fabrics", mesh + ", 'ip6_prefix': 'fd77::/64', 'hello_interval': 5}");
+    applied(approving("apply"));
+    InProcess.Result undone = approving("undo");
+    applied(undone);
+    assertThat(undone.out() + undone.err())
+        .containsIgnoringWhitespaces("ip6_prefix stays", "hello_interval 5");
+    assertThat(here().run("plan", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DONE);
+  }
+
+  @Test
+  void aFailedChangeIsRevertedExceptForTheNewPrefixOfAFabric() throws IOException {
+    String mesh = "'fabrics': [{'id': 'mesh', 'protocol': 'openfabric', 'ip_prefix': '10.9.0.0/24'";
+    declare("sdn-zones", mesh + "}], ", "");
+    applied(here().run("apply", "--yes"));
+    declare(
+        "sdn-zones",
+        mesh + ", 'ip6_prefix': 'fd77::/64'}], 'vnets': [" + SHOP + "], ",
+        LAN.replace("vmbr0", "vmbr9"));
+    InProcess.Result failed = approving("apply");
+    assertThat(failed.out() + failed.err())
+        .containsIgnoringWhitespaces("SDN was reverted", "mesh keeps ip6_prefix");
+    assertThat(vnets()).isEmpty();
+  }
 }

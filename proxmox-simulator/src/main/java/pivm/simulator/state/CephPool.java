@@ -31,6 +31,11 @@ public final class CephPool {
     return Long.parseLong(options.getOrDefault(name, "0"));
   }
 
+  /** The option {@code pg_num_target} makes a pool one that still splits or merges. */
+  public long targetGroups() {
+    return number(options.containsKey("pg_num_target") ? "pg_num_target" : "pg_num");
+  }
+
   public boolean isCoded() {
     return options.containsKey("k");
   }
@@ -43,7 +48,7 @@ public final class CephPool {
           case "min_size" ->
               Long.parseLong(value) <= number("size") && Long.parseLong(value) >= number("k");
           case "pg_num" -> Long.parseLong(value) >= number("pg_num_min");
-          case "pg_num_min" -> Long.parseLong(value) <= number("pg_num");
+          case "pg_num_min" -> Long.parseLong(value) <= targetGroups();
           case "application" -> options.getOrDefault(name, value).equals(value);
           default -> true;
         };
@@ -52,6 +57,9 @@ public final class CephPool {
       options.remove(name, "0");
       if (name.equals("size")) {
         options.put("min_size", "2");
+      } else if (name.equals("pg_num")) {
+        options.put(name, Long.toString(number(name)));
+        options.remove("pg_num_target");
       }
     }
     return valid;

@@ -74,6 +74,7 @@ public final class ClusterCollection {
   final Map<String, CollectionField.Form> forms = new TreeMap<>();
   final Map<String, String> unset = new TreeMap<>();
   boolean unicode;
+  private final Set<String> staysSet = new TreeSet<>();
   private boolean permanent;
 
   /**
@@ -295,6 +296,21 @@ public final class ClusterCollection {
   public ClusterCollection alwaysSet(String... names) {
     alwaysSet.addAll(List.of(names));
     return this;
+  }
+
+  /** Lists optional fields that can't be unset once they have a value. */
+  public ClusterCollection staysSet(String... names) {
+    staysSet.addAll(List.of(names));
+    return this;
+  }
+
+  /** True if an object with these values can lose a field. A flag gets its default instead. */
+  boolean canUnset(String name, Map<String, String> values) {
+    ObjectType type = type(values);
+    return field(name).form() == CollectionField.Form.FLAG
+        || (CollectionSchema.isNullable(this, field(name))
+            && !staysSet.contains(name)
+            && (type == null || !type.required().contains(name)));
   }
 
   /** Lists fields that a new object needs, although the schema marks them as optional. */

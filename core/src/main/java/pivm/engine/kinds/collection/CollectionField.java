@@ -352,6 +352,11 @@ public record CollectionField(
         : PartCheck.problem(knownParts, parts(value));
   }
 
+  /** True if 0 is only the way to unset a number, and no value in its own right. */
+  boolean zeroMeansNone() {
+    return form != Form.FLAG && "0".equals(whenUnset);
+  }
+
   private boolean hasLines() {
     return form == Form.LINES || form == Form.PROSE;
   }

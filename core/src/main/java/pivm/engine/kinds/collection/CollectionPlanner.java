@@ -338,6 +338,9 @@ public final class CollectionPlanner implements KindPlanner {
         blocked.keySet().stream().filter(one -> !waiting.contains(one)).forEach(waiting::add);
       }
     }
+    if (planned.stream().anyMatch(ObjectDifference::removes)) {
+      blocked.replaceAll((difference, obstacle) -> afterRemovals(difference, obstacle, now, then));
+    }
     List<Change> changes = changes(planned, then);
     List<Obstacle> obstacles = new ArrayList<>(blocked.values());
     if (!fields.hasAll(kind())) {
@@ -374,6 +377,20 @@ public final class CollectionPlanner implements KindPlanner {
           }
         });
     return new Fragment(changes, steps, obstacles, List.of(), unknown, new TreeMap<>(), List.of());
+  }
+
+  /** Removals come last, so a change that they make room for needs a second run. */
+  private Obstacle afterRemovals(
+      ObjectDifference difference, Obstacle obstacle, ObjectFacts now, ObjectFacts then) {
+    ObjectReview first = ObjectReview.of(row, difference, now);
+    ObjectReview second = ObjectReview.of(row, difference, then);
+    keepIds(difference, then, second);
+    return first.obstacles().isEmpty() || !second.obstacles().isEmpty()
+        ? obstacle
+        : new Obstacle(
+            row.asSubject(difference.id()),
+            describeObstacle(difference, first)
+                + " (this plan makes room for it, so applying again afterwards is enough)");
   }
 
   /** Returns the guests whose requirements this plan has to meet. */
@@ -496,6 +513,7 @@ public final class CollectionPlanner implements KindPlanner {
     List<Change> changes = new ArrayList<>();
     for (ObjectDifference difference : planned) {
       List<String> notes = new ArrayList<>(row.rules().warnings(difference, then));
+      notes.addAll(SecretUndo.needs(row, difference));
       notes.addAll(changes.isEmpty() ? commitNotes(then) : List.of());
       changes.add(change(difference, notes));
     }
@@ -540,7 +558,10 @@ public final class CollectionPlanner implements KindPlanner {
             difference
                 .before()
                 .getOrDefault(
-                    field.name(), difference.action() == ChangeAction.CREATE ? "" : field.unset());
+                    field.name(),
+                    difference.action() == ChangeAction.CREATE || field.zeroMeansNone()
+                        ? ""
+                        : field.unset());
         String from = field.shown(before);
         if (field.form() == CollectionField.Form.LINES
             && Objects.equals(from, to)

@@ -65,6 +65,7 @@ public record ObjectDifference(
         setting instanceof Setting.Unset && row.field(name).form() == CollectionField.Form.FLAG
             ? Setting.of(row.field(name).unset())
             : setting);
+    unsetDependentFlags(row, written, seen);
     Map<String, String> after =
         new ObjectDifference(wanted.id(), ChangeAction.CHANGE, seen, written).after();
     row.secrets.forEach((name, secret) -> {
@@ -80,6 +81,24 @@ public record ObjectDifference(
     return written.isEmpty()
         ? null
         : new ObjectDifference(wanted.id(), ChangeAction.CHANGE, seen, written);
+  }
+
+  /** Even with its default value, a flag can't stay without the field that it requires. */
+  private static void unsetDependentFlags(
+      ClusterCollection row, Map<String, Setting> written, Map<String, String> seen) {
+    for (CollectionField field : row.fields().values()) {
+      String present = seen.get(field.name());
+      String requires = field.requires();
+      if (field.form() == CollectionField.Form.FLAG
+          && present != null
+          && requires != null
+          && written.get(requires) instanceof Setting.Unset
+          && written
+              .getOrDefault(field.name(), Setting.of(present))
+              .equals(Setting.of(field.unset()))) {
+        written.put(field.name(), new Setting.Unset());
+      }
+    }
   }
 
   /** See {@link CollectionRules#accepts}. */

@@ -197,6 +197,17 @@ public final class ObjectUndo {
       if (secrets.holdsBack(name)) {
         continue;
       }
+      if (one.from() == null && !row.canUnset(name, now)) {
+        if (now.containsKey(name)) {
+          remain(
+              name
+                  + " stays "
+                  + row.field(name).shown(now.getOrDefault(name, ""))
+                  + ", because Proxmox can't unset it",
+              "");
+        }
+        continue;
+      }
       String problem =
           one.from() == null
               ? null

@@ -14,6 +14,20 @@ import pivm.proxmox.command.NodeCommand;
 record SecretUndo(ObjectRunChanges done) {
   private static final String FROM_FILE = "=file:PATH";
 
+  /** Returns a plan's note on the secrets without which a removal can't be undone. */
+  static List<String> needs(ClusterCollection row, ObjectDifference change) {
+    List<String> names =
+        row.secrets.keySet().stream()
+            .filter(name -> change.removes() && row.secret(name).isUsedWith(change.before()))
+            .toList();
+    return names.isEmpty()
+        ? List.of()
+        : List.of(
+            "an undo needs its "
+                + String.join(" and ", names)
+                + "; keep a copy, because the history stores no secrets");
+  }
+
   /** True if a field's former value may only work with a secret that the run has replaced. */
   boolean holdsBack(String field) {
     return done.secrets().stream()

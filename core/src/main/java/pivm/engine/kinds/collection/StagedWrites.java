@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
@@ -63,6 +64,7 @@ public record StagedWrites(Family family, List<CommitOperation.Write> writes) {
     var former = new TreeMap<String, Setting>();
     operation.values().keySet().forEach(name -> former.put(name, new Setting.Unset()));
     write.before().forEach((name, value) -> former.put(name, Setting.of(value)));
+    lasting(write).forEach(former::remove);
     Json.Obj seen = reader.object(row, operation.id());
     ObjectDifference back =
         ObjectDifference.of(
@@ -75,5 +77,24 @@ public record StagedWrites(Family family, List<CommitOperation.Write> writes) {
             seen == null ? null : row.values(seen),
             Set.of());
     return back == null ? List.of() : row.shape().calls(row, back, ObjectFacts.now(row, reader));
+  }
+
+  /** Describes the fields that stay when the writes are reverted. */
+  public List<String> lasting() {
+    return writes.stream()
+        .flatMap(write ->
+            lasting(write)
+                .map(name ->
+                    write.operation().subject() + " keeps " + name + ", which Proxmox can't unset"))
+        .toList();
+  }
+
+  private Stream<String> lasting(CommitOperation.Write write) {
+    ObjectOperation operation = write.operation();
+    return operation.values().keySet().stream()
+        .filter(name ->
+            operation.action() == ChangeAction.CHANGE
+                && !write.before().containsKey(name)
+                && !family.row(operation.kind()).canUnset(name, write.before()));
   }
 }

@@ -235,7 +235,8 @@ final class SdnTransaction {
         new SdnResults.Baseline(
             results.reloads(reader.inventory()), first.faults(), first.healthy());
     apply();
-    List<String> left = results.problems(before);
+    List<String> left = new ArrayList<>(results.problems(before));
+    left.addAll(writes.lasting());
     return WorkEnd.failed(
         cause + "; SDN was reverted" + (left.isEmpty() ? "" : ", but " + String.join("; ", left)));
   }

@@ -120,7 +120,7 @@ final class CephPoolApi {
         .put("bytes_used", Math.round((double) stored * rate))
         .put(
             "autoscale_status",
-            Doc.of("pg_num_target", pool.number("pg_num")).put("raw_used_rate", rate));
+            Doc.of("pg_num_target", pool.targetGroups()).put("raw_used_rate", rate));
   }
 
   private static Doc status(Call call) {

@@ -59,6 +59,11 @@ final class CephPoolShape extends KeyedShape {
               .with("add_storages", false));
       calls.add(new ApiCall(ApiCall.Method.PUT, path + "/" + names.getFirst(), later));
     } else {
+      if (!facts.isPlanned() && pools.isResizing(names.getFirst())) {
+        // Proxmox skips a value whose text equals the present number, even if Ceph is heading for
+        // another.
+        values.computeIfPresent("pg_num", (_, number) -> "0" + number);
+      }
       calls.add(
           new ApiCall(
               ApiCall.Method.PUT,

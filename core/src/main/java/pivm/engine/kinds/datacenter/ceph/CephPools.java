@@ -1,6 +1,7 @@
 package pivm.engine.kinds.datacenter.ceph;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -66,6 +67,11 @@ record CephPools(@Nullable String path, SortedMap<String, Json.Obj> listed) {
 
   boolean isCoded(String name) {
     return "erasure".equals(pool(name).text("type"));
+  }
+
+  /** True while Ceph splits or merges a pool's placement groups. */
+  boolean isResizing(String name) {
+    return !Objects.equals(groups(pool(name)).asText(), pool(name).text("pg_num"));
   }
 
   Json.Obj pool(String name) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.ObjectDifference;
@@ -83,6 +84,23 @@ final class TargetRules extends NotificationRules {
       new ErrorRoutes(matchers, Set.of(change.id()))
           .review(new ErrorRoutes(matchers, left), facts, review);
     }
+  }
+
+  @Override
+  public List<String> warnings(ObjectDifference change, ObjectFacts then) {
+    Map<String, String> after = change.after();
+    Set<String> present = CollectionField.words(after.get("secret"));
+    return Stream.of("url", "header", "body")
+        .flatMap(field -> WebhookText.secretNames(after.getOrDefault(field, "")))
+        .distinct()
+        .filter(name -> !present.contains(name))
+        .map(name ->
+            "it uses {{ secrets."
+                + name
+                + " }}, but has no such secret; declare "
+                + name
+                + " in secret")
+        .toList();
   }
 
   /**

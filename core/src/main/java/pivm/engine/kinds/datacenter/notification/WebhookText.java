@@ -3,6 +3,7 @@ package pivm.engine.kinds.datacenter.notification;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.Base64Text;
 import pivm.engine.kinds.collection.CollectionField;
@@ -71,13 +72,24 @@ final class WebhookText {
    * this }}}.
    */
   static boolean readsSecrets(String text) {
-    return Pattern.compile("(?s)\\{{2,}(.*?)}}")
-        .matcher(text)
-        .results()
-        .map(found -> found.group(1))
+    return expressions(text)
         .anyMatch(expression ->
             expression.matches("(?s).*(\\b(secrets|this)\\b|@root|(?<![\\w\\]])\\.|\\[]).*")
                 || isCutShort(expression));
+  }
+
+  /** Returns the secrets that a template reads by name. */
+  static Stream<String> secretNames(String text) {
+    return expressions(text)
+        .flatMap(one -> Pattern.compile("(?<![\\w.-])secrets\\.([\\w-]+)").matcher(one).results())
+        .map(found -> found.group(1));
+  }
+
+  private static Stream<String> expressions(String text) {
+    return Pattern.compile("(?s)\\{{2,}(.*?)}}")
+        .matcher(text)
+        .results()
+        .map(found -> found.group(1));
   }
 
   /** Quotes and brackets may contain the braces that otherwise end an expression. */

@@ -3,6 +3,7 @@ package pivm.engine.kinds.datacenter.options;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.FieldFormat;
 
@@ -44,16 +45,35 @@ final class OptionFormats {
   static final FieldFormat TAG_ACCESS =
       FieldFormat.ANY.normalizedPart("user-allow-list", OptionFormats::sorted);
 
+  private static final String COLORS =
+      "semicolons between the colors: color-map=prod:ff0000;test:00ff00";
+
   static final FieldFormat TAG_STYLE =
-      FieldFormat.ANY.normalizedPart(
-          "color-map",
-          colors ->
-              sorted(
-                  Pattern.compile(":#?(\\p{XDigit}{6})")
-                      .matcher(colors)
-                      .replaceAll(color -> ":" + color.group(1).toLowerCase(Locale.ROOT))));
+      new FieldFormat(
+              "NAME=VALUE,NAME=VALUE with the names case-sensitive, color-map, ordering, shape, and "
+                  + COLORS,
+              OptionFormats::colorsProblem)
+          .normalizedPart(
+              "color-map",
+              colors ->
+                  sorted(
+                      Pattern.compile(":#?(\\p{XDigit}{6})")
+                          .matcher(colors)
+                          .replaceAll(color -> ":" + color.group(1).toLowerCase(Locale.ROOT))));
 
   private OptionFormats() {}
+
+  private static @Nullable String colorsProblem(String style) {
+    return CollectionField.words(CollectionField.parts(style).get("color-map")).stream()
+        .filter(color -> !color.matches("\\w[\\w+.-]*(:\\p{XDigit}{6}){1,2}"))
+        .map(color ->
+            "part 'color-map' has '"
+                + color
+                + "'; write TAG:BACKGROUND or TAG:BACKGROUND:TEXT, with "
+                + COLORS)
+        .findFirst()
+        .orElse(null);
+  }
 
   private static String sorted(String list) {
     return String.join(";", CollectionField.words(list));

@@ -84,6 +84,7 @@ public final class SdnRows {
           .form("hello_interval", CollectionField.Form.WHOLE)
           .form("csnp_interval", CollectionField.Form.WHOLE)
           .fixed("protocol")
+          .staysSet("ip_prefix", "ip6_prefix")
           .rules(new FabricRules());
 
   public static final ClusterCollection FABRIC_NODES =
