@@ -304,4 +304,16 @@ class CollectionValuesTest extends CollectionsFixture {
             new Fault.ErrorResponse(400, "Parameter verification failed."));
     assertThat(pivm("undo", "--yes")).containsPattern("pivm undo \\S+ --dry-run shows them");
   }
+
+  @Test
+  void anUndoNamesTheRunThatAppliedTheFirstPart() throws IOException {
+    declare("pools", "{'id': 'old'}");
+    applied(here().run("apply", "--yes"));
+    assertThat(pivm("undo", "--dry-run")).doesNotContain("an earlier one");
+    declare("pools", "{'id': 'old', 'state': 'absent'}, {'id': 'shop'}");
+    applied(here().confirmed("apply", "--yes"));
+    String first = pivm("undo", "--yes").replaceFirst(".*Afterwards, pivm undo (\\S+).*", "$1");
+    applied(here().confirmed("undo", first, "--yes"));
+    assertThat(pools()).containsExactly("old");
+  }
 }

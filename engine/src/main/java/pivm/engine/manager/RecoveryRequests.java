@@ -199,7 +199,8 @@ record RecoveryRequests(
   }
 
   PreparedPlan undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
-    RunChanges changes = new UndoTarget(parts.context().store()).changes(request);
+    var target = new UndoTarget(parts.context().store());
+    RunChanges changes = target.changes(request);
     var undone = new AtomicReference<UndoPlanner.Result>();
     var objects = new AtomicReference<CollectionsUndo>();
     PlanningResult planned =
@@ -255,7 +256,7 @@ record RecoveryRequests(
     return new PreparedPlan(
         request,
         planned,
-        List.of(),
+        target.earlierPart(request),
         new TreeMap<>(),
         null,
         remains,

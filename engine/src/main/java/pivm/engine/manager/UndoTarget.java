@@ -3,11 +3,13 @@ package pivm.engine.manager;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -146,8 +148,8 @@ public final class UndoTarget {
     if (undo == null) {
       return runs;
     }
-    for (Run earlier : history.latestFirst()) {
-      if (earlier.id().compareTo(last.id()) >= 0 || RunChanges.of(earlier).isEmpty()) {
+    for (Run earlier : before(last)) {
+      if (RunChanges.of(earlier).isEmpty()) {
         continue;
       }
       Request.Undo same = begun(earlier);
@@ -157,6 +159,44 @@ public final class UndoTarget {
       runs.addFirst(earlier);
     }
     return runs;
+  }
+
+  /**
+   * Names the run before, if it applied a part of the same changes and left the rest to this one.
+   */
+  List<String> earlierPart(Request.Undo request) {
+    Run run = history.run(request.run()).orElseThrow();
+    if (undone(run) != null || !request.guests().isEmpty()) {
+      return List.of();
+    }
+    Set<String> done =
+        run.steps().stream()
+            .filter(step -> step.ended("done"))
+            .map(Run.StepRecord::step)
+            .collect(Collectors.toSet());
+    for (Run earlier : before(run)) {
+      if (!RunChanges.of(earlier).isEmpty()) {
+        return earlier.steps().stream()
+                    .anyMatch(step -> step.ended("skipped") && done.contains(step.step()))
+                && earlier.steps().stream().anyMatch(step -> step.ended("done"))
+            ? List.of(
+                "This run finished the work of an earlier one. Afterwards, pivm undo "
+                    + earlier.id()
+                    + " reverts that too")
+            : List.of();
+      }
+    }
+    return List.of();
+  }
+
+  /** Returns the earlier runs, newest first. The ids of one second's runs are in no order. */
+  private Iterable<Run> before(Run run) {
+    return () ->
+        history.names().stream()
+            .dropWhile(name -> !name.equals(run.id()))
+            .skip(1)
+            .map(history::named)
+            .iterator();
   }
 
   /** Returns the changes of a run, limited to the guests that the request names. */
