@@ -585,4 +585,10 @@ final class AvailabilityTest extends CollectionsFixture {
     var edit = new EntryEdit(100, List.of(field.split("\\.")), null);
     assertThat(PreparedPlan.followsObject(edit)).isEqualTo(follows);
   }
+
+  @Test
+  void aWrongUsbPortIsExplained() throws IOException {
+    declare("usb-mappings", "{'id': 'stick', 'map': 'node=pve-1,id=1234:5678,path=3-2-2.4'}");
+    assertThat(pivm("validate")).contains("write BUS-PORT");
+  }
 }

@@ -162,6 +162,10 @@ class ClusterOptionsTest extends CollectionsFixture {
         .doesNotContain("hunter", "aHVu");
     notifications("{'id': 'chat', 'url': 'https://other.invalid/'}", "");
     assertThat(pivm("plan")).contains("header, body to another URL");
+    notifications(CHAT, "");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(pivm("undo", "--dry-run"))
+        .contains("keep it, because the fields that stay may need it");
   }
 
   @Test

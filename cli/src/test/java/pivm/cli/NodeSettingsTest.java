@@ -70,6 +70,9 @@ class NodeSettingsTest extends CollectionsFixture {
     applied(here().run("apply", "--yes"));
     assertThat(searchDomains()).containsExactly("all.example", "own.example");
     applied(here().confirmed("undo", "--yes"));
+    assertThat(manifest()).doesNotContain("pve-1", "all.example");
+    assertThat(pivm("node-dns", "set", "*", "search=new.example"))
+        .contains("the entry pve-2", "overrides this");
     assertThat(searchDomains()).isEqualTo(before);
   }
 

@@ -255,4 +255,24 @@ class OciContainerTest extends GuestsFixture {
     done("undo", "--yes");
     assertThat(manifest()).content().contains("local-lvm:0.1,mp=/a");
   }
+
+  @Test
+  void anImportLeavesOutPasswordsAndAnUpdateKeepsThem() throws IOException {
+    forgetImage(value(210, "env") + "\0DB_PASSWORD=sesame");
+    assertThat(pivm.run("import", "210").toString()).doesNotContain("sesame");
+    assertThat(manifest()).content().contains("TZ=CET").doesNotContain("sesame");
+
+    declare("{\"defaults\": {\"options\": {\"env\": \"A=1\"}}, \"guests\": []}");
+    assertThat(done("import", "210").err()).contains("seems to hold a password");
+    assertThat(manifest()).content().doesNotContain("sesame");
+    done("drift");
+    registry.push(simulation.cluster(), "1", "2", "/two", "");
+    declare(Files.readString(manifest()).replaceAll("@sha256:\\w+", ""));
+    done("apply", "--yes");
+    assertThat(value(210, "env")).contains("DB_PASSWORD=sesame", "TZ=CET", "VERSION=2");
+    assertThat(pivm.run("guest", "recreate", "210", "--yes").toString()).doesNotContain("sesame");
+    assertThat(done("guest", "recreate", "210", "--yes").out())
+        .contains("created and removed again");
+    assertThat(value(210, "env")).contains("DB_PASSWORD=sesame", "TZ=CET", "VERSION=2");
+  }
 }

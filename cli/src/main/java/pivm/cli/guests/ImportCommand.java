@@ -335,7 +335,8 @@ public final class ImportCommand implements Command {
       call.output()
           .line(
               adoption.guests().isEmpty()
-                  ? "Nothing to import: every visible guest is in a manifest. To update an existing entry, name its guest or kind."
+                  ? (report.hasObjects() ? "No guest" : "Nothing")
+                      + " to import: every visible guest is in a manifest. To update an existing entry, name its guest or kind."
                   : "Imported "
                       + CountedNouns.of(adoption.guests().size(), "guest")
                       + " into "

@@ -37,6 +37,10 @@ final class ImportReport {
     objects.put(collection, ids);
   }
 
+  boolean hasObjects() {
+    return objects.values().stream().anyMatch(ids -> !ids.isEmpty());
+  }
+
   void left(int vmid, String reason) {
     left.add(Json.object().put("vmid", vmid).put("reason", reason).build());
   }

@@ -17,6 +17,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.GuestMembership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
@@ -99,6 +100,7 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
               ? image(call, manager, asked)
               : change(checked(call, ObjectListing.read(manager, kind), asked));
       leaving = leaving(manager.workspace(), asked);
+      warnOfOverrides(manager, asked);
     }
     warn(call.workspace(), asked);
     return flow.save(
@@ -126,6 +128,34 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
 
   private static DesiredState guests(Workspace workspace) {
     return GuestManifests.of(workspace).read(NewerKeys.of(workspace)).value();
+  }
+
+  private void warnOfOverrides(ClusterManager manager, Edit asked) {
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    if (row == null || !row.isForEveryNode(asked.id())) {
+      return;
+    }
+    manager
+        .declared()
+        .of(ResourceKinds.of(row))
+        .objects()
+        .forEach((id, own) -> {
+          if (!id.equals(asked.id())
+              && row.forEveryNode(id).equals(asked.id())
+              && (verb == Edit.Verb.REMOVE
+                  || asked.set().stream().anyMatch(field -> EveryNode.overrides(own, field)))) {
+            manager
+                .workspace()
+                .remark(
+                    "note: the entry "
+                        + id
+                        + " at "
+                        + own.place()
+                        + " overrides this; delete it there if "
+                        + row.owner(id)
+                        + " should follow");
+          }
+        });
   }
 
   private void warn(Workspace workspace, Edit asked) {

@@ -21,6 +21,9 @@ final class ResultText {
   static String word(List<Operation> done) {
     boolean destroyed = any(done, Operation::destroysGuest);
     if (any(done, Operation::makesGuest)) {
+      if (done.getLast() instanceof Operation.Destroy) {
+        return "created and removed again";
+      }
       return destroyed ? "re-created" : "created";
     }
     if (destroyed) {

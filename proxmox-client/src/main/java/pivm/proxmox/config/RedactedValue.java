@@ -50,4 +50,11 @@ public final class RedactedValue {
   public static boolean isMasked(String text) {
     return text.contains("(hidden)");
   }
+
+  /** True if a value is likely to hold a password. {@link #of} also masks what merely might. */
+  public static boolean hasPassword(String key, String value) {
+    return !of(key, value).equals(value)
+        && (key.equals("env")
+            || value.matches("(?is).*(pass(?!through)|secret|token|credential|api_?key|@).*"));
+  }
 }

@@ -187,7 +187,7 @@ public final class ObjectUndo {
     // "vmid".
     List<String> displaced = new ArrayList<>();
     var secrets = new SecretUndo(done);
-    remains.addAll(secrets.ofChange(now));
+
     for (FieldChange one : done.values()) {
       String name = one.path();
       if (!has(now, name, one.to()) && !has(now, name, one.from()) && !isHalfWay(one, now)) {
@@ -245,6 +245,7 @@ public final class ObjectUndo {
         displaced.add(name + "=" + one.from());
       }
     }
+    remains.addAll(secrets.ofChange(now, !remains.isEmpty()));
     // Reverting a field must not turn on a flag that goes with it.
     row.rules().alternatives().stream()
         .filter(name -> "0".equals(now.get(name)))

@@ -45,14 +45,15 @@ record SecretUndo(ObjectRunChanges done) {
 
   /**
    * @param now the object's present fields
+   * @param fieldsStay true if some of the run's other values aren't reverted
    */
-  List<UndoRemainder> ofChange(Map<String, String> now) {
+  List<UndoRemainder> ofChange(Map<String, String> now, boolean fieldsStay) {
     var former = new TreeMap<>(now);
     done.fields().forEach(one -> former.compute(one.path(), (_, _) -> one.from()));
-    return done.secrets().stream().map(name -> remainder(name, former)).toList();
+    return done.secrets().stream().map(name -> remainder(name, former, fieldsStay)).toList();
   }
 
-  private UndoRemainder remainder(String name, Map<String, String> former) {
+  private UndoRemainder remainder(String name, Map<String, String> former, boolean fieldsStay) {
     SecretField secret = done.row().secret(name);
     List<String> fields = new ArrayList<>();
     var kept = new StringBuilder();
@@ -65,7 +66,7 @@ record SecretUndo(ObjectRunChanges done) {
       return new UndoRemainder(
           done.subject(),
           name + " is not reverted, because an undo deletes no secrets" + kept,
-          removal);
+          fieldsStay ? "keep it, because the fields that stay may need it" : removal);
     }
     fields.add(name + FROM_FILE);
     return new UndoRemainder(

@@ -264,13 +264,21 @@ public record DesiredGuest(
 
   /** Returns a copy with the setup replaced. */
   public DesiredGuest withSetup(GuestSetup other) {
+    return with(settings, other);
+  }
+
+  public DesiredGuest withSettings(SequencedMap<String, Setting> values) {
+    return with(values, setup);
+  }
+
+  private DesiredGuest with(SequencedMap<String, Setting> values, GuestSetup other) {
     return new DesiredGuest(
         place,
         type,
         vmid,
         hostname,
         origin,
-        settings,
+        values,
         shortDisk,
         doubts,
         creation,

@@ -22,7 +22,10 @@ final class MapEntries {
   static FieldFormat format(String type) {
     return new FieldFormat(
             "a list such as [{\"node\": \"pve-1\", …}]",
-            line -> type.equals("dir") ? directoryProblem(line) : null)
+            line ->
+                type.equals("dir")
+                    ? directoryProblem(line)
+                    : type.equals("usb") ? portProblem(line) : null)
         .normalized(text ->
             text.lines()
                 .map(line -> type.equals("dir") ? line : device(line))
@@ -37,6 +40,13 @@ final class MapEntries {
     return path == null || CachedPatterns.matches("/[^;=()].*", path)
         ? null
         : "has the path '" + path + "'; write an absolute path below /";
+  }
+
+  private static @Nullable String portProblem(String line) {
+    String path = CollectionField.parts(line).get("path");
+    return path == null || CachedPatterns.matches("\\d+-\\d+(\\.\\d+)*", path)
+        ? null
+        : "has the path '" + path + "'; write BUS-PORT, with a dot for each hub: 3-2.4";
   }
 
   /** When a VM starts, Proxmox compares these parts with the kernel's spelling. */

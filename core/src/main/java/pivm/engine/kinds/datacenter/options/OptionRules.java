@@ -43,7 +43,7 @@ final class OptionRules implements CollectionRules {
   public List<String> faults(DesiredObject entry) {
     return entry.settings().get(ProxyLogin.FIELD) instanceof Setting.Secret
             && entry.value(ProxyLogin.PROXY) == null
-        ? List.of(ProxyLogin.FIELD + " needs " + ProxyLogin.PROXY + "; declare both")
+        ? List.of(ProxyLogin.FIELD + " needs " + ProxyLogin.PROXY + "; declare both, or neither")
         : List.of();
   }
 

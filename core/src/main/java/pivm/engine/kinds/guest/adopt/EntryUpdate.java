@@ -62,7 +62,7 @@ public final class EntryUpdate {
     this.inventory = afterRestart(guest, inventory);
     this.keys = keys;
     this.present =
-        GuestImport.withImage(guest, inventory.cluster(), GuestImport.Form.COMPLETE).json();
+        GuestImport.forManifest(guest, inventory.cluster(), GuestImport.Form.COMPLETE).json();
   }
 
   /**
@@ -132,6 +132,10 @@ public final class EntryUpdate {
 
   private String write(String text, FieldChange field, boolean again) {
     String key = field.path().split("\\.", 2)[0];
+    if (present.list("ignore").contains(Json.of(key))) {
+      // It holds a password.
+      return text;
+    }
     List<String> path = path(key, field.path());
     Json value = value(path);
     if (value != null) {

@@ -54,7 +54,7 @@ public final class GuestAdoption {
 
   private List<GuestImport.Entry> entries(GuestImport.Form form) {
     return guests.stream()
-        .map(guest -> GuestImport.withImage(guest, inventory.cluster(), form))
+        .map(guest -> GuestImport.forManifest(guest, inventory.cluster(), form))
         .toList();
   }
 

@@ -23,6 +23,7 @@ import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PercentEscapes;
+import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
 /**
@@ -115,11 +116,11 @@ public final class GuestImport {
   }
 
   /**
-   * Like {@link #entry}, but names a container's image, pinned so that no newer one is a
-   * difference.
+   * Like {@link #entry}, for a manifest that is kept: it leaves out passwords, and names a
+   * container's image, pinned so that no newer one is a difference.
    */
-  static Entry withImage(ObservedGuest guest, Cluster cluster, Form form) {
-    Entry plain = entry(guest, cluster, form);
+  static Entry forManifest(ObservedGuest guest, Cluster cluster, Form form) {
+    Entry plain = withoutPasswords(entry(guest, cluster, form));
     ImageReference image = ImageMark.imageOf(guest.config());
     if (image == null || !plain.json().has("hostname")) {
       return plain;
@@ -128,6 +129,27 @@ public final class GuestImport {
     notes.add("its image is pinned; to follow the tag, remove @sha256:… from its template");
     return new Entry(
         plain.json().with("template", Json.of(ImageReference.PREFIX + image.text())), notes);
+  }
+
+  private static Entry withoutPasswords(Entry whole) {
+    Json.Obj all = whole.json().get("options").asObject();
+    Json.Obj options = all;
+    List<Json> ignored = new ArrayList<>();
+    List<String> notes = new ArrayList<>(whole.notes());
+    for (String key : all.members().keySet()) {
+      if (RedactedValue.hasPassword(key, all.text(key, ""))) {
+        options = options.without(key);
+        ignored.add(Json.of(key));
+        notes.add(
+            "its "
+                + key
+                + " seems to hold a password, so the entry ignores it; only the guest and its backups have it");
+      }
+    }
+    return ignored.isEmpty()
+        ? whole
+        : new Entry(
+            whole.json().with("options", options).with("ignore", Json.array(ignored)), notes);
   }
 
   private Entry entry(Cluster cluster, Form form) {

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.guest.restore;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.model.inventory.DiskKeeper;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
@@ -45,6 +47,7 @@ import pivm.engine.rails.backup.LastBackup;
 import pivm.engine.rails.restore.RightsAfterDestruction;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.RedactedValue;
 
 /**
  * Plans the re-creation of a guest from its manifest, at a user's request. An existing guest is
@@ -101,7 +104,8 @@ public final class RecreationPlanner {
               + " that the manifest declares; use another vmid in its entry");
     }
     KindPlanner.Fragment creation =
-        new GuestPlanner().plan(new DesiredState(List.of(entry)), without(vmid), options);
+        new GuestPlanner()
+            .plan(new DesiredState(List.of(withPasswords(entry, old))), without(vmid), options);
     if (!creation.obstacles().isEmpty() || creation.steps().isEmpty()) {
       return Planner.assemble(
           List.of(),
@@ -171,6 +175,25 @@ public final class RecreationPlanner {
         inventory.unknown(),
         basis,
         List.of("recreate " + vmid));
+  }
+
+  /** An import leaves out the values with passwords, so only the guest itself has them. */
+  private static DesiredGuest withPasswords(DesiredGuest entry, @Nullable ObservedGuest old) {
+    GuestConfig config = old == null ? null : old.config();
+    if (config == null) {
+      return entry;
+    }
+    var settings = new LinkedHashMap<>(entry.settings());
+    ImageMark.without(config)
+        .nextValues()
+        .forEach((key, value) -> {
+          if (entry.ignored().contains(key)
+              && RedactedValue.hasPassword(key, value)
+              && !(settings.get(key) instanceof Setting.Value)) {
+            settings.put(key, Setting.of(value));
+          }
+        });
+    return entry.withSettings(settings);
   }
 
   /** The guest stays in its pool, unless its entry names another one. */
