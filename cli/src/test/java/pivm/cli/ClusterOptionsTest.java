@@ -16,6 +16,7 @@ import pivm.engine.kinds.datacenter.notification.NotificationRows;
 import pivm.engine.kinds.datacenter.options.OptionRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.rails.Actor;
+import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 
@@ -292,5 +293,27 @@ class ClusterOptionsTest extends CollectionsFixture {
       declare("datacenter-options", "{'tag-style': 'color-map=" + colors + "'}");
       assertThat(pivm("validate")).contains("semicolons between the colors");
     }
+  }
+
+  @Test
+  void aListNamedAfterItsCommandGetsAHint() throws IOException {
+    SafeFile.write(
+        folder.resolve(NotificationRows.FAMILY.manifest()), "{\"notification_targets\": []}");
+    assertThat(pivm("plan")).contains("did you mean targets?");
+  }
+
+  @Test
+  void undoingAnIpamWithItsSubnetsTakesTwoRuns() {
+    pivm("sdn-zone", "add", "lab", "type=simple");
+    pivm("sdn-vnet", "add", "net", "zone=lab");
+    applied(here().run("apply", "--yes"));
+    pivm("sdn-zone", "set", "lab", "ipam=pve");
+    pivm("sdn-subnet", "add", "net/10.9.0.0/24");
+    String run = pivm("apply", "--yes").replaceFirst(".*Run (\\S+): .*", "$1");
+    assertThat(here().confirmed("undo", "--yes").out().replaceAll("\\s+", " "))
+        .contains("repeat the undo with the same run id", "--dry-run shows it,");
+    InProcess.Result again = here().run("undo", run, "--yes");
+    applied(again);
+    assertThat(again.out()).contains("ipam pve → none");
   }
 }

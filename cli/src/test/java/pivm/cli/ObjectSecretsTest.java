@@ -280,4 +280,47 @@ class ObjectSecretsTest extends CollectionsFixture {
     applied(with("OTHER", "x").run("apply", "--yes"));
     assertThat(pivm("plan")).doesNotContain("OTHER");
   }
+
+  @Test
+  void setRemovesNamedSecretsOneByOne() throws IOException {
+    pivm(
+        "notification-target add hook type=webhook url=https://a.example method=post secret.one=env:NAS secret.two=env:NAS"
+            .split(" ", -1));
+    applied(here().run("apply", "--yes"));
+    assertThat(pivm("notification-target", "set", "hook", "secret.three="))
+        .contains("declares no secret.three");
+    for (String name : List.of("secret.one", "secret.two")) {
+      pivm("notification-target", "set", "hook", name + "=");
+      assertThat(pivm("apply", "--yes")).containsIgnoringCase("delete " + name + ", which");
+      applied(here().confirmed("apply", "--yes"));
+    }
+    assertThat(manifest("notifications")).contains("\"secret\": null");
+  }
+
+  @Test
+  void setRemovesTheLoginOfAProxy() {
+    pivm("datacenter-options", "set", "http_proxy=http://a.invalid", "http_proxy_login=env:NAS");
+    applied(here().confirmed("apply", "--yes"));
+    pivm("datacenter-options", "set", "http_proxy_login=");
+    applied(here().confirmed("apply", "--yes"));
+    String proxy = simulation.cluster().with(all -> all.options().getOrDefault("http_proxy", ""));
+    assertThat(proxy).isEqualTo("http://a.invalid");
+  }
+
+  @Test
+  void keysInAWebhookMustBeSecrets() {
+    String add =
+        "notification-target add hook type=webhook method=post url=https://api.day.app/push ";
+    for (String field :
+        List.of(
+            "body={\"device_key\":\"hunter1\"}",
+            "body=client_secret=hunter1",
+            "url=https://a.example/?pushkey=hunter1",
+            "url=https://api.day.app/hunter1")) {
+      assertThat(pivm((add + field).split(" ", -1)))
+          .contains("has a token")
+          .doesNotContain("hunter1");
+    }
+    assertThat(pivm((add + "body={\"dedup_key\":\"pve\"}").split(" ", -1))).contains("Edited");
+  }
 }

@@ -19,6 +19,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.GuestMembership;
+import pivm.engine.kinds.collection.SecretField;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.NewerKeys;
@@ -180,7 +181,11 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
     for (String field : asked.set().stream().filter(this::isSecret).toList()) {
       String[] word = field.split("=", 2);
       if (word[1].isEmpty() || word[1].equals("null")) {
-        String removal = ClusterCollections.get(kind.word()).secret(word[0]).removal(word[0]);
+        if (ClusterCollections.get(kind.word()).secret(word[0]).isRemovable()) {
+          secrets.add(new ManifestChange.RemoveSecret(kind.word(), asked.id(), word[0]));
+          continue;
+        }
+        String removal = SecretField.manualRemoval(word[0]);
         throw new PivmException(
             ExitCode.FAILED,
             List.of(

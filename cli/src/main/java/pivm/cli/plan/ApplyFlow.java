@@ -489,7 +489,8 @@ public final class ApplyFlow implements ApplyClient {
         CountedNouns.of(open, "difference is left", "differences are left")
             + ": "
             + shows
-            + " shows them, and pivm history "
+            + (open == 1 ? " shows it" : " shows them")
+            + ", and pivm history "
             + result.run()
             + " shows what was done.");
     return ExitCode.PARTLY_DONE;

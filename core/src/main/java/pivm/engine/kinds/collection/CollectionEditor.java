@@ -67,9 +67,7 @@ public final class CollectionEditor {
                   ? " holds several secrets; write " + field + ".NAME"
                   : " is a single secret"));
     }
-    DesiredObject entry =
-        CollectionReader.read(row, row.manifest(), text).value().entry(row, change.id());
-    var settings = new TreeMap<String, Setting>(entry == null ? Map.of() : entry.settings());
+    Map<String, Setting> settings = settings(row, text, change.id());
     SecretReference reference = change.reference();
     if (change.again() && !reference.isEncrypted() && !secret.form().isComparable()) {
       reference =
@@ -79,15 +77,56 @@ public final class CollectionEditor {
                   : 1);
     }
     settings.put(change.field(), new Setting.Secret(reference));
+    var edited = new CollectionText(row, set(row, text, change.id(), List.of()));
+    edited.set(change.id(), field, secret.isNamed() ? named(field, settings) : reference.written());
+    return edited.text();
+  }
+
+  /**
+   * Declares that a secret must not be set.
+   *
+   * @throws IllegalArgumentException if the entry lacks the named secret
+   */
+  public static String remove(
+      ClusterCollection row, String text, ManifestChange.RemoveSecret change) {
+    String field = SecretField.of(change.field());
+    Json left = Json.Null.NULL;
+    if (!field.equals(change.field())) {
+      if (!row.secret(field).isNamed()) {
+        throw new IllegalArgumentException(field + " is a single secret");
+      }
+      Map<String, Setting> settings = settings(row, text, change.id());
+      // Otherwise, the secrets that only Proxmox has would be deleted with it.
+      if (settings.remove(change.field()) == null) {
+        throw new IllegalArgumentException(
+            row.subject(change.id())
+                + " declares no "
+                + change.field()
+                + "; declare the secrets to keep, or remove all with "
+                + field
+                + "=");
+      }
+      Json.Obj others = named(field, settings);
+      left = others.members().isEmpty() ? left : others;
+    }
+    var edited = new CollectionText(row, set(row, text, change.id(), List.of()));
+    edited.set(change.id(), field, left);
+    return edited.text();
+  }
+
+  private static Map<String, Setting> settings(ClusterCollection row, String text, String id) {
+    DesiredObject entry = CollectionReader.read(row, row.manifest(), text).value().entry(row, id);
+    return new TreeMap<>(entry == null ? Map.of() : entry.settings());
+  }
+
+  private static Json.Obj named(String field, Map<String, Setting> settings) {
     Json.Builder named = Json.object();
     settings.forEach((name, setting) -> {
       if (name.startsWith(field + ".") && setting instanceof Setting.Secret(SecretReference one)) {
         named.put(SecretField.name(name), one.written());
       }
     });
-    var edited = new CollectionText(row, set(row, text, change.id(), List.of()));
-    edited.set(change.id(), field, secret.isNamed() ? named.build() : reference.written());
-    return edited.text();
+    return named.build();
   }
 
   /**

@@ -108,9 +108,20 @@ public final class CollectionReader {
   private Map<String, JsonTree.Member> members(JsonTree.Obj object, String... further) {
     List<String> known = Stream.concat(Stream.of(further), row.family().lists().stream()).toList();
     return check.read(
-        object,
-        name ->
-            known.contains(name) ? null : "unknown field " + name + NearestName.hint(name, known));
+        object, name -> known.contains(name) ? null : "unknown field " + name + hint(name, known));
+  }
+
+  /** A list's name is often shorter than the word for its collection in commands. */
+  private String hint(String name, List<String> known) {
+    List<ClusterCollection> rows = row.family().rows();
+    String word = NearestName.find(name, rows.stream().map(ClusterCollection::word).toList());
+    return NearestName.hint(
+        rows.stream()
+            .filter(one -> one.word().equals(word))
+            .map(ClusterCollection::list)
+            .findFirst()
+            .orElse(name),
+        known);
   }
 
   /** In a manifest with several lists, a setting has a member for each list. */
@@ -228,7 +239,7 @@ public final class CollectionReader {
           field.name()
               + " can't be null; "
               + (field.secret().shows() == SecretForm.Shown.NOTHING
-                  ? row.secret(field.name()).removal(field.name())
+                  ? SecretField.manualRemoval(field.name())
                   : "Proxmox requires it"));
       return null;
     }

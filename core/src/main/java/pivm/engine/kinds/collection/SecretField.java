@@ -23,23 +23,16 @@ public record SecretField(SecretForm form, Predicate<Json.Obj> used, List<String
     return setting.substring(setting.indexOf('.') + 1);
   }
 
-  /** Says how to get rid of the secret. */
-  public String removal(String setting) {
-    String field = of(setting);
-    if (!field.equals(setting)) {
-      return "delete "
-          + name(setting)
-          + " from the entry's \""
-          + field
-          + "\" (if it is the last one, write \""
-          + field
-          + "\": null)";
-    }
-    return form.shows() == SecretForm.Shown.NOTHING
-        ? "leave "
-            + field
-            + " out of the entry, and delete it in Proxmox, which doesn't tell PIVM whether it is set"
-        : "write \"" + field + "\": null in the entry";
+  /** True if a plan can tell whether the secret still has to be removed. */
+  public boolean isRemovable() {
+    return form.shows() != SecretForm.Shown.NOTHING;
+  }
+
+  /** Says how to get rid of a secret that isn't {@link #isRemovable}. */
+  public static String manualRemoval(String field) {
+    return "leave "
+        + field
+        + " out of the entry, and delete it in Proxmox, which doesn't tell PIVM whether it is set";
   }
 
   /** True if an object with these fields has the secret. */

@@ -61,8 +61,15 @@ record SecretUndo(ObjectRunChanges done) {
       fields.add(one.path() + "=" + Objects.requireNonNullElse(one.from(), ""));
       kept.append("; ").append(one.path()).append(" is not reverted either, since it goes with it");
     }
-    String removal = secret.removal(name) + ", then run: " + commands("set", fields);
     if (!existed(name, former)) {
+      if (secret.isRemovable()) {
+        fields.add(name + "=");
+      }
+      String removal =
+          (secret.isRemovable()
+                  ? "to delete it, run: "
+                  : SecretField.manualRemoval(name) + ", then run: ")
+              + commands("set", fields);
       return new UndoRemainder(
           done.subject(),
           name + " is not reverted, because an undo deletes no secrets" + kept,

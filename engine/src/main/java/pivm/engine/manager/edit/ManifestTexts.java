@@ -165,6 +165,13 @@ public final class ManifestTexts {
               CollectionImport.empty(row),
               text -> CollectionEditor.set(row, text, secret));
         }
+        case ManifestChange.RemoveSecret secret -> {
+          ClusterCollection row = ClusterCollections.get(secret.collection());
+          kinds.edit(
+              ResourceKinds.of(row),
+              CollectionImport.empty(row),
+              text -> CollectionEditor.remove(row, text, secret));
+        }
         case ManifestChange.SetUpdates(boolean nodes, var fields) -> kinds.updates(nodes, fields);
         case ManifestChange.DeclareObjects(String word, var objects, boolean update) -> {
           ClusterCollection row = ClusterCollections.get(word);

@@ -14,15 +14,20 @@ import pivm.engine.kinds.collection.SecretForm;
 final class WebhookText {
   private static final String HIDDEN = "(hidden)";
 
+  /** Other names that end in "key", such as dedup_key, usually identify a message. */
+  private static final String TOKEN_NAME =
+      "\\w*(?:token|secret|password|passwd)|(?:api|app|access|auth|device|integration|private|push|routing|secret|send|service|user)[_-]?key";
+
   /** Matches the text before a token in the URLs of well-known services, or in a query. */
   private static final String BEFORE_TOKEN =
       "hooks\\.slack\\.com/services/\\w+/\\w+/|/api/webhooks/\\d+/|api\\.telegram\\.org/bot\\d+:"
           + "|/IncomingWebhook/|hc-ping\\.com/|/api/(?:push|webhook)/|/hooks/(?=[a-z0-9]{26}$)"
-          + "|[?&](?:\\w*token|(?:api_?)?key|auth|sig|secret|password)=";
+          + "|/with/key/|api\\.day\\.app/(?!push\\b)|[?&](?:"
+          + TOKEN_NAME
+          + "|key|auth|sig)=";
 
   /** Matches the text before a token in JSON or in a form. */
-  private static final String BODY_TOKEN =
-      "(?<!\\w)(?:\\w*token|(?:api|routing|service)_?key|secret|password)(?:\"\\s*:\\s*\"|=)";
+  private static final String BODY_TOKEN = "(?<!\\w)(?:" + TOKEN_NAME + ")(?:\"\\s*:\\s*\"|=)";
 
   private static final String CREDENTIALS =
       "(?i)(.*-)?(auth(orization|entication)?|token|(api|auth|access|gotify)-?key|secret|password|cookie): (?!.*\\{\\{).*";

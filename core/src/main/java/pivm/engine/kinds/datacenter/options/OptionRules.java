@@ -43,7 +43,11 @@ final class OptionRules implements CollectionRules {
   public List<String> faults(DesiredObject entry) {
     return entry.settings().get(ProxyLogin.FIELD) instanceof Setting.Secret
             && entry.value(ProxyLogin.PROXY) == null
-        ? List.of(ProxyLogin.FIELD + " needs " + ProxyLogin.PROXY + "; declare both, or neither")
+        ? List.of(
+            ProxyLogin.FIELD
+                + " needs "
+                + ProxyLogin.PROXY
+                + "; declare both, or remove both with: pivm datacenter-options set http_proxy= http_proxy_login=")
         : List.of();
   }
 

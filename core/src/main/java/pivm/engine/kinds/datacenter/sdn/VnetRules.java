@@ -66,7 +66,7 @@ final class VnetRules implements CollectionRules {
       review.block(
           "a vnet with subnets can't "
               + (aware ? "be vlanaware" : "move to another zone")
-              + "; remove them first, in an earlier run");
+              + "; remove them first, in an earlier run (if this plan removes them, apply again afterwards, or repeat the undo with the same run id)");
     }
     if (change.changes("vlanaware") && !aware) {
       users.block(

@@ -70,7 +70,7 @@ final class ZoneRules implements CollectionRules {
     List<String> vnets = now.having(SdnRows.VNETS, "zone", change.id());
     if (change.changes("ipam") && vnets.stream().anyMatch(now::hasSubnets)) {
       review.block(
-          "Proxmox can't change the ipam of a zone with subnets; remove them first, in an earlier run");
+          "Proxmox can't change the ipam of a zone with subnets; remove them first, in an earlier run (if this plan removes them, apply again afterwards, or repeat the undo with the same run id)");
     }
     var users = new VnetUsers(facts, review);
     List<String> before = SdnFacts.nodes(change.before().get("nodes"), facts.inventory());

@@ -184,6 +184,9 @@ public sealed interface ManifestChange {
       String collection, String id, String field, SecretReference reference, boolean again)
       implements ManifestChange {}
 
+  /** Declares that an object must not have a secret. Only a person's command may do so. */
+  record RemoveSecret(String collection, String id, String field) implements ManifestChange {}
+
   /** Changes the settings for container or host updates. */
   record SetUpdates(boolean nodes, List<String> fields) implements ManifestChange {
     public SetUpdates {
