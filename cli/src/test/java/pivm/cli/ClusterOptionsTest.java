@@ -164,6 +164,7 @@ class ClusterOptionsTest extends CollectionsFixture {
     notifications("{'id': 'chat', 'url': 'https://other.invalid/'}", "");
     assertThat(pivm("plan")).contains("header, body to another URL");
     notifications(CHAT, "");
+    pivm("notification-target", "set", "chat", "secret.token=env:NAS");
     applied(here().confirmed("apply", "--yes"));
     assertThat(pivm("undo", "--dry-run"))
         .contains("keep it, because the fields that stay may need it");

@@ -302,7 +302,7 @@ class CollectionValuesTest extends CollectionsFixture {
         .once(
             call -> call.method().equals("PUT") && call.toString().contains("shop"),
             new Fault.ErrorResponse(400, "Parameter verification failed."));
-    assertThat(pivm("undo", "--yes")).containsPattern("pivm undo \\S+ --dry-run shows them");
+    assertThat(pivm("undo", "--yes")).containsPattern("pivm undo \\S+ --dry-run shows it,");
   }
 
   @Test
