@@ -281,6 +281,41 @@ final class HaSideEffectsTest extends CollectionsFixture {
     assertThat(ha()).isEqualTo(before);
   }
 
+  @Test
+  void aLostRequestToTakeAnIgnoredGuestOutOfHaIsRepeated() {
+    apply("import 103; guest set 103 ha.state=ignored");
+    Faults.in(simulation.cluster())
+        .once(
+            request -> request.isWrite() && request.path().contains("/ha/resources/"),
+            new Fault.LoseRequest());
+    apply("guest set 103 ha=null");
+    assertThat(ha()).doesNotContain("ct:103");
+  }
+
+  @Test
+  void exchangingAMappedDeviceNeedsApprovalOnlyIfAVmUsesIt() {
+    apply("usb-mapping add radio map=node=pve-2,id=10c4:ea60");
+    edit("usb-mapping set radio map=node=pve-2,id=10c4:ea61");
+    assertThat(pivm("plan")).contains("ea61").doesNotContain("needs approval");
+    apply("import 102; guest set 102 usb0=mapping=radio state=stopped ha.state=stopped");
+    edit("usb-mapping set radio map=node=pve-2,id=10c4:ea62");
+    assertThat(pivm("plan")).contains("needs approval", "from the guests that use it");
+  }
+
+  @Test
+  void anEditSaysThatARuleWithoutAListKeepsTheGuest() {
+    edit("import 102; " + PIN + "pve-2; guest set 102 ha.rules=pin");
+    assertThat(pivm("guest", "set", "102", "ha.rules=")).contains("ha-rule set pin resources=");
+    edit("guest set 102 ha.rules=pin; ha-rule set pin resources=ct:103");
+    assertThat(pivm("guest", "set", "102", "ha.rules=")).doesNotContain("ha-rule set");
+  }
+
+  @Test
+  void anEditSaysThatReplicationIsDeclaredTwice() {
+    edit("import 100; import replication-jobs");
+    assertThat(pivm("guest", "set", "100", "replicate=pve-2")).contains("in one place only");
+  }
+
   private void applyFailingAt(Predicate<SimRequest> write) {
     Faults faults =
         Faults.in(simulation.cluster())

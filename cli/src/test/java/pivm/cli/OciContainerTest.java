@@ -275,4 +275,32 @@ class OciContainerTest extends GuestsFixture {
         .contains("created and removed again");
     assertThat(value(210, "env")).contains("DB_PASSWORD=sesame", "TZ=CET", "VERSION=2");
   }
+
+  @Test
+  void anAdoptionNamesTheImageAndTheMountPointThatStartsEmpty() throws IOException {
+    forgetImage("TZ=CET");
+    declare(
+        Files.readString(manifest()).replace("\"env\"", "\"mp1\": \"local-lvm:1,mp=/a\", \"env\""));
+    assertThat(pivm.run("plan").out().replaceAll("\\s+", " "))
+        .contains("web:1@", "mp1 starts empty")
+        .doesNotContain("mp0 starts empty", "image changes");
+  }
+
+  @Test
+  void anUndoDoesNotSayThatADetachedMountPointStays() {
+    registry.push(simulation.cluster(), "1", "2", "/two", "");
+    done("guest", "set", "210", "options.mp1=local-lvm:1,mp=/a");
+    done("apply", "--yes");
+    assertThat(pivm.run("undo", "--dry-run").out()).contains("the data on mp0 stays");
+  }
+
+  @Test
+  void aFailedUpdateSaysThatTheSnapshotWasReplaced() {
+    done("guest", "set", "210", "memory=768");
+    done("apply", "--yes");
+    registry.push(simulation.cluster(), "1", "2", "/bin/false", "");
+    assertThat(pivm.confirmed("apply", "--yes").out())
+        .contains("replaced the snapshot")
+        .doesNotContain("deleted the snapshot");
+  }
 }

@@ -19,7 +19,10 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
+import pivm.engine.kinds.datacenter.ha.AffinityMembers;
+import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.NewerKeys;
@@ -28,10 +31,12 @@ import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.FreeAddresses;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.CurrentValues;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.schema.FieldNames;
+import pivm.engine.workspace.AllManifests;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
@@ -139,6 +144,13 @@ public final class GuestAddCommand implements Command {
 
   private ExitCode edit(CommandCall call, List<String> fields, SortedSet<Integer> vmids)
       throws IOException {
+    AllManifests before =
+        !add
+                && fields.stream()
+                    .anyMatch(
+                        field -> field.startsWith("ha.rules=") || field.startsWith("replicate="))
+            ? manifests(call)
+            : null;
     ManifestTexts.write(call.workspace(), changes(call, call.workspace(), fields, vmids));
     int vmid = vmids.first();
     Path file = Objects.requireNonNull(GuestManifests.of(call.workspace()).declaring(vmid));
@@ -155,6 +167,9 @@ public final class GuestAddCommand implements Command {
     if (!add && fields.contains("backup_job=")) {
       call.printProgress(BackupJobMembers.STILL_LISTED);
     }
+    if (before != null) {
+      compare(call, before, vmids);
+    }
     boolean moves = fields.stream().anyMatch(field -> field.startsWith("node="));
     if (!add && moves && entry != null && entry.node() != null && !entry.pinned()) {
       call.printProgress(
@@ -165,6 +180,36 @@ public final class GuestAddCommand implements Command {
               + entry.node());
     }
     return ExitCode.DONE;
+  }
+
+  /** Returns null if a manifest can't be read, which must not prevent an edit of another. */
+  private static @Nullable AllManifests manifests(CommandCall call) {
+    try {
+      return AllManifests.read(call.workspace(), NewerKeys.remembered(call.workspace()));
+    } catch (PivmException unreadable) {
+      return null;
+    }
+  }
+
+  /** Says where other manifests contradict an edit, or keep it from having an effect. */
+  private static void compare(CommandCall call, AllManifests before, SortedSet<Integer> vmids) {
+    AllManifests after = manifests(call);
+    if (after == null) {
+      return;
+    }
+    after.findings().stream()
+        .filter(one -> one.severity() == Finding.Severity.ERROR)
+        .forEach(one -> call.printProgress("correct this before you apply: " + one));
+    for (int vmid : vmids) {
+      DesiredGuest now = after.value(ResourceKinds.GUESTS).guest(vmid);
+      if (now != null) {
+        AffinityMembers.stillIn(
+                before.value(ResourceKinds.GUESTS).guest(vmid),
+                now,
+                after.value(ResourceKinds.of(HaRows.RULES)))
+            .forEach(call::printProgress);
+      }
+    }
   }
 
   static boolean isField(String name) {

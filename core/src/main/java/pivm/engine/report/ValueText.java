@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -130,9 +131,11 @@ public final class ValueText {
             Objects.requireNonNullElse(to, "none"));
   }
 
-  /** True for the fields of the cluster's objects, and for a guest's devices. */
+  /** True for the fields of the cluster's objects, and for a guest's devices and image. */
   private static boolean isAlwaysShown(Change change, FieldChange field) {
-    return isOfCluster(change) || CachedPatterns.matches("[a-z]+\\d+", field.path());
+    return isOfCluster(change)
+        || field.path().equals(Origin.Image.FIELD)
+        || CachedPatterns.matches("[a-z]+\\d+", field.path());
   }
 
   /** Shows two long values without the items or parts that they share. */

@@ -40,7 +40,12 @@ record PartialResult(
   List<RunSummary.Line> lines(List<StepResult> results) {
     List<RunSummary.Line> lines = new ArrayList<>();
     List<String> facts =
-        done.stream().filter(PartialResult::changes).map(PartialResult::fact).distinct().toList();
+        done.stream()
+            .filter(PartialResult::changes)
+            .filter(one -> !removesInterim(one))
+            .map(this::fact)
+            .distinct()
+            .toList();
     if (!facts.isEmpty()) {
       lines.add(RunSummary.Line.bad(name, "done so far", String.join(", ", facts)));
     }
@@ -66,10 +71,23 @@ record PartialResult(
     return lines;
   }
 
-  private static String fact(Operation operation) {
+  /** True if an operation deletes a snapshot that the same run took before. */
+  private boolean removesInterim(Operation operation) {
+    return operation instanceof Operation.DeleteSnapshot delete
+        && taken(delete) >= 0
+        && taken(delete) < done.lastIndexOf(delete);
+  }
+
+  private int taken(Operation.DeleteSnapshot delete) {
+    return last(
+        one -> one instanceof Operation.TakeSnapshot take && take.name().equals(delete.name()));
+  }
+
+  private String fact(Operation operation) {
     return switch (operation) {
       case Operation.Create create when create.restores() -> "restored";
-      case Operation.DeleteSnapshot delete -> "deleted the snapshot " + delete.name();
+      case Operation.DeleteSnapshot delete ->
+          (taken(delete) < 0 ? "deleted" : "replaced") + " the snapshot " + delete.name();
       case Operation.DeleteVolume delete -> "deleted the volume " + delete.key();
       case Operation.RemoveBackup remove ->
           (remove.release() ? "unprotected " : "deleted ") + remove.volume();

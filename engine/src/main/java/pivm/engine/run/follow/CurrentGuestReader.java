@@ -6,6 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.operation.AttachmentCalls;
+import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.Observer;
 import pivm.proxmox.ApiCall;
@@ -74,6 +76,13 @@ public final class CurrentGuestReader {
       }
     }
     return snapshots;
+  }
+
+  /** True if HA has a resource for the guest. The guest's status hides one that HA ignores. */
+  public boolean hasHaResource(ObservedGuest guest) {
+    String service = OperationCalls.serviceId(guest.type(), guest.vmid());
+    return proxmox.call(ApiCall.get(AttachmentCalls.HA_RESOURCES)).objects().stream()
+        .anyMatch(resource -> service.equals(resource.text("sid")));
   }
 
   public static String path(GuestType type, String node, int vmid) {

@@ -156,6 +156,11 @@ public final class CallSettler {
 
   private Postcondition.Judgement checkPostcondition(SentCall flight) {
     ObservedGuest guest = guests.find(flight.operation().vmid());
+    if (guest != null
+        && flight.operation() instanceof Operation.RemoveHa
+        && guests.hasHaResource(guest)) {
+      return Postcondition.Judgement.NOT_DONE;
+    }
     boolean needsSnapshots =
         flight.operation() instanceof Operation.TakeSnapshot
             || flight.operation() instanceof Operation.DeleteSnapshot;

@@ -275,6 +275,31 @@ public final class AffinityMembers implements GuestMembership {
     return inventory.withCluster(inventory.cluster().withHaRules(rules));
   }
 
+  /** Names the rules that keep a guest although its entry no longer names them. */
+  public static List<String> stillIn(
+      @Nullable DesiredGuest was, DesiredGuest now, DesiredObjects declared) {
+    List<String> notes = new ArrayList<>();
+    for (String id : rulesOf(was)) {
+      DesiredObject rule = declared.objects().get(id);
+      boolean leaves =
+          rule != null
+              && (rule.absent()
+                  || (rule.settings().containsKey(FIELD)
+                      && !CollectionField.words(rule.value(FIELD)).contains(service(now))));
+      if (!leaves && !rulesOf(now).contains(id)) {
+        notes.add(
+            "this doesn't take "
+                + now.subject()
+                + " out of the HA rule "
+                + id
+                + "; to do that, list the guests that stay: pivm ha-rule set "
+                + id
+                + " resources=GUESTS");
+      }
+    }
+    return notes;
+  }
+
   /** Names the guests that stay in a rule although its list leaves them out. */
   static List<String> staying(String id, List<String> listed, DesiredState guests) {
     return guests.guests().stream()

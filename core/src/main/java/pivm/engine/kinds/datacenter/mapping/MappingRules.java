@@ -90,7 +90,9 @@ record MappingRules(String type) implements CollectionRules {
           && !(VmUsage.seesAllGuests(facts)
               && (facts.inventory().node(node) == null || facts.inventory().online(node)))) {
         review.risk("perhaps leave guests that PIVM can't read unable to start on {}", node);
-      } else if (kept != null && !places(kept).containsAll(places(entries))) {
+      } else if (kept != null
+          && !places(kept).containsAll(places(entries))
+          && users(change).mayExist(facts)) {
         review.risk(
             "take a "
                 + (type.equals("dir") ? "directory" : "device")

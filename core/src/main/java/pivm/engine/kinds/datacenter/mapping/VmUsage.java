@@ -11,6 +11,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.GuestConfig;
 
 /** Finds the VMs and steps that use an object, by a test of their configuration. */
@@ -38,15 +39,27 @@ record VmUsage(Predicate<GuestConfig> test) {
     };
   }
 
+  /** False only if all VMs can be read, and none of them uses the object or is going to. */
+  boolean mayExist(ObjectFacts facts) {
+    List<ObservedGuest> vms = vms(facts);
+    if (!seesAllGuests(facts)
+        || !vms.stream().allMatch(vm -> facts.inventory().online(vm.node()))
+        || !facts.steps(step -> step.makesGuest() || needs(step, facts.inventory())).isEmpty()) {
+      return true;
+    }
+    try {
+      return facts.reader().each(vms, vm -> uses(facts.reader().config(vm))).contains(true);
+    } catch (ProxmoxException unread) {
+      return true;
+    }
+  }
+
   /** Lets a removal wait for the VMs that give the object up, and blocks it if any keeps it. */
   void reviewRemoval(ObjectFacts facts, ObjectReview review) {
     if (!seesAllGuests(facts)) {
       review.unread("the guests that may use it", "that requires VM.Audit on /vms");
     }
-    List<ObservedGuest> vms =
-        facts.inventory().guests().values().stream()
-            .filter(guest -> guest.type() == GuestType.QEMU)
-            .toList();
+    List<ObservedGuest> vms = vms(facts);
     var users =
         new TreeSet<>(
             facts
@@ -65,5 +78,11 @@ record VmUsage(Predicate<GuestConfig> test) {
         review.block(guest.subject() + " uses it");
       }
     }
+  }
+
+  private static List<ObservedGuest> vms(ObjectFacts facts) {
+    return facts.inventory().guests().values().stream()
+        .filter(guest -> guest.type() == GuestType.QEMU)
+        .toList();
   }
 }

@@ -145,7 +145,7 @@ final class ImageChange {
             permission(),
             failures),
         effect);
-    notes(running, runs, failures)
+    notes(running, runs, failures, fields)
         .forEach(note -> notes.accept(MarkedNote.of(note, MarkedNote.Mark.PROMINENT)));
   }
 
@@ -174,17 +174,41 @@ final class ImageChange {
     };
   }
 
-  private List<String> notes(boolean running, boolean runs, int failures) {
+  private List<String> notes(
+      boolean running, boolean runs, int failures, List<FieldChange> fields) {
+    List<String> detached =
+        fields.stream()
+            .filter(field -> field.to() == null && field.effect() != ChangeEffect.REPORTED)
+            .map(FieldChange::path)
+            .toList();
     List<String> mounts =
         config.values().keySet().stream()
             .filter(key -> key.matches("mp\\d+") && config.next(key) != null)
+            .filter(key -> !detached.contains(key))
             .toList();
     List<String> notes = new ArrayList<>();
     notes.add(
         "the content of its root disk is replaced"
             + (mounts.isEmpty()
-                ? ", and it has no mount point that keeps data"
+                ? (fields.stream().anyMatch(field -> field.path().matches("mp\\d+"))
+                    ? ""
+                    : ", and it has no mount point that keeps data")
                 : "; the data on " + SpelledNumbers.list(mounts) + " stays"));
+    desired
+        .settings()
+        .forEach((key, setting) -> {
+          if (key.matches("mp\\d+")
+              && !desired.ignored().contains(key)
+              && config.value(key) == null
+              && setting instanceof Setting.Value(String text)
+              && GuestDisk.read(GuestType.LXC, key, text).setting()
+                  instanceof DiskSetting.Allocate) {
+            notes.add(
+                "the new mount point "
+                    + key
+                    + " starts empty: nothing is copied from the root disk");
+          }
+        });
     notes.add(
         runs
             ? "if it doesn't stay running, it goes back"
