@@ -323,4 +323,16 @@ class ObjectSecretsTest extends CollectionsFixture {
     }
     assertThat(pivm((add + "body={\"dedup_key\":\"pve\"}").split(" ", -1))).contains("Edited");
   }
+
+  @Test
+  void anUndoDoesNotSendANewServersTokenToTheFormerOne() throws IOException {
+    String target =
+        "{'id': 'push', 'type': 'gotify', 'server': 'https://one.invalid', 'token': {'secret': 'env:NAS', 'version': 1}}";
+    declare("notification-targets", target);
+    applied(here().run("apply", "--yes"));
+    declare("notification-targets", target.replace("one", "two").replace("1}", "2}"));
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(pivm("undo", "--yes"))
+        .contains("server is not reverted either", "server=https://one.invalid");
+  }
 }

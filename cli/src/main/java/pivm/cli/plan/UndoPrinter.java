@@ -37,12 +37,12 @@ final class UndoPrinter {
       print(
           call, merged ? "\nProposed in git afterwards" : "\nReverted in the manifest afterwards");
       SequencedMap<String, TreeSet<Integer>> alike = new LinkedHashMap<>();
-      for (EntryEdit edit : prepared.edits()) {
+      for (EntryEdit edit : prepared.edits(null)) {
         alike.computeIfAbsent(edit.words(), _ -> new TreeSet<>()).add(edit.vmid());
       }
       alike.forEach(
           (words, vmids) -> print(call, "  " + String.join(", ", texts(vmids)) + ": " + words));
-      prepared.objectEdits().forEach(edit -> print(call, "  " + PreparedPlan.words(edit)));
+      prepared.objectEdits(null).forEach(edit -> print(call, "  " + PreparedPlan.words(edit)));
     }
   }
 

@@ -14,6 +14,9 @@ import pivm.proxmox.command.NodeCommand;
 record SecretUndo(ObjectRunChanges done) {
   private static final String FROM_FILE = "=file:PATH";
 
+  /** The former server must not get the secret that was meant for the new one. */
+  private static final String SERVER = "server";
+
   /** Returns a plan's note on the secrets without which a removal can't be undone. */
   static List<String> needs(ClusterCollection row, ObjectDifference change) {
     List<String> names =
@@ -39,7 +42,10 @@ record SecretUndo(ObjectRunChanges done) {
     boolean sent =
         done.fields().stream().anyMatch(one -> one.path().equals(secret) && one.to() != null);
     return done.values().stream()
-        .filter(one -> sent && done.row().secret(secret).sentWith().contains(one.path()))
+        .filter(one ->
+            sent
+                && (done.row().secret(secret).sentWith().contains(one.path())
+                    || (one.path().equals(SERVER) && done.row().destination.contains(SERVER))))
         .toList();
   }
 

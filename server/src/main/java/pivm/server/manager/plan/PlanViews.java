@@ -96,10 +96,10 @@ public record PlanViews(
             .toList();
     List<String> edits =
         Stream.concat(
-                seen.prepared().edits().stream()
+                seen.prepared().edits(null).stream()
                     .filter(edit -> userPlan.filter().sees(edit.vmid()))
                     .map(edit -> name(edit.vmid()) + ": " + edit.words()),
-                seen.prepared().objectEdits().stream().map(PreparedPlan::words))
+                seen.prepared().objectEdits(null).stream().map(PreparedPlan::words))
             .toList();
     return Stream.of(
             new PlanView.NoteSection("Left out", leftOut()),
