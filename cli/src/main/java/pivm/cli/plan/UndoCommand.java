@@ -9,6 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.UndoTarget;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -40,6 +41,12 @@ public final class UndoCommand implements Command {
     GitProposals git = followed.proposals(call);
     try (ClusterManager manager = followed.acting(call)) {
       Request.Undo request = manager.undo(call.parsed().parameters());
+      if (call.parsed().parameters().isEmpty()) {
+        new UndoTarget(manager.context().store())
+            .passedOver()
+            .ifPresent(
+                run -> call.printProgress("The latest run, " + run + ", left nothing to undo."));
+      }
       call.printProgress("Undoing run " + request.run() + ".");
       var flow = new ApplyFlow(call, manager, request);
       if (call.parsed().has("--dry-run")) {

@@ -3,6 +3,7 @@ package pivm.engine.manager;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -70,6 +71,13 @@ public final class UndoTarget {
           null);
     }
     return run;
+  }
+
+  /** Returns the id of the latest run if an undo passes over it, because it changed nothing. */
+  public Optional<String> passedOver() {
+    return history.names().stream()
+        .findFirst()
+        .filter(name -> RunChanges.of(history.named(name)).isEmpty());
   }
 
   private Request.Undo last(SortedSet<Integer> vmids) {
