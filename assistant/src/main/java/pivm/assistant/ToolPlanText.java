@@ -397,7 +397,9 @@ final class ToolPlanText {
   }
 
   private static boolean onlyRestarts(FieldChange field) {
-    return field.effect() == ChangeEffect.RESTART && Objects.equals(field.from(), field.to());
+    return field.effect() == ChangeEffect.RESTART
+        && Objects.equals(field.from(), field.to())
+        && !field.changesHidden();
   }
 
   private static String value(FieldChange field, @Nullable String value) {

@@ -587,8 +587,30 @@ final class AvailabilityTest extends CollectionsFixture {
   }
 
   @Test
-  void aWrongUsbPortIsExplained() throws IOException {
+  void aWrongPartOfADeviceIsExplained() throws IOException {
     declare("usb-mappings", "{'id': 'stick', 'map': 'node=pve-1,id=1234:5678,path=3-2-2.4'}");
     assertThat(pivm("validate")).contains("write BUS-PORT");
+    declare(
+        "usb-mappings",
+        "{'id': 'stick', 'map': [{'node': 'pve-1', 'id': '1234:5678', 'description': 'Kitchen, left'}]}");
+    assertThat(pivm("validate")).contains("No part can contain a comma");
+  }
+
+  @Test
+  void oneRunReplacesAGuestOfAPairThatIsKeptApart() throws IOException {
+    guests(
+        web(300, "pve-1", "running")
+            + ","
+            + web(301, "pve-2", "running")
+            + ","
+            + web(302, "pve-2", "running").replace("'apart'", ""));
+    declare("ha-rules", "{'id': 'apart', 'type': 'resource-affinity', 'affinity': 'negative'}");
+    applied(here().confirmed("apply", "--yes"));
+    pivm("ha-rule", "add", "both", "type=node-affinity", "nodes=pve-1,pve-2");
+    pivm("guest", "set", "301", "ha=null");
+    pivm("guest", "set", "302", "ha.rules=apart,both");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(members("apart")).isEqualTo("ct:300,ct:302");
+    assertThat(members("both")).isEqualTo("ct:302");
   }
 }

@@ -156,4 +156,13 @@ class CephPoolsTest extends CollectionsFixture {
     applied(here().run("undo", "--yes"));
     assertThat(pool("vms")).isEqualTo(before);
   }
+
+  @Test
+  void anUndoThatStopsTheAutoscalerLeavesNoNewNumberToApply() throws IOException {
+    install();
+    pool("vms").putAll(Map.of("pg_num", "8", "pg_autoscale_mode", "warn"));
+    declare("ceph-pools", "{'id': 'vms', 'pg_num': 16, 'pg_autoscale_mode': 'on'}");
+    applied(here().run("apply", "--yes"));
+    applied(here().confirmed("undo", "--yes"));
+  }
 }

@@ -372,4 +372,15 @@ class NodeSettingsTest extends CollectionsFixture {
     assertThat(pivm("plan")).contains("Europe/Kyiv").doesNotContain("null");
     applied(here().run("apply", "--yes"));
   }
+
+  @Test
+  void aRemovalThatCantBeUndoneSaysSo() throws IOException {
+    addToHosts("pve-1", "10.9.0.2 nova_api\n");
+    declare("hosts-entries", "{'id': 'pve-1/10.9.0.2', 'state': 'absent'}");
+    assertThat(pivm("plan")).contains("undo can't restore its names");
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(pivm("undo", "--yes"))
+        .contains("can't be restored", "nova_api")
+        .doesNotContain("its line returns");
+  }
 }

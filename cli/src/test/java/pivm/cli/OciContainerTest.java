@@ -304,4 +304,13 @@ class OciContainerTest extends GuestsFixture {
         .contains("replaced the snapshot")
         .doesNotContain("deleted the snapshot");
   }
+
+  @Test
+  void aPlanNamesAChangedPassword() throws IOException {
+    forgetImage(value(210, "env") + "\0DB_PASSWORD=sesame");
+    declare(Files.readString(manifest()).replace("CET", "CET\\u0000DB_PASSWORD=millet"));
+    assertThat(pivm.run("plan").out())
+        .contains("env changes a hidden value")
+        .doesNotContain("sesame", "millet");
+  }
 }

@@ -79,7 +79,7 @@ public final class ValueText {
   }
 
   private static boolean isShown(Change change, FieldChange field) {
-    if (Objects.equals(field.from(), field.to())) {
+    if (Objects.equals(field.from(), field.to()) && !field.changesHidden()) {
       return false;
     }
     return switch (change.action()) {
@@ -144,6 +144,12 @@ public final class ValueText {
     String separator = both.contains(" | ") ? " | " : ",";
     List<String> before = List.of(from.split(Pattern.quote(separator), -1));
     List<String> after = List.of(to.split(Pattern.quote(separator), -1));
+    if (before.containsAll(after) && !after.containsAll(before)) {
+      return "loses "
+          + cut(
+              String.join(
+                  separator, before.stream().filter(item -> !after.contains(item)).toList()));
+    }
     return Set.copyOf(before).equals(Set.copyOf(after))
         ? cut(from) + " → " + cut(to)
         : without(before, after, separator) + " → " + without(after, before, separator);

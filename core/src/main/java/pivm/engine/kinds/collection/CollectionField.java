@@ -379,7 +379,9 @@ public record CollectionField(
 
   private @Nullable String partsProblem(String value) {
     if (parts(value).containsKey("")) {
-      return "has a value without a name; write " + valid();
+      return "has a value without a name; write "
+          + valid()
+          + (value.contains(",") ? ". No part can contain a comma" : "");
     }
     return parts(value).size() < value.split(",", -1).length
         ? "has the same part twice; remove one"

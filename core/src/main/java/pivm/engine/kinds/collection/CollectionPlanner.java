@@ -514,6 +514,7 @@ public final class CollectionPlanner implements KindPlanner {
     for (ObjectDifference difference : planned) {
       List<String> notes = new ArrayList<>(row.rules().warnings(difference, then));
       notes.addAll(SecretUndo.needs(row, difference));
+      notes.addAll(ObjectUndo.unrestorable(row, difference));
       notes.addAll(changes.isEmpty() ? commitNotes(then) : List.of());
       changes.add(change(difference, notes));
     }

@@ -123,6 +123,17 @@ public final class ObjectUndo {
         leaveToRoot(values);
         return;
       }
+      for (var one : invalid.entrySet()) {
+        if (!row.canUnset(one.getKey(), values) || row.needed.contains(one.getKey())) {
+          remain(
+              "it can't be restored, because the former value of "
+                  + one.getKey()
+                  + " "
+                  + one.getValue(),
+              "declare it again with another value");
+          return;
+        }
+      }
       List<String> missing = addSecrets();
       if (!missing.isEmpty()) {
         remains.add(new SecretUndo(done).ofRemoval(values, missing));
@@ -252,7 +263,25 @@ public final class ObjectUndo {
         .forEach(name -> settings.putIfAbsent(name, Setting.of("0")));
     if (!edits.isEmpty()) {
       edits.addAll(displaced);
+      keepUnapplied(now);
     }
+  }
+
+  /**
+   * A declared value that was only tolerated because of a reverted one must not take effect now.
+   */
+  private void keepUnapplied(SortedMap<String, String> now) {
+    Map<String, Setting> declared = Objects.requireNonNull(entry).settings();
+    var reverted = new TreeMap<>(declared);
+    reverted.putAll(settings);
+    declared.forEach((name, setting) -> {
+      if (!settings.containsKey(name)
+          && !ObjectDifference.isMet(row.field(name), setting, now)
+          && ObjectDifference.isAccepted(row, name, declared, now)
+          && !ObjectDifference.isAccepted(row, name, reverted, now)) {
+        edits.add(name + "=" + now.getOrDefault(name, ""));
+      }
+    });
   }
 
   /** A secret that Proxmox shows may be stored within the field that it goes with. */
@@ -357,5 +386,18 @@ public final class ObjectUndo {
       return List.of();
     }
     return List.of(change.path() + "=" + CollectionField.set(listed));
+  }
+
+  /** Returns a plan's note on the values of a removed object that PIVM couldn't write again. */
+  static List<String> unrestorable(ClusterCollection row, ObjectDifference change) {
+    if (!change.removes()) {
+      return List.of();
+    }
+    var values = new TreeMap<>(change.before());
+    values.keySet().removeIf(row::isSecret);
+    Set<String> names = CollectionImport.dropInvalid(row, change.id(), values).keySet();
+    return names.isEmpty()
+        ? List.of()
+        : List.of("an undo can't restore its " + String.join(" and ", names));
   }
 }

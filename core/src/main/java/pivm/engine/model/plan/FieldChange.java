@@ -46,6 +46,11 @@ public record FieldChange(
     return new FieldChange(path, null, to, ChangeEffect.NONE, HIDDEN);
   }
 
+  /** True if the values only differ in what is masked. */
+  public boolean changesHidden() {
+    return from != null && from.equals(to) && RedactedValue.isMasked(from);
+  }
+
   /** Returns {@link #from} for people. */
   public @Nullable String shownFrom() {
     return why.equals(HIDDEN) ? "(hidden)" : from;
@@ -66,6 +71,9 @@ public record FieldChange(
 
   /** Returns both values for people: {@code 12 → 16 GiB}, {@code none → web}. */
   public String values() {
+    if (changesHidden()) {
+      return "changes a hidden value";
+    }
     if (from != null && to != null && isLongText()) {
       return excerpts(from, to);
     }

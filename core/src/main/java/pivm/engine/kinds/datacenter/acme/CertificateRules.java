@@ -85,7 +85,7 @@ final class CertificateRules implements CollectionRules {
             .filter(one -> one.path().equals(ORDERED) && "1".equals(one.to()))
             .findFirst()
             .orElse(null);
-    if (order == null) {
+    if (order == null || done.failed()) {
       return List.of();
     }
     return order.from() == null

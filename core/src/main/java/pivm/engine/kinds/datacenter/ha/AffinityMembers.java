@@ -125,13 +125,22 @@ public final class AffinityMembers implements GuestMembership {
                 || facts.inventory().guest(guest.vmid()) == null)
         .forEach(guest -> members.add(service(guest)));
     boolean lost = members.removeIf(service -> isAbsent(guests.guest(HaRule.guestOf(service))));
+    var leaving = new TreeSet<String>();
     for (String service : present) {
       DesiredGuest guest = guests.guest(HaRule.guestOf(service));
       if (guest != null
           && facts.inventory().guest(guest.vmid()) != null
           && (isAbsent(guest) || HighAvailability.NONE.equals(guest.ha()))) {
-        members.add(service);
+        leaving.add(service);
       }
+    }
+    members.addAll(leaving);
+    if ("negative".equals(seen.get("affinity"))
+        && !seen.containsKey("nodes")
+        && !present.containsAll(members)
+        && members.size() > facts.inventory().nodes().size()) {
+      // There are too few nodes to keep both the old and the new guests apart.
+      members.removeAll(leaving);
     }
     if (seen.isEmpty()
         && lost

@@ -206,7 +206,7 @@ final class ImageChange {
             notes.add(
                 "the new mount point "
                     + key
-                    + " starts empty: nothing is copied from the root disk");
+                    + " starts empty: nothing is copied from the root disk or other mount points");
           }
         });
     notes.add(

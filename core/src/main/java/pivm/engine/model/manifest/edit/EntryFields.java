@@ -227,9 +227,22 @@ public final class EntryFields {
 
   /** Memory is written in MiB, as in Proxmox. */
   private static Json json(List<String> path, String value) {
-    SchemaField field = path.size() == 1 ? SchemaFields.ENTRY.find(path.getFirst()) : null;
-    if (field != null && field.shape() instanceof FieldShape.Names && value.contains(",")) {
-      return Json.array(Stream.of(value.split(",")).<Json>map(Json::of).toList());
+    SchemaField field = path.size() > 2 ? null : SchemaFields.ENTRY.find(path.getFirst());
+    if (field != null && path.size() == 2) {
+      field =
+          field.shape() instanceof FieldShape.Group group
+              ? group.fields().find(path.getLast())
+              : null;
+    }
+    if (field != null
+        && field.shape() instanceof FieldShape.Names
+        && (value.contains(",") || value.startsWith("["))) {
+      return Json.array(
+          Stream.of(value.replaceAll("^\\[|]$|\"", "").split(","))
+              .map(String::strip)
+              .filter(name -> !name.isEmpty())
+              .<Json>map(Json::of)
+              .toList());
     }
     boolean size = MemoryKeys.contains(path.getLast()) && Size.isSize(value);
     return json(size ? MemoryKeys.inMib(path.getLast(), value) : value);
