@@ -271,7 +271,7 @@ public record DesiredGuest(
     return with(values, setup);
   }
 
-  private DesiredGuest with(SequencedMap<String, Setting> values, GuestSetup other) {
+  private DesiredGuest with(SequencedMap<String, Setting> values, @Nullable GuestSetup other) {
     return new DesiredGuest(
         place,
         type,
