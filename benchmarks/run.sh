@@ -23,6 +23,8 @@ jdk=$(PIVM_SHOW=jdk "$root/pivm")
 target=$here/target
 if [[ ! -e $target/built || -n $(find "$root/pom.xml" "$root"/*/pom.xml "$root"/*/src/main -newer "$target/built" -print -quit) ]]; then
   mkdir -p "$target"
+  # Jars of an earlier version would come first on the class path.
+  rm -rf -- "${target:?}/lib"
   (cd "$root" && JAVA_HOME=$jdk mvn -B -q -DskipTests -Dquick package -pl benchmarks -am) >"$target/build.log" 2>&1 || {
     printf 'benchmarks: the build failed; see %s\n' "$target/build.log" >&2
     exit 1
