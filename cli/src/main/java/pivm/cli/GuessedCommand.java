@@ -238,7 +238,8 @@ final class GuessedCommand {
                   .filter(name -> name.startsWith(group + " "))
                   .map(name -> name.substring(group.length() + 1))
                   .toList());
-      near = verb == null ? null : group + " " + verb;
+      boolean onlySet = second.matches("add|create") && names.contains(group + " set");
+      near = verb != null ? group + " " + verb : onlySet ? group + " set" : null;
     } else {
       String noun =
           NearestName.find(

@@ -613,4 +613,24 @@ final class AvailabilityTest extends CollectionsFixture {
     assertThat(members("apart")).isEqualTo("ct:300,ct:302");
     assertThat(members("both")).isEqualTo("ct:302");
   }
+
+  @Test
+  void aMappingThatDoesNotExistNeedsApproval() throws IOException {
+    declare("usb-mappings", STICK);
+    guests(vm(102, "'options': {'usb0': 'mapping=Stick'}"));
+    assertThat(pivm("plan")).contains("can no longer start", "usb/Stick doesn't exist");
+    guests(vm(102, "'options': {'usb0': 'mapping=stick'}"));
+    assertThat(pivm("plan")).doesNotContain("can no longer start");
+  }
+
+  @Test
+  void aGuestsJobGetsARateAsAdvised() throws IOException {
+    guests(vm(102, "'replicate': 'pve-1'"));
+    assertThat(pivm("replication-job", "set", "102-0", "rate=50"))
+        .contains("pivm guest set 102 replicate= replicate_schedule=");
+    pivm("guest", "set", "102", "replicate=", "replicate_schedule=");
+    pivm("replication-job", "set", "102-0", "rate=50");
+    assertThat(pivm("apply", "--yes")).contains("rate", "Verified");
+    assertThat(targets(102)).containsExactly("pve-1");
+  }
 }

@@ -151,7 +151,10 @@ class ClusterOptionsTest extends CollectionsFixture {
     }
     InProcess.Result imported = here().run("import", "notifications");
     applied(imported);
+    notifications(CHAT, "");
+    applied(here().run("import", "notifications"));
     String manifest = Files.readString(folder.resolve(NotificationRows.FAMILY.manifest()));
+    assertThat(manifest).doesNotContain("null");
     notifications(CHAT, "");
 
     assertThat(imported.err() + manifest + pivm("plan", "--json"))

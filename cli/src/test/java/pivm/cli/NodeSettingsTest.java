@@ -368,6 +368,7 @@ class NodeSettingsTest extends CollectionsFixture {
 
   @Test
   void aTimeZonesFormerNameStandsForItsPresentOne() {
+    assertThat(pivm("node-options", "add", "pve-1")).contains("did you mean node-options set");
     pivm("node-options", "set", "pve-1", "timezone=Europe/Kiev", "description=null");
     assertThat(pivm("plan")).contains("Europe/Kyiv").doesNotContain("null");
     applied(here().run("apply", "--yes"));

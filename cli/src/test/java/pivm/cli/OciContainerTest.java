@@ -312,5 +312,7 @@ class OciContainerTest extends GuestsFixture {
     assertThat(pivm.run("plan").out())
         .contains("env changes a hidden value")
         .doesNotContain("sesame", "millet");
+    declare(Files.readString(manifest()).replace("CET", "EST"));
+    assertThat(pivm.run("plan").out()).contains("TZ=EST").doesNotContain("sesame", "millet");
   }
 }

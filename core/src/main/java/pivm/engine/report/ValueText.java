@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.plan.Change;
@@ -121,6 +122,9 @@ public final class ValueText {
     if (words.length() <= (field.isLongText() || isOfCluster(change) ? 2 * LONGEST : LONGEST)) {
       return words;
     }
+    if (field.path().equals(ImageMark.ENV) && field.to() != null) {
+      return "env " + differences(variables(field.from()), variables(field.to()));
+    }
     if (!isAlwaysShown(change, field) || (to == null && !isOfCluster(change))) {
       return field.path() + (to == null ? " removed" : " changes");
     }
@@ -131,10 +135,17 @@ public final class ValueText {
             Objects.requireNonNullElse(to, "none"));
   }
 
-  /** True for the fields of the cluster's objects, and for a guest's devices and image. */
+  private static String variables(@Nullable String env) {
+    return env == null ? "none" : PrintableText.line(env.replace("\0", " | "));
+  }
+
+  /**
+   * True for the fields of the cluster's objects, and for a guest's devices, variables and image.
+   */
   private static boolean isAlwaysShown(Change change, FieldChange field) {
     return isOfCluster(change)
         || field.path().equals(Origin.Image.FIELD)
+        || field.path().equals(ImageMark.ENV)
         || CachedPatterns.matches("[a-z]+\\d+", field.path());
   }
 

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaManager;
@@ -211,6 +212,17 @@ final class HostingReading {
         mappings.put(
             kind + "/" + row.text("id", ""),
             Mapping.of(lines(row.get("map")), row.flag("live-migration-capable")));
+      }
+      for (StartNeeds.Item item : items) {
+        if (rows != null
+            && item.sort() == StartNeeds.Kind.MAPPING
+            && item.name().startsWith(kind + "/")
+            && Stream.of("Mapping.Audit", "Mapping.Use", "Mapping.Modify")
+                .anyMatch(
+                    privilege -> inventory.rights().has("/mapping/" + item.name(), privilege))) {
+          // Proxmox would have listed it, so no node has it.
+          mappings.putIfAbsent(item.name(), new Mapping(Set.of(), false));
+        }
       }
     }
     return mappings;

@@ -445,7 +445,9 @@ public record CollectionField(
       case WHOLE, TEXT, SET, LINES, PARTS ->
           value.replace(
               "\n",
-              knownParts.isEmpty() && !value.contains(",") ? "," : CollectionEditor.NEXT_LINE);
+              knownParts.isEmpty() && !value.contains(",") && !value.contains("=")
+                  ? ","
+                  : CollectionEditor.NEXT_LINE);
     };
   }
 }

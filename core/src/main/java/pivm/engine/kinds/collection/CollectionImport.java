@@ -37,7 +37,8 @@ public final class CollectionImport {
    * @param guests the declared guests; a guest whose entry names the object isn't listed again as a
    *     member
    * @param encrypted encrypts a secret that Proxmox shows; it returns null if there is no key
-   * @param leftOut is told about each object and field that a manifest can't declare
+   * @param leftOut is told about each object and field that a manifest can't declare; such a field
+   *     is null in its entry
    */
   public static List<Json.Obj> entries(
       ClusterCollection row,
@@ -110,6 +111,8 @@ public final class CollectionImport {
         entry.put(field.name(), secret.isNamed() ? named.build() : named.build().get(field.name()));
       } else if (value != null) {
         entry.put(field.name(), field.written(value));
+      } else if (invalid.containsKey(field.name())) {
+        entry.put(field.name(), Json.Null.NULL);
       }
     }
     return entry.build();
@@ -158,7 +161,7 @@ public final class CollectionImport {
             .filter(entry -> declared.entry(row, entry.text("id", "")) == null)
             .toList();
     var edited = new CollectionText(row, text);
-    edited.add(added);
+    edited.add(added.stream().map(CollectionImport::declarable).toList());
     if (!added.isEmpty() && declared.isEmpty()) {
       edited.reportOthers();
     }
@@ -170,6 +173,11 @@ public final class CollectionImport {
       SortedMap<String, String> values = row.values(entry);
       values.putAll(row.rules().implied(object.id(), values));
       for (var setting : object.settings().entrySet()) {
+        if (entry.members().get(setting.getKey()) instanceof Json.Null) {
+          // Any declared value would overwrite the one that was left out.
+          edited.unset(object.id(), setting.getKey());
+          continue;
+        }
         if (row.rules().accepts(setting.getKey(), setting.getValue(), values)) {
           continue;
         }
@@ -189,6 +197,11 @@ public final class CollectionImport {
       }
     }
     return edited.text();
+  }
+
+  private static Json.Obj declarable(Json.Obj entry) {
+    return entry.only(
+        entry.members().keySet().stream().filter(name -> !entry.get(name).isNull()).toList());
   }
 
   private static boolean isOutdated(Setting declared, Json imported) {

@@ -94,6 +94,15 @@ final class CollectionText {
             : new TextEdit(text).replace(member, value);
   }
 
+  /** Takes a field out of an entry, if it is there. */
+  void unset(String id, String field) {
+    JsonTree.Obj entry = entry(id);
+    JsonTree.Member member = entry == null ? null : entry.find(field);
+    if (entry != null && member != null) {
+      text = new TextEdit(text).remove(entry, entry.members().indexOf(member));
+    }
+  }
+
   private JsonTree.@Nullable Obj entry(String id) {
     JsonTree.Member member = top().find(row.list());
     if (member != null && member.value() instanceof JsonTree.Arr list) {

@@ -116,7 +116,10 @@ public final class ObjectUndo {
       return;
     }
     SortedMap<String, String> values = row.values(fields);
+    var needed = new TreeMap<>(values);
+    needed.keySet().retainAll(row.alwaysSet);
     row.rules().dropDerived(done.id(), values, new DesiredState(List.of()));
+    values.putAll(needed);
     Map<String, String> invalid = CollectionImport.dropInvalid(row, done.id(), values);
     if (now == null) {
       if (values.keySet().stream().anyMatch(row.onlyRoot::contains)) {

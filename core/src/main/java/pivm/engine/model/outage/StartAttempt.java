@@ -233,8 +233,12 @@ final class StartAttempt {
       fails(
           Cause.DEVICE,
           item.key(),
-          "the mapping " + item.name() + " has no entry for " + node,
-          "add one, or choose another node");
+          "the mapping "
+              + item.name()
+              + (mapping.nodes().isEmpty() ? " doesn't exist" : " has no entry for " + node),
+          mapping.nodes().isEmpty()
+              ? "declare it, or correct its name"
+              : "add one, or choose another node");
     }
   }
 

@@ -55,7 +55,9 @@ final class ReplicationRules implements CollectionRules {
 
   @Override
   public String changeThroughGuest(String id) {
-    return "Change its replicate or replicate_schedule. To remove all its jobs: pivm guest set "
+    return "Change its replicate or replicate_schedule. To set other fields such as rate, first run pivm guest set "
+        + ReplicationJob.guestOf(id)
+        + " replicate= replicate_schedule= (the jobs stay). To remove all its jobs: pivm guest set "
         + ReplicationJob.guestOf(id)
         + " replicate=null";
   }
