@@ -320,4 +320,12 @@ class ClusterOptionsTest extends CollectionsFixture {
     applied(again);
     assertThat(again.out()).contains("ipam pve → none");
   }
+
+  @Test
+  void aVmidBelowProxmoxsRangeGetsANote() {
+    assertThat(pivm("next-id")).doesNotContain("firstVmid");
+    pivm("datacenter-options", "set", "next-id=lower=9000,upper=9010");
+    applied(here().run("apply", "--yes"));
+    assertThat(pivm("next-id")).contains("set proxmox.firstVmid to 9000");
+  }
 }

@@ -315,4 +315,14 @@ class OciContainerTest extends GuestsFixture {
     declare(Files.readString(manifest()).replace("CET", "EST"));
     assertThat(pivm.run("plan").out()).contains("TZ=EST").doesNotContain("sesame", "millet");
   }
+
+  @Test
+  void anUndoGivesTheEntrypointBackToTheImage() throws IOException {
+    declareEntrypoint("\"/own\"");
+    pivm.run("apply", "--yes");
+    done("undo", "--yes");
+    assertThat(manifest()).content().doesNotContain("/own", "/one");
+    assertThat(value(210, "entrypoint")).isEqualTo("/one");
+    done("drift");
+  }
 }

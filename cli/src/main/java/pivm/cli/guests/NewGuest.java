@@ -326,8 +326,11 @@ final class NewGuest {
     }
     int floor = call.settings().integer(SettingKeys.FIRST_VMID);
     Duration reservationTime = git == null ? ReservedVmids.USUAL_TIME : ReservedVmids.MERGING;
-    return new ReservedVmids(manager.context().store())
-        .take(floor, taken, Instant.now(), reservationTime);
+    int vmid =
+        new ReservedVmids(manager.context().store())
+            .take(floor, taken, Instant.now(), reservationTime);
+    NextIdCommand.noteRange(call, vmid, NextIdCommand.lowest(manager.connection()));
+    return vmid;
   }
 
   private void addLogin(Map<String, String> fields, NewGuestDefaults defaults) throws IOException {

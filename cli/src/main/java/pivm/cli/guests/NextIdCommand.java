@@ -17,6 +17,8 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
@@ -43,12 +45,14 @@ public final class NextIdCommand implements Command {
     Workspace workspace = git == null ? call.workspace() : git.newest();
     var taken = new TreeSet<>(GuestListCommand.declared(workspace));
     Store store;
+    long lowest;
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       Inventory inventory = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       VisibilityNote.requireFullVisibility(inventory, connection.user(), "No VMID can be assigned");
       taken.addAll(inventory.guests().keySet());
       taken.addAll(inventory.cluster().claims().keySet());
       store = connection.store(call.workspace());
+      lowest = lowest(connection);
     }
     int id =
         new ReservedVmids(store)
@@ -57,11 +61,38 @@ public final class NextIdCommand implements Command {
                 taken,
                 Instant.now(),
                 ReservedVmids.USUAL_TIME);
+    noteRange(call, id, lowest);
     if (call.output().json()) {
       call.output().json(Json.object().put("vmid", id).build());
     } else {
       call.output().line(Integer.toString(id));
     }
     return ExitCode.DONE;
+  }
+
+  /** Returns the lowest VMID that Proxmox suggests; 0 if there is no limit, or it can't be read. */
+  static long lowest(ClusterConnection connection) {
+    try {
+      return connection
+          .proxmox()
+          .call(ApiCall.get("/cluster/options"))
+          .asObject()
+          .get("next-id")
+          .asObject()
+          .integer("lower", 0);
+    } catch (ProxmoxException unread) {
+      return 0;
+    }
+  }
+
+  static void noteRange(CommandCall call, int vmid, long lowest) {
+    if (vmid < lowest) {
+      call.printProgress(
+          "note: "
+              + vmid
+              + " is below the datacenter's next-id range; to follow that, set proxmox.firstVmid to "
+              + lowest
+              + " in variables.json");
+    }
   }
 }

@@ -140,12 +140,12 @@ public final class ValueText {
   }
 
   /**
-   * True for the fields of the cluster's objects, and for a guest's devices, variables and image.
+   * True for the fields of the cluster's objects, and for a guest's devices, image, variables and
+   * entrypoint.
    */
   private static boolean isAlwaysShown(Change change, FieldChange field) {
     return isOfCluster(change)
-        || field.path().equals(Origin.Image.FIELD)
-        || field.path().equals(ImageMark.ENV)
+        || Set.of(Origin.Image.FIELD, ImageMark.ENV, ImageMark.ENTRYPOINT).contains(field.path())
         || CachedPatterns.matches("[a-z]+\\d+", field.path());
   }
 

@@ -165,7 +165,20 @@ public final class UndoPlanner {
       change(
           config == null ? now : now.withConfig(ImageMark.without(config, done.fields().keySet())),
           done.without(Origin.Image.FIELD));
+      ImageMark mark =
+          config == null || image != null ? null : ImageMark.in(config.next(ImageMark.ENV));
+      if (mark != null) {
+        edits.replaceAll(edit -> edit.vmid() == now.vmid() ? following(mark, edit) : edit);
+      }
     }
+  }
+
+  /** An entry that declared its image's own value would override the next image's. */
+  private static EntryEdit following(ImageMark mark, EntryEdit edit) {
+    String own = edit.path().size() == 2 ? mark.values().get(edit.path().getLast()) : null;
+    return own != null && Json.of(own).equals(edit.value())
+        ? new EntryEdit(edit.vmid(), edit.path(), Json.Null.NULL)
+        : edit;
   }
 
   /**
