@@ -120,6 +120,10 @@ public final class Report {
   private void overHttps() throws IOException, InterruptedException {
     try (Processes.Cluster small = processes.cluster(10)) {
       Path folder = processes.declared("ten", small);
+      // A new simulator still compiles its TLS code, which would add a fifth to such a short plan.
+      for (int i = 0; i < 15; i++) {
+        processes.run(folder, small.environment(), "plan");
+      }
       row(
           "plan for 10 unchanged guests, over HTTPS",
           time(folder, small.environment(), "plan"),
