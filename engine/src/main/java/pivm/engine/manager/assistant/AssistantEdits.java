@@ -200,11 +200,28 @@ public record AssistantEdits(Store store) {
     return null;
   }
 
-  void forget(Collection<Integer> vmids) {
+  /** Forgets the edits that a run has applied, but not those made after it read the manifests. */
+  void forget(Collection<Integer> vmids, DesiredState applied) {
     Json.Obj known = store.read(DOCUMENT).asObject();
-    vmids.stream()
-        .map(String::valueOf)
-        .filter(known::has)
-        .forEach(vmid -> store.change(DOCUMENT, all -> all.asObject().without(vmid)));
+    for (int vmid : vmids) {
+      String id = Integer.toString(vmid);
+      if (known.has(id)) {
+        store.change(
+            DOCUMENT,
+            all ->
+                isNewer(RecordCodec.COMMON.map(Edited.class, all).get(id), applied.guest(vmid))
+                    ? all
+                    : all.asObject().without(id));
+      }
+    }
+  }
+
+  private static boolean isNewer(@Nullable Edited edited, @Nullable DesiredGuest applied) {
+    if (edited == null || applied == null || edited.entry().isEmpty()) {
+      return false;
+    }
+    String entry = Hold.entry(applied);
+    return !entry.equals(edited.entry())
+        && (entry.equals(edited.original()) || edited.earlier().contains(entry));
   }
 }

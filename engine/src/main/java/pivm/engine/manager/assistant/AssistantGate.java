@@ -344,7 +344,7 @@ public final class AssistantGate {
           .forEach(entry -> new AssistantEdits(context.store()).leave(context.actor(), entry));
     }
     if (approved.request() instanceof Request.Reconcile all && all.fields() == null) {
-      new AssistantEdits(context.store()).forget(guests);
+      new AssistantEdits(context.store()).forget(guests, approved.planned().desired());
     }
     // Otherwise an assistant could do the same again later, on an approval that was meant for once.
     for (PlanRecord waiting : approved().toList()) {

@@ -1,0 +1,35 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import org.junit.jupiter.api.Test;
+import pivm.engine.kinds.ResourceKinds;
+
+/** A person's run only settles the assistants' edits that it has read. */
+class EditDuringRunTest extends CollectionsFixture {
+  private InProcess as(String actor) {
+    var environment = new HashMap<>(here().environment());
+    environment.put("PIVM_ACTOR", actor);
+    return InProcess.in(folder).with(environment);
+  }
+
+  @Test
+  void aTimerLeavesAnEditThatWasMadeDuringAPersonsRun() throws IOException {
+    guests(existing(101, "'memory': 600"));
+    Path file = folder.resolve(ResourceKinds.GUESTS.path());
+    String read = Files.readString(file);
+    as("assistant:shell").run("guest", "set", "101", "memory=700");
+    String edited = Files.readString(file);
+    // The run still works with the manifest from before the edit.
+    Files.writeString(file, read);
+    applied(as("human").run("apply", "--yes"));
+    Files.writeString(file, edited);
+
+    as("timer").run("apply", "guests", "--yes");
+    assertThat(pivm("plan")).contains("600 → 700");
+  }
+}
