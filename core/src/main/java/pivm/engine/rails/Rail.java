@@ -26,6 +26,9 @@ public enum Rail {
   MOVE("move"),
   /** Checks that a replicated guest only gets disks that can be replicated. */
   REPLICATION("replication"),
+  /** Checks that nobody and nothing that the cluster needs is locked out. */
+  LOCK_OUT("lock-out"),
+  PROMISE("promise"),
   RAM("ram"),
   SNAPSHOT("snapshot"),
   DESTRUCTIVE("destructive"),

@@ -40,6 +40,7 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.workers.network.NodeRollback;
+import pivm.engine.workspace.PromiseFiles;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 
@@ -57,7 +58,7 @@ final class RequestPlanner {
     this.parts = parts;
     this.declared = declared;
     this.workspace = workspace;
-    this.pipeline = new Pipeline(parts.context());
+    this.pipeline = new Pipeline(parts.context(), () -> PromiseFiles.read(workspace));
   }
 
   /** Reviews a plan again with additional answers. */

@@ -34,10 +34,11 @@ public final class PlanNotices {
     if (questions > 0) {
       List<ConsequenceLine> worse =
           ConsequenceLine.of(report).stream().filter(ConsequenceLine::worse).toList();
-      if (!worse.isEmpty()) {
-        asked.add(ConsequenceLine.TITLE + ":");
-        worse.forEach(line -> asked.add("  " + line.sentence()));
-      }
+      ConsequenceLine.byTitle(worse)
+          .forEach((title, section) -> {
+            asked.add(title + ":");
+            section.forEach(line -> asked.add("  " + line.sentence()));
+          });
       notices.add(
           new Notice(
               Event.APPROVAL,

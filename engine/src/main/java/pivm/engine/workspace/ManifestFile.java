@@ -80,6 +80,13 @@ public final class ManifestFile<T> {
     return all;
   }
 
+  /** Finds the manifest of a kind, even if the command only names manifests of other kinds. */
+  static <T> ManifestFile<T> inForce(Workspace workspace, ResourceKind<T> kind) {
+    var search = new ManifestSearch(workspace, kind, false);
+    List<Path> named = search.files();
+    return new ManifestFile<>(workspace, kind, named.isEmpty() ? search.configuredFiles() : named);
+  }
+
   private static <T> ManifestFile<T> inNamed(Workspace workspace, ResourceKind<T> kind) {
     return new ManifestFile<>(
         workspace, kind, new ManifestSearch(workspace, kind, false).inNamed());

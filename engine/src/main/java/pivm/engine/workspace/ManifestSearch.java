@@ -65,7 +65,7 @@ record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean singleK
   }
 
   /** Uses the location in the settings if there is one, and otherwise the manifest folder. */
-  private List<Path> configuredFiles() {
+  List<Path> configuredFiles() {
     SettingKey setting = kind.location().setting();
     String set = setting == null ? null : workspace.settings().text(setting);
     boolean guests = kind.equals(ResourceKinds.GUESTS);

@@ -248,12 +248,14 @@ public final class PlanPage {
 
   /** Comes before the changes, so that it is read before anything is approved. */
   static Html consequences(List<ConsequenceLine> lines) {
-    return Html.when(
-        !lines.isEmpty(),
-        Html.of(
-            "<section class=\"part\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
-            ConsequenceLine.TITLE,
-            Html.all(lines.stream().map(PlanPage::consequence).toList())));
+    return Html.all(
+        ConsequenceLine.byTitle(lines).entrySet().stream()
+            .map(section ->
+                Html.of(
+                    "<section class=\"part\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
+                    section.getKey(),
+                    Html.all(section.getValue().stream().map(PlanPage::consequence).toList())))
+            .toList());
   }
 
   private static Html consequence(ConsequenceLine line) {
@@ -262,6 +264,8 @@ public final class PlanPage {
           case WORSE -> Icons.icon("no", "loss");
           case UNKNOWN, CHANGED -> Icons.icon("ne", "stir");
           case BETTER -> Icons.icon("ok", "calm");
+          case WIDER, NARROWER ->
+              line.worse() ? Icons.icon("no", "loss") : Icons.icon("ne", "stir");
         };
     return Html.of(
         "<li class=\"item slim\">{}<div><span class=\"hide\">{}: </span><strong>{}</strong>: {}</div></li>",

@@ -4,8 +4,16 @@ import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** The declared guests, sorted by VMID. */
-public record DesiredState(List<DesiredGuest> guests) {
+/**
+ * The declared guests, sorted by VMID.
+ *
+ * @param promises only read for the plans that could break one
+ */
+public record DesiredState(List<DesiredGuest> guests, Promises promises) {
+  public DesiredState(List<DesiredGuest> guests) {
+    this(guests, Promises.NONE);
+  }
+
   public DesiredState {
     guests =
         guests.stream().sorted((one, other) -> Integer.compare(one.vmid(), other.vmid())).toList();
@@ -34,6 +42,7 @@ public record DesiredState(List<DesiredGuest> guests) {
   public DesiredState only(SortedSet<Integer> vmids) {
     return vmids.isEmpty()
         ? this
-        : new DesiredState(guests.stream().filter(guest -> vmids.contains(guest.vmid())).toList());
+        : new DesiredState(
+            guests.stream().filter(guest -> vmids.contains(guest.vmid())).toList(), promises);
   }
 }

@@ -4,16 +4,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.Advice;
+import pivm.engine.rails.Rail;
+import pivm.proxmox.json.Json;
 
 /**
- * An answer about a guest that a plan changes.
+ * An answer that a plan changes.
  *
- * @param about the guest
+ * @param about the guest; for connections and access, whoever the line is about
  * @param finding what is true afterwards, in words that fit one guest or several: {@code no longer
  *     backed up: nightly covers the pool infra}
  * @param pruned the number of existing backups that jobs would delete as a result
  * @param approval what a person has to approve; null if no approval is needed for this consequence
+ * @param detail null for an answer about one guest
  */
 public record Consequence(
     Subject about,
@@ -21,7 +26,43 @@ public record Consequence(
     Direction direction,
     String finding,
     int pruned,
-    @Nullable Approval approval) {
+    @Nullable Approval approval,
+    @Nullable Detail detail) {
+
+  /**
+   * What a {@link ClusterComparison} adds to its answers.
+   *
+   * @param involved the objects that the answer names or depends on. Changes to the guests among
+   *     them count as its causes, and a reader must be allowed to see them all; with {@link
+   *     Address#NONE}, everything
+   * @param data the members in JSON
+   * @param refusal why the causes are blocked; null if they aren't
+   */
+  public record Detail(List<Address> involved, Json.Obj data, @Nullable Refusal refusal) {}
+
+  /**
+   * The reason why no approval allows a consequence.
+   *
+   * @param effect follows "would": {@code break the promise "never internet -> db-1"}
+   */
+  public record Refusal(Rail rail, String effect, Advice advice) {}
+
+  /** The sections of a plan that list consequences. */
+  public enum Section {
+    CONSEQUENCES("Consequences"),
+    CONNECTIONS("Connections"),
+    ACCESS("Access");
+
+    private final String title;
+
+    Section(String title) {
+      this.title = title;
+    }
+
+    public String title() {
+      return title;
+    }
+  }
 
   /** The questions. */
   public enum Topic {
@@ -39,7 +80,15 @@ public record Consequence(
     WAY_BACK,
     /** Whether HA moves the guest although no node fails. */
     HA_MOVE,
-    HA_RULES;
+    HA_RULES,
+    CONNECTION,
+    ACCESS;
+
+    public Section section() {
+      return this == CONNECTION
+          ? Section.CONNECTIONS
+          : this == ACCESS ? Section.ACCESS : Section.CONSEQUENCES;
+    }
 
     /** Returns the word in JSON. */
     public String word() {
@@ -53,7 +102,11 @@ public record Consequence(
     UNKNOWN("?"),
     /** Worth knowing, although nothing that exists today gets worse. */
     CHANGED("~"),
-    BETTER("+");
+    BETTER("+"),
+    /** A connection opens, or somebody may do more. */
+    WIDER("+"),
+    /** A connection closes, or somebody may do less. */
+    NARROWER("-");
 
     private final String sign;
 
@@ -82,15 +135,15 @@ public record Consequence(
    *     on these, so they contain no counts or times that change from day to day
    */
   public record Approval(String own, String others, List<String> facts) {
-    static Approval of(String others) {
+    public static Approval of(String others) {
       return of(others.replace("{}", "this guest"), others);
     }
 
-    static Approval of(String own, String others) {
+    public static Approval of(String own, String others) {
       return new Approval(own, others, List.of());
     }
 
-    Approval about(Object... data) {
+    public Approval about(Object... data) {
       return new Approval(own, others, Stream.of(data).map(String::valueOf).toList());
     }
   }
@@ -104,7 +157,22 @@ public record Consequence(
   }
 
   public boolean worse() {
-    return direction == Direction.WORSE;
+    return direction == Direction.WORSE || (detail != null && waits());
+  }
+
+  /** Returns null unless the changes that cause this are blocked. */
+  public @Nullable Refusal refusal() {
+    return detail == null ? null : detail.refusal();
+  }
+
+  /** True if the changes that cause this need approval or are blocked. */
+  public boolean waits() {
+    return approval != null || refusal() != null;
+  }
+
+  /** Returns the objects that a reader must be allowed to see. */
+  public List<Address> involved() {
+    return detail == null ? List.of(about.address()) : detail.involved();
   }
 
   /** True if both are about the same question and guest. */
@@ -113,6 +181,6 @@ public record Consequence(
   }
 
   Consequence withoutApproval() {
-    return new Consequence(about, topic, direction, finding, pruned, null);
+    return new Consequence(about, topic, direction, finding, pruned, null, detail);
   }
 }

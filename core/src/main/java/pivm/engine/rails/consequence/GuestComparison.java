@@ -25,12 +25,13 @@ record GuestComparison(
   }
 
   void worse(Topic topic, String finding, int pruned, Approval approval) {
-    found.add(new Consequence(will.asSubject(), topic, Direction.WORSE, finding, pruned, approval));
+    found.add(
+        new Consequence(will.asSubject(), topic, Direction.WORSE, finding, pruned, approval, null));
   }
 
   /** Adds a consequence that needs no approval. */
   void note(Topic topic, Direction direction, String finding) {
-    found.add(new Consequence(will.asSubject(), topic, direction, finding, 0, null));
+    found.add(new Consequence(will.asSubject(), topic, direction, finding, 0, null, null));
   }
 
   /** True if the cluster's storages, bridges and mappings are the same in both states. */

@@ -25,6 +25,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
+import pivm.engine.rails.consequence.ClusterConsequences;
 import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.rails.consequence.Consequences;
 import pivm.engine.rails.prediction.PredictedState;
@@ -55,13 +56,17 @@ final class ConsequenceReview {
    * @param steps the steps that may run, now or in the maintenance window
    * @param inserted ids of the steps that only protect others
    */
-  ConsequenceReview(ReviewRequest request, List<Step> steps, Set<String> inserted) {
+  ConsequenceReview(
+      ReviewRequest request, List<Step> steps, Set<String> inserted, ClusterConsequences cluster) {
     this.request = request;
     var consequences = new Consequences(request.inventory(), steps, request.now());
-    found = consequences.all();
+    found = Stream.concat(consequences.all().stream(), cluster.all().stream()).toList();
     for (Consequence one : found) {
       var units = new HashSet<String>();
-      for (Step step : one.approval() == null ? List.<Step>of() : consequences.causes(one)) {
+      for (Step step :
+          one.approval() == null
+              ? List.<Step>of()
+              : one.detail() == null ? consequences.causes(one) : cluster.causes(one)) {
         if (inserted.contains(step.id())) {
           continue;
         }
@@ -146,12 +151,13 @@ final class ConsequenceReview {
       Consequence.Approval words = Objects.requireNonNull(one.approval());
       guests
           .computeIfAbsent(
-              one.vmid() == step.vmid() ? words.own() : words.others(), _ -> new ArrayList<>())
+              step.onGuest() && one.vmid() == step.vmid() ? words.own() : words.others(),
+              _ -> new ArrayList<>())
           .add(one.subject());
     }
     List<ObjectOperation.Risk> risks = new ArrayList<>();
-    guests.forEach(
-        (effect, subjects) -> risks.add(new ObjectOperation.Risk(effect, some(subjects))));
+    guests.forEach((effect, subjects) ->
+        risks.add(new ObjectOperation.Risk(effect, some(subjects.stream().distinct().toList()))));
     if (step.operation() instanceof ObjectOperation write) {
       return write.withRisks(risks).description().destroys();
     }

@@ -12,6 +12,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
@@ -27,6 +29,7 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.backup.GuestSafeguards;
+import pivm.engine.rails.consequence.ClusterConsequences;
 import pivm.engine.rails.rule.BlastRadiusRail;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.OtherManagersRail;
@@ -49,6 +52,7 @@ final class PlanReview {
   /** Verdicts that block a step because of a problem with a later step. */
   private final List<Verdict> forced = new ArrayList<>();
 
+  private final ClusterReview cluster;
   private Plan plan;
   private List<Verdict> verdicts = new ArrayList<>();
   private final List<RailRule> workRules;
@@ -72,6 +76,7 @@ final class PlanReview {
     guarded = ProtectedPlan.of(request);
     plan = guarded.plan();
     this.request = request.withPlan(plan);
+    cluster = new ClusterReview(this.request);
     rules.add(new RamRail());
     rules.add(new BlastRadiusRail());
   }
@@ -79,9 +84,11 @@ final class PlanReview {
   ReviewedPlan review() {
     do {
       pass();
-    } while (blockStopsWithoutStart() || blockPartialChanges());
+    } while (blockStopsWithoutStart() || blockPartialChanges() || blockRefusedConsequences());
     dropIdleProtection();
-    var consequences = new ConsequenceReview(request, possibleSteps(), guarded.inserted().keySet());
+    var consequences =
+        new ConsequenceReview(
+            request, possibleSteps(), guarded.inserted().keySet(), cluster.possible());
     consequences.ask(step -> pending(step, new ProjectedCluster(request)), verdicts);
     if (plan.steps().stream().anyMatch(step -> !blocked.contains(step.id()))) {
       verdicts.addAll(
@@ -115,7 +122,7 @@ final class PlanReview {
         questions.single(),
         unconfirmed,
         questions.bindings(),
-        consequences.found(),
+        Stream.concat(cluster.prevented().stream(), consequences.found().stream()).toList(),
         rights.grant(verdicts, request));
   }
 
@@ -315,6 +322,15 @@ final class PlanReview {
     return left.addAll(stopped);
   }
 
+  /**
+   * Blocks the changes that would break a promise or lock somebody out.
+   *
+   * @return true if more steps are blocked now, so that the review must be repeated
+   */
+  private boolean blockRefusedConsequences() {
+    return !plan.steps().isEmpty() && forced.addAll(cluster.refusals(possibleSteps()));
+  }
+
   /** Drops snapshot and backup steps if the changes that they were added for won't be made. */
   private void dropIdleProtection() {
     guarded
@@ -329,6 +345,25 @@ final class PlanReview {
   private SortedSet<String> unconfirmed(List<Question> open) {
     var asked = new TreeSet<String>();
     open.forEach(one -> asked.addAll(one.steps()));
+    SortedSet<String> waiting = waitingWith(asked);
+    while (asked.addAll(unsafeWithout(waiting))) {
+      waiting = waitingWith(asked);
+    }
+    return waiting;
+  }
+
+  private Set<String> unsafeWithout(Set<String> waiting) {
+    Map<Boolean, List<Step>> runs =
+        possibleSteps().stream()
+            .collect(
+                Collectors.partitioningBy(
+                    step -> !waiting.contains(step.id()) && !blocked.contains(step.id())));
+    return ClusterConsequences.concern(runs.getOrDefault(false, List.of()), request.inventory())
+        ? cluster.unsafeAlone(runs.getOrDefault(true, List.of()))
+        : Set.of();
+  }
+
+  private SortedSet<String> waitingWith(SortedSet<String> asked) {
     // If any step in a unit needs approval, all steps in that unit wait.
     var waiting = new TreeSet<String>();
     plan.steps().stream()

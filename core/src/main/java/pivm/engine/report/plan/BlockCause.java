@@ -53,6 +53,8 @@ public enum BlockCause {
           EXISTENCE,
           MOVE,
           REPLICATION,
+          LOCK_OUT,
+          PROMISE,
           SNAPSHOT,
           DESTRUCTIVE,
           NAMING,

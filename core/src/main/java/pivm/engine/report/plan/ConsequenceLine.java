@@ -4,20 +4,29 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.IntPredicate;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.report.LineWrapper;
 import pivm.engine.report.NameList;
 
 /**
- * A line of a plan's section "Consequences". Guests with the same consequence share a line.
+ * A line of one of a plan's sections with consequences. Guests with the same consequence share a
+ * line.
  *
  * @param names the names of the guests
  * @param text what is true afterwards
+ * @param worse true if something gets worse, needs approval or is blocked
  */
-public record ConsequenceLine(Consequence.Direction direction, List<String> names, String text) {
-  public static final String TITLE = "Consequences";
+public record ConsequenceLine(
+    Consequence.Section section,
+    Consequence.Direction direction,
+    List<String> names,
+    String text,
+    boolean worse) {
   private static final int MOST_NAMES = 8;
 
   /** Returns the lines, worst first. */
@@ -26,28 +35,49 @@ public record ConsequenceLine(Consequence.Direction direction, List<String> name
   }
 
   /**
-   * @param known tests whether the reader is allowed to see the guest with a given VMID
+   * @param known tests whether the reader is allowed to see an object
    */
-  public static List<ConsequenceLine> of(List<Consequence> all, IntPredicate known) {
+  public static List<ConsequenceLine> of(List<Consequence> all, Predicate<Address> known) {
     var alike = new LinkedHashMap<String, List<Consequence>>();
     all.stream()
-        .filter(one -> known.test(one.vmid()))
-        .sorted(Comparator.comparing(Consequence::direction).thenComparing(Consequence::topic))
-        .forEach(one -> alike.computeIfAbsent(one.finding(), _ -> new ArrayList<>()).add(one));
+        .filter(one -> one.involved().stream().allMatch(known))
+        .sorted(
+            Comparator.comparing((Consequence one) -> one.topic().section())
+                .thenComparing(one -> !one.worse())
+                .thenComparing(Consequence::direction)
+                .thenComparing(Consequence::topic))
+        .forEach(one ->
+            alike
+                .computeIfAbsent(
+                    one.topic() == Consequence.Topic.CONNECTION
+                        ? one.subject() + one.finding()
+                        : one.finding(),
+                    _ -> new ArrayList<>())
+                .add(one));
     return alike.values().stream().map(ConsequenceLine::of).toList();
   }
 
   private static ConsequenceLine of(List<Consequence> alike) {
     int pruned = alike.stream().mapToInt(Consequence::pruned).sum();
     return new ConsequenceLine(
+        alike.getFirst().topic().section(),
         alike.getFirst().direction(),
         alike.stream().map(one -> one.about().name()).toList(),
         alike.getFirst().finding()
-            + (pruned == 0 ? "" : ", which deletes " + CountedNouns.of(pruned, "existing backup")));
+            + (pruned == 0 ? "" : ", which deletes " + CountedNouns.of(pruned, "existing backup")),
+        alike.getFirst().worse());
   }
 
-  public boolean worse() {
-    return direction == Consequence.Direction.WORSE;
+  /** Groups lines by the titles of their sections. */
+  public static SequencedMap<String, List<ConsequenceLine>> byTitle(List<ConsequenceLine> lines) {
+    return lines.stream()
+        .collect(
+            Collectors.groupingBy(
+                line -> line.section.title(), LinkedHashMap::new, Collectors.toList()));
+  }
+
+  public ConsequenceLine withText(String other) {
+    return new ConsequenceLine(section, direction, names, other, worse);
   }
 
   /** {@code db-1, web-01 to web-34}. */

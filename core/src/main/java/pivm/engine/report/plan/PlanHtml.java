@@ -58,7 +58,7 @@ public final class PlanHtml {
       element("p", good ? "good" : "warning", (good ? "✓ " : "") + report.status());
     }
     changes();
-    consequences();
+    ConsequenceLine.byTitle(ConsequenceLine.of(report)).forEach(this::consequences);
     rails();
     list(
         "To confirm",
@@ -132,14 +132,11 @@ public final class PlanHtml {
     };
   }
 
-  private void consequences() {
-    List<ConsequenceLine> lines = ConsequenceLine.of(report);
-    if (!lines.isEmpty()) {
-      element("h2", "", ConsequenceLine.TITLE);
-      html.append("<ul class=\"plain card\">\n");
-      lines.forEach(line -> element("li", line.worse() ? "bad" : "", line.sentence()));
-      html.append("</ul>\n");
-    }
+  private void consequences(String title, List<ConsequenceLine> lines) {
+    element("h2", "", title);
+    html.append("<ul class=\"plain card\">\n");
+    lines.forEach(line -> element("li", line.worse() ? "bad" : "", line.sentence()));
+    html.append("</ul>\n");
   }
 
   /** Lists the most important messages first, without duplicates. */

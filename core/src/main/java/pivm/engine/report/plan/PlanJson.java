@@ -24,9 +24,9 @@ public final class PlanJson {
         .put(
             "confirmations",
             Json.array(report.confirmations().stream().map(PlanJson::confirmation).toList()))
-        .put(
-            "consequences",
-            Json.array(report.consequences().stream().map(PlanJson::consequence).toList()))
+        .put("consequences", consequences(report, Consequence.Section.CONSEQUENCES))
+        .put("connections", consequences(report, Consequence.Section.CONNECTIONS))
+        .put("access", consequences(report, Consequence.Section.ACCESS))
         .put("declared", report.coverage().declared())
         .put("complete", report.coverage().complete())
         .put("waiting", report.waiting().size())
@@ -102,7 +102,29 @@ public final class PlanJson {
         .build();
   }
 
+  private static Json.Arr consequences(PlanReport report, Consequence.Section section) {
+    return Json.array(
+        report.consequences().stream()
+            .filter(one -> one.topic().section() == section)
+            .map(PlanJson::consequence)
+            .toList());
+  }
+
   private static Json.Obj consequence(Consequence consequence) {
+    Consequence.Detail detail = consequence.detail();
+    if (detail != null) {
+      return detail.data().toBuilder()
+          .put("subject", consequence.subject())
+          .put("direction", consequence.direction().word())
+          .put("message", consequence.finding())
+          .put(
+              "result",
+              (detail.refusal() != null
+                      ? Verdict.Result.BLOCKED
+                      : consequence.waits() ? Verdict.Result.CONFIRM : Verdict.Result.ALLOWED)
+                  .word())
+          .build();
+    }
     return Json.object()
         .put("vmid", consequence.vmid())
         .put("subject", consequence.subject())

@@ -32,16 +32,18 @@ public final class PlanMarkdown {
     for (Category category : Category.values()) {
       table(text, category, lines.stream().filter(line -> line.category() == category).toList());
     }
-    list(
-        text,
-        ConsequenceLine.TITLE,
-        ConsequenceLine.of(report).stream()
-            .map(one ->
-                "**"
-                    + one.direction().word()
-                    + "** "
-                    + PrintableText.markdown(one.guests() + ": " + one.text()))
-            .toList());
+    ConsequenceLine.byTitle(ConsequenceLine.of(report))
+        .forEach((title, section) ->
+            list(
+                text,
+                title,
+                section.stream()
+                    .map(one ->
+                        "**"
+                            + one.direction().word()
+                            + "** "
+                            + PrintableText.markdown(one.guests() + ": " + one.text()))
+                    .toList()));
     list(text, "Further values", further(report));
     list(
         text,

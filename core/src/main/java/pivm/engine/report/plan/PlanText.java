@@ -102,17 +102,13 @@ public final class PlanText {
         line.notes().forEach(sentence -> folded(note, sentence));
       }
     }
-    consequences();
+    ConsequenceLine.byTitle(ConsequenceLine.of(report)).forEach(this::consequences);
     rest();
   }
 
-  private void consequences() {
-    List<ConsequenceLine> lines = ConsequenceLine.of(report);
-    if (lines.isEmpty()) {
-      return;
-    }
+  private void consequences(String title, List<ConsequenceLine> lines) {
     line("");
-    line(style.strong(ConsequenceLine.TITLE));
+    line(style.strong(title));
     int names =
         lines.stream()
             .mapToInt(one -> one.guests().length())

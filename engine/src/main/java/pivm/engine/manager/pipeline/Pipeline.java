@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestPlanner;
@@ -24,6 +25,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Work;
@@ -50,6 +52,7 @@ import pivm.engine.rails.Hold;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.QuestionBinding;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.consequence.ClusterConsequences;
 import pivm.engine.rails.move.MoveNotes;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
@@ -68,8 +71,16 @@ public final class Pipeline {
   private final PipelineContext context;
   private final Planner guests = new Planner(List.of(new GuestPlanner()));
 
+  private final Supplier<Promises> promises;
+
+  /** Variant for plans that change neither connections nor access. */
   public Pipeline(PipelineContext context) {
+    this(context, () -> Promises.NONE);
+  }
+
+  public Pipeline(PipelineContext context, Supplier<Promises> promises) {
     this.context = context;
+    this.promises = promises;
   }
 
   /**
@@ -365,8 +376,13 @@ public final class Pipeline {
       inventory = context.observer().withAddresses(inventory);
       orderedPlan = orderedPlan.withUnknown(both(orderedPlan.unknown(), inventory.unknown()));
     }
+    DesiredState promised =
+        !orderedPlan.steps().isEmpty()
+                && ClusterConsequences.concern(orderedPlan.steps(), inventory)
+            ? new DesiredState(desired.guests(), promises.get())
+            : desired;
     inventory = ConsequenceFacts.completed(context, orderedPlan.steps(), inventory);
-    ReviewRequest request = request(orderedPlan, inventory, desired, input);
+    ReviewRequest request = request(orderedPlan, inventory, promised, input);
     SortedMap<Integer, Preflight> preflights = preflights(request, inventory);
     request = request.withPreflights(preflights);
     ReviewedPlan reviewed = Rails.review(request);

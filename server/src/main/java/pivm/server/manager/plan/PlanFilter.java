@@ -166,8 +166,8 @@ public final class PlanFilter {
 
   /** Returns the consequences for the guests that the user may see. */
   public List<ConsequenceLine> consequences(PlanningResult planned) {
-    return ConsequenceLine.of(planned.reviewed().consequences(), this::sees).stream()
-        .map(line -> new ConsequenceLine(line.direction(), line.names(), text(line.text())))
+    return ConsequenceLine.of(planned.reviewed().consequences(), visibility::sees).stream()
+        .map(line -> line.withText(text(line.text())))
         .toList();
   }
 

@@ -1,0 +1,84 @@
+package pivm.engine.rails.review;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.consequence.ClusterConsequences;
+import pivm.engine.rails.consequence.Consequence;
+
+/** Judges a plan by the connections and the access that it changes. */
+final class ClusterReview {
+  private final ReviewRequest request;
+
+  /** The consequences that blocked steps would have had. */
+  private final List<Consequence> prevented = new ArrayList<>();
+
+  private ClusterConsequences possible;
+
+  ClusterReview(ReviewRequest request) {
+    this.request = request;
+    possible = new ClusterConsequences(request, List.of());
+  }
+
+  /**
+   * Compares the cluster before and after the steps that aren't blocked yet.
+   *
+   * @return the verdicts that block further steps, one for each change and reason
+   */
+  List<Verdict> refusals(List<Step> steps) {
+    possible = new ClusterConsequences(request, steps);
+    var verdicts = new LinkedHashMap<String, Verdict>();
+    for (Consequence one : possible.all()) {
+      Consequence.Refusal refusal = one.refusal();
+      if (refusal != null) {
+        prevented.add(one);
+        for (Step step : possible.causes(one)) {
+          String subject =
+              step.operation() instanceof Work work && !step.onGuest()
+                  ? work.subject()
+                  : request.subject(step.vmid());
+          verdicts.putIfAbsent(
+              step.unit() + " " + refusal.effect(),
+              Verdict.blocked(refusal.rail(), step.id(), subject, "would " + refusal.effect())
+                  .advising(refusal.advice()));
+        }
+      }
+    }
+    return List.copyOf(verdicts.values());
+  }
+
+  /** Returns the consequences of the steps that were last compared. */
+  ClusterConsequences possible() {
+    return possible;
+  }
+
+  List<Consequence> prevented() {
+    return prevented.stream().distinct().toList();
+  }
+
+  /**
+   * Finds the steps that are only harmless together with others that can't run yet, such as a new
+   * address without the rule that allows it.
+   *
+   * @param runnable the steps that would run now
+   */
+  Set<String> unsafeAlone(List<Step> runnable) {
+    Set<Consequence.Approval> shown =
+        possible.all().stream()
+            .flatMap(one -> Stream.ofNullable(one.approval()))
+            .collect(Collectors.toSet());
+    var partial = new ClusterConsequences(request, runnable);
+    return partial.all().stream()
+        .filter(one -> one.refusal() != null || !shown.contains(one.approval()))
+        .flatMap(one -> partial.causes(one).stream())
+        .map(Step::id)
+        .collect(Collectors.toSet());
+  }
+}
