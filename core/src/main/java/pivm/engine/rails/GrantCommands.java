@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.access.AccessPaths;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
 
@@ -49,7 +50,7 @@ public record GrantCommands(
         .forEach(path -> {
           var lacking = new TreeSet<String>();
           missing.forEach((other, privileges) -> {
-            if (kind(other).equals(kind(path))) {
+            if (AccessPaths.kind(other).equals(AccessPaths.kind(path))) {
               lacking.addAll(privileges);
             }
           });
@@ -156,7 +157,7 @@ public record GrantCommands(
     }
 
     private static boolean addsNothing(String path, Set<String> more, Set<String> present) {
-      return more.stream().filter(one -> counts(one, path)).allMatch(present::contains);
+      return more.stream().filter(one -> AccessPaths.counts(one, path)).allMatch(present::contains);
     }
 
     String command() {
@@ -181,30 +182,8 @@ public record GrantCommands(
   private static SortedSet<String> with(
       AccessRights present, String path, Collection<String> missing) {
     var privileges = new TreeSet<>(present.on(path));
-    privileges.removeIf(one -> !counts(one, path));
+    privileges.removeIf(one -> !AccessPaths.counts(one, path));
     privileges.addAll(missing);
     return privileges;
-  }
-
-  /**
-   * True if a privilege can be used on a path, as in Proxmox's web interface (pve-access-control,
-   * src/PVE/RPCEnvironment.pm {@code compute_api_permission}).
-   */
-  private static boolean counts(String privilege, String path) {
-    String area =
-        switch (kind(path)) {
-          case "vms" -> "VM.";
-          case "storage" -> "Datastore.";
-          case "nodes" -> "Sys.";
-          case "sdn" -> "SDN.";
-          case "mapping" -> "Mapping.";
-          default -> "";
-        };
-    return privilege.startsWith(area) || privilege.startsWith("Permissions.");
-  }
-
-  /** {@code vms} for {@code /vms/100}. */
-  private static String kind(String path) {
-    return path.equals("/") ? "" : path.split("/", 3)[1];
   }
 }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -24,10 +25,7 @@ public final class UserPermissions {
   public static @Nullable AccessRights rights(Proxmox proxmox, String user, Instant now) {
     for (Json.Obj one : proxmox.call(ApiCall.get("/access/users")).objects()) {
       if (user.equals(one.text("userid"))) {
-        long expires = one.integer("expire", 0);
-        boolean valid =
-            one.integer("enable", 1) != 0 && (expires == 0 || expires > now.getEpochSecond());
-        return valid ? rights(proxmox, user) : null;
+        return AccessState.User.of(one).isActive(now) ? rights(proxmox, user) : null;
       }
     }
     return null;

@@ -1,0 +1,74 @@
+package pivm.engine.model.access;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.model.manifest.GuestSelector;
+
+/** The paths that permissions are given on. */
+public final class AccessPaths {
+  /** The paths that Proxmox always evaluates when it lists somebody's permissions. */
+  public static final List<String> TOP =
+      List.of("/", "/access", "/access/groups", "/nodes", "/pool", "/sdn", "/storage", "/vms");
+
+  private AccessPaths() {}
+
+  public static String guest(int vmid) {
+    return "/vms/" + vmid;
+  }
+
+  /** Returns 0 if the path isn't a guest's. */
+  public static int vmid(String path) {
+    return path.startsWith("/vms/") && GuestSelector.VMID.matcher(name(path)).matches()
+        ? Integer.parseInt(name(path))
+        : 0;
+  }
+
+  public static String normalize(String path) {
+    return Stream.of(path.split("/", -1))
+        .filter(part -> !part.isEmpty())
+        .collect(Collectors.joining("/", "/", ""));
+  }
+
+  /** Returns {@code /}, {@code /vms} and {@code /vms/100} for {@code /vms/100}. */
+  static List<String> levels(String path) {
+    List<String> levels = new ArrayList<>(List.of("/"));
+    for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
+      levels.add(path.substring(0, end));
+    }
+    if (path.length() > 1) {
+      levels.add(path);
+    }
+    return levels;
+  }
+
+  /** {@code vms} for {@code /vms/100}. */
+  public static String kind(String path) {
+    int end = path.indexOf('/', 1);
+    return path.substring(1, end < 0 ? path.length() : end);
+  }
+
+  /** {@code 100} for {@code /vms/100}; empty for {@code /vms}. */
+  public static String name(String path) {
+    int end = path.indexOf('/', 1);
+    return end < 0 ? "" : path.substring(end + 1);
+  }
+
+  /**
+   * True if a privilege can be used on a path, as in Proxmox's web interface (pve-access-control,
+   * src/PVE/RPCEnvironment.pm {@code compute_api_permission}).
+   */
+  public static boolean counts(String privilege, String path) {
+    String area =
+        switch (kind(path)) {
+          case "vms" -> "VM.";
+          case "storage" -> "Datastore.";
+          case "nodes" -> "Sys.";
+          case "sdn" -> "SDN.";
+          case "mapping" -> "Mapping.";
+          default -> "";
+        };
+    return privilege.startsWith(area) || privilege.startsWith("Permissions.");
+  }
+}
