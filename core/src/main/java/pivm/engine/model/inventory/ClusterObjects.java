@@ -4,14 +4,18 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.FirewallState;
 
 /**
  * The objects of collections, such as SDN zones.
  *
  * @param byKind each object's normalized fields by its id, for the collections that were read
+ * @param firewall null if it wasn't read
  */
-public record ClusterObjects(Map<String, SortedMap<String, SortedMap<String, String>>> byKind) {
-  public static final ClusterObjects UNREAD = new ClusterObjects(Map.of());
+public record ClusterObjects(
+    Map<String, SortedMap<String, SortedMap<String, String>>> byKind,
+    @Nullable FirewallState firewall) {
+  public static final ClusterObjects UNREAD = new ClusterObjects(Map.of(), null);
 
   public ClusterObjects {
     byKind = Map.copyOf(byKind);
@@ -25,6 +29,10 @@ public record ClusterObjects(Map<String, SortedMap<String, SortedMap<String, Str
   public ClusterObjects with(String kind, SortedMap<String, SortedMap<String, String>> objects) {
     var more = new HashMap<>(byKind);
     more.put(kind, objects);
-    return new ClusterObjects(more);
+    return new ClusterObjects(more, firewall);
+  }
+
+  ClusterObjects withFirewall(@Nullable FirewallState read) {
+    return new ClusterObjects(byKind, read);
   }
 }

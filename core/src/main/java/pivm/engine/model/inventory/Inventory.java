@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.manifest.DesiredGuest;
 
 /**
@@ -125,6 +126,15 @@ public record Inventory(
 
   public Inventory withRights(AccessRights others) {
     return new Inventory(cluster, nodes, guests, storages, others, unknown, uses, hosting, objects);
+  }
+
+  /** Returns null if the firewall wasn't read. */
+  public @Nullable FirewallState firewall() {
+    return objects.firewall();
+  }
+
+  public Inventory withFirewall(@Nullable FirewallState read) {
+    return withObjects(objects.withFirewall(read));
   }
 
   /** Returns true if the node exists and is online, which means that its data is current. */

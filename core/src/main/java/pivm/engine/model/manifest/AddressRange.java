@@ -64,6 +64,10 @@ public record AddressRange(BigInteger first, BigInteger last, boolean v6) {
   }
 
   private String text(BigInteger number) {
+    return text(number, v6);
+  }
+
+  public static String text(BigInteger number, boolean v6) {
     List<String> groups = new ArrayList<>();
     for (int shift = v6 ? 112 : 24; shift >= 0; shift -= v6 ? 16 : 8) {
       int group = number.shiftRight(shift).intValue();

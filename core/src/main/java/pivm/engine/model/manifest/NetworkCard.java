@@ -23,6 +23,8 @@ import pivm.proxmox.schema.GuestKeys;
  * @param gateways the gateways for these addresses
  * @param bridge the card's bridge, even if the card is disconnected
  * @param vlan the card's VLAN tag; null for an untagged card
+ * @param firewall true if the card's switch for the firewall is on
+ * @param automatic which of {@code ip} and {@code ip6} may get an address in another way
  */
 public record NetworkCard(
     String key,
@@ -31,7 +33,9 @@ public record NetworkCard(
     @Nullable String bridge,
     @Nullable String vlan,
     List<Subnet> networks,
-    List<String> gateways) {
+    List<String> gateways,
+    boolean firewall,
+    List<String> automatic) {
 
   /** Returns the network cards of a guest; empty if its configuration wasn't read. */
   public static List<NetworkCard> of(@Nullable GuestConfig config) {
@@ -65,11 +69,14 @@ public record NetworkCard(
     String mac = card.get(mac(type));
     List<Subnet> networks = new ArrayList<>();
     List<String> gateways = new ArrayList<>();
+    List<String> automatic = new ArrayList<>();
     for (String part : List.of("ip", "ip6")) {
       String address = addresses.get(part);
       Subnet network = address == null ? null : Subnet.parse(address);
       if (network != null) {
         networks.add(network);
+      } else if (address != null || (addresses.get("ip") == null && addresses.get("ip6") == null)) {
+        automatic.add(part);
       }
     }
     for (String part : List.of("gw", "gw6")) {
@@ -85,7 +92,9 @@ public record NetworkCard(
         card.get("bridge"),
         card.get("tag"),
         networks,
-        gateways);
+        gateways,
+        card.isOn("firewall"),
+        automatic);
   }
 
   /** Returns the name of the part that contains the MAC address. */

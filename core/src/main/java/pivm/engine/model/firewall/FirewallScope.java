@@ -1,0 +1,45 @@
+package pivm.engine.model.firewall;
+
+import java.util.Locale;
+
+/**
+ * The owner of a firewall configuration. Proxmox keeps one file for each.
+ *
+ * @param id the node, VMID or vnet; empty for the cluster
+ */
+public record FirewallScope(Level level, String id) {
+  public static final FirewallScope CLUSTER = new FirewallScope(Level.CLUSTER, "");
+
+  /** The kinds of owners. */
+  public enum Level {
+    CLUSTER,
+    NODE,
+    GUEST,
+    VNET
+  }
+
+  public static FirewallScope node(String name) {
+    return new FirewallScope(Level.NODE, name);
+  }
+
+  public static FirewallScope guest(int vmid) {
+    return new FirewallScope(Level.GUEST, Integer.toString(vmid));
+  }
+
+  public static FirewallScope vnet(String name) {
+    return new FirewallScope(Level.VNET, name);
+  }
+
+  /** Returns 0 unless the owner is a guest. */
+  public int vmid() {
+    return level == Level.GUEST ? Integer.parseInt(id) : 0;
+  }
+
+  /** {@code the cluster}, {@code node pve-1}. */
+  @Override
+  public String toString() {
+    return level == Level.CLUSTER
+        ? "the cluster"
+        : level.name().toLowerCase(Locale.ROOT) + " " + id;
+  }
+}

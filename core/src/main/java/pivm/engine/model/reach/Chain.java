@@ -1,0 +1,79 @@
+package pivm.engine.model.reach;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import pivm.engine.model.firewall.Pieces;
+
+/**
+ * Rules in the order in which Proxmox tries them. The first match decides, and the last one matches
+ * everything.
+ */
+public record Chain(List<Match> matches) {
+  private record Part(PacketSet accepted, PacketSet refused) {
+    Part before(Part later) {
+      return new Part(
+          accepted.or(later.accepted.minus(refused)), refused.or(later.refused.minus(accepted)));
+    }
+  }
+
+  static Chain open(String reason) {
+    return new Chain(List.of(Match.accept(Packets.ALL, reason)));
+  }
+
+  static Chain unknown(String reason) {
+    return new Chain(
+        List.of(Match.drop(Packets.ALL, reason).unless(true), Match.accept(Packets.ALL, reason)));
+  }
+
+  /** Returns a copy that tries another match first. */
+  Chain after(Match first) {
+    return new Chain(Stream.concat(Stream.of(first), matches.stream()).toList());
+  }
+
+  /** Returns the packets that pass. */
+  public Bounds<PacketSet> accepted() {
+    PacketSet certain = accepted(false);
+    return new Bounds<>(
+        certain, matches.stream().allMatch(Match::certain) ? certain : accepted(true));
+  }
+
+  private PacketSet accepted(boolean inDoubt) {
+    List<Part> parts = new ArrayList<>();
+    for (Match match : matches) {
+      if (match.certain() || match.accepts() == inDoubt) {
+        PacketSet packets = PacketSet.of(match.packets());
+        parts.add(
+            match.accepts()
+                ? new Part(packets, PacketSet.NONE)
+                : new Part(PacketSet.NONE, packets));
+      }
+    }
+    while (!parts.isEmpty() && parts.getLast().accepted().isEmpty()) {
+      parts.removeLast();
+    }
+    return Pieces.merged(parts, new Part(PacketSet.NONE, PacketSet.NONE), Part::before).accepted();
+  }
+
+  /** Returns the matches that may decide about any of some packets. */
+  public List<Match> deciding(Packets packets) {
+    List<Match> deciding = new ArrayList<>();
+    PacketSet rest = PacketSet.of(packets);
+    for (Match match : matches) {
+      if (match.packets().overlaps(packets)) {
+        PacketSet unmatched =
+            match.packets().covers(packets)
+                ? PacketSet.NONE
+                : rest.minus(PacketSet.of(match.packets()));
+        if (!unmatched.equals(rest)) {
+          deciding.add(match);
+        }
+        rest = match.certain() ? unmatched : rest;
+        if (rest.isEmpty()) {
+          break;
+        }
+      }
+    }
+    return deciding;
+  }
+}

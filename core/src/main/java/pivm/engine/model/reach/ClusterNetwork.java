@@ -1,0 +1,198 @@
+package pivm.engine.model.reach;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.Addresses;
+import pivm.engine.model.firewall.FirewallRule;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.firewall.NumberSet;
+import pivm.engine.model.firewall.Pieces;
+import pivm.engine.model.firewall.Services;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.NetworkCard;
+
+/**
+ * The guests and nodes of a cluster, each behind its firewall. Rules are only evaluated when they
+ * are asked about, and identical rule sets only once. Not thread-safe.
+ */
+public final class ClusterNetwork {
+  private final Inventory inventory;
+  private final FirewallState state;
+  private final SequencedMap<Address, Host> hosts = new LinkedHashMap<>();
+  private final NumberSet taken;
+  private final List<NumberSet> free;
+  private final Map<NumberSet, RuleLists> lists = new HashMap<>();
+  private final Map<String, NodeChains> nodes = new HashMap<>();
+  private final Map<End, List<Chain>> chains = new HashMap<>();
+  private final Map<Chain, Bounds<PacketSet>> accepted = new HashMap<>();
+
+  private record End(Address host, String card, boolean v6, boolean inbound) {}
+
+  /** Templates never run, and a rehearsal's copy is isolated, so neither is a host. */
+  public ClusterNetwork(Inventory inventory, FirewallState state) {
+    this.inventory = inventory;
+    this.state = state;
+    Stream.concat(
+            inventory.guests().values().stream()
+                .filter(guest -> !guest.template() && !guest.rehearsalCopy())
+                .map(guest -> Host.of(guest, state.sdn())),
+            inventory.nodes().keySet().stream().map(node -> Host.of(node, state.nodes().get(node))))
+        .forEach(host -> hosts.put(host.subject().address(), host));
+    taken = NumberSet.union(hosts.values().stream().map(Host::addresses).toList());
+    free =
+        Stream.of(Addresses.V4, Addresses.V6)
+            .map(family -> Addresses.UNICAST.and(family).minus(taken))
+            .toList();
+  }
+
+  public Inventory inventory() {
+    return inventory;
+  }
+
+  public FirewallState state() {
+    return state;
+  }
+
+  /** Returns the guests, followed by the nodes. */
+  public List<Host> hosts() {
+    return List.copyOf(hosts.values());
+  }
+
+  public @Nullable Host host(Address address) {
+    return hosts.get(address);
+  }
+
+  /** Returns the addresses that are known to belong to a host. */
+  public NumberSet taken() {
+    return taken;
+  }
+
+  /** Returns the addresses that an endpoint may have. An unknown one isn't another host's. */
+  public NumberSet addresses(Endpoint endpoint) {
+    return Objects.requireNonNullElse(endpoint.address(), free(endpoint.v6()));
+  }
+
+  NumberSet free(boolean v6) {
+    return free.get(v6 ? 1 : 0);
+  }
+
+  /** Returns the chains that a packet has to pass to enter or leave an endpoint. */
+  public List<Chain> chains(Endpoint endpoint, boolean inbound) {
+    return endpoint.isOutside()
+        ? List.of()
+        : chains.computeIfAbsent(
+            new End(endpoint.host().address(), endpoint.card(), endpoint.v6(), inbound),
+            _ -> build(endpoint, inbound));
+  }
+
+  private List<Chain> build(Endpoint endpoint, boolean inbound) {
+    if (state.isOff()) {
+      return List.of(Chain.open("not filtered: the cluster's firewall is off"));
+    }
+    String unread = state.unread().get(FirewallScope.CLUSTER);
+    NetworkCard card = endpoint.settings();
+    if (unread != null && (card == null || card.firewall())) {
+      return List.of(Chain.unknown("the cluster's firewall is unknown: " + unread));
+    }
+    NodeChains node =
+        nodes.computeIfAbsent(
+            endpoint.node(),
+            name -> {
+              Host host = Host.of(name, state.nodes().get(name));
+              return new NodeChains(
+                  state,
+                  host,
+                  lists.computeIfAbsent(
+                      NodeChains.subnet(state, host), subnet -> new RuleLists(state, subnet)));
+            });
+    return endpoint.vmid() == 0
+        ? List.of(node.of(inbound ? FirewallRule.Type.IN : FirewallRule.Type.OUT, inbound))
+        : new GuestChains(node, endpoint, inbound).all();
+  }
+
+  /** True unless one of the switches that an endpoint's rules depend on is known to be off. */
+  public boolean filters(Endpoint endpoint) {
+    NetworkCard card = endpoint.settings();
+    FirewallScope scope =
+        endpoint.vmid() == 0
+            ? FirewallScope.node(endpoint.node())
+            : FirewallScope.guest(endpoint.vmid());
+    return !endpoint.isOutside()
+        && !state.isOff()
+        && (card == null || card.firewall())
+        && (state.unread().containsKey(scope)
+            || state.config(scope).isOn("enable", endpoint.vmid() == 0));
+  }
+
+  /** Returns the packets that may enter or leave an endpoint's card, whatever its address. */
+  public Bounds<PacketSet> accepted(Endpoint endpoint, boolean inbound) {
+    Bounds<PacketSet> all = null;
+    for (Chain chain : chains(endpoint, inbound)) {
+      Bounds<PacketSet> its = accepted.computeIfAbsent(chain, Chain::accepted);
+      all = all == null ? its : all.with(its, PacketSet::and);
+    }
+    return all == null ? Bounds.exactly(PacketSet.of(Packets.ALL)) : all;
+  }
+
+  /** Returns, by service, the peers that an endpoint's own firewall lets in or out. */
+  public Pieces<Bounds<NumberSet>> peers(Endpoint endpoint, boolean inbound, SourcePorts ports) {
+    Bounds<PacketSet> packets = accepted(endpoint, inbound);
+    NumberSet own = addresses(endpoint);
+    Pieces<NumberSet> certain =
+        ports == SourcePorts.USUAL
+            ? packets.certain().peers(Services.USUAL_SOURCE_PORTS, own, NumberSet::and)
+            : packets
+                .certain()
+                .peers()
+                .map(byPort ->
+                    NumberSet.union(
+                        byPort.on(NumberSet.ALL).stream()
+                            .map(byOwn ->
+                                Pieces.merged(byOwn.on(own), NumberSet.NONE, NumberSet::and))
+                            .toList()));
+    return certain.with(
+        packets
+            .possible()
+            .peers(
+                ports == SourcePorts.USUAL ? Services.USUAL_SOURCE_PORTS : NumberSet.ALL,
+                own,
+                NumberSet::or),
+        Bounds::new);
+  }
+
+  /**
+   * Follows packets from one endpoint to another. If they don't all fare alike, that is unknown.
+   */
+  public Trace trace(Endpoint from, Endpoint to, NumberSet services, NumberSet sourcePorts) {
+    return new Trace(
+        Trace.Side.of(
+            from,
+            chains(from, false),
+            new Packets(services, sourcePorts, addresses(from), addresses(to))),
+        Trace.Side.of(
+            to,
+            chains(to, true),
+            new Packets(services, sourcePorts, addresses(to), addresses(from))));
+  }
+
+  /** Returns the services that one endpoint reaches at another. */
+  public Bounds<NumberSet> services(Endpoint from, Endpoint to, SourcePorts ports) {
+    return passing(from, false, to, ports).with(passing(to, true, from, ports), NumberSet::and);
+  }
+
+  private Bounds<NumberSet> passing(
+      Endpoint own, boolean inbound, Endpoint peer, SourcePorts ports) {
+    Pieces<Bounds<NumberSet>> peers = peers(own, inbound, ports);
+    return new Bounds<>(
+        peers.where(one -> one.certain().covers(addresses(peer))).and(ports.services()),
+        peers.where(one -> one.possible().overlaps(addresses(peer))).and(ports.services()));
+  }
+}

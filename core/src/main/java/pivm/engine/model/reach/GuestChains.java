@@ -1,0 +1,169 @@
+package pivm.engine.model.reach;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.Addresses;
+import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallRule;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.firewall.NumberSet;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.Subnet;
+
+/**
+ * The chains of a guest's network card (pve-firewall, src/PVE/Firewall.pm {@code
+ * generate_tap_rules_direction}; proxmox-firewall, src/firewall.rs). The cluster's rules and
+ * policies never apply to guests.
+ */
+record GuestChains(NodeChains node, Endpoint endpoint, boolean inbound) {
+  private static final List<Packets> DHCP_REQUESTS =
+      List.of(
+          Packets.of("udp", "67", "68").withPeers(Addresses.V4),
+          Packets.of("udp", "547", "546").withPeers(Addresses.V6));
+  private static final List<Packets> DHCP_REPLIES =
+      List.of(
+          Packets.of("udp", "68", "67").withPeers(Addresses.V4),
+          Packets.of("udp", "546", "547").withPeers(Addresses.V6));
+
+  private FirewallState state() {
+    return node.state();
+  }
+
+  private FirewallScope scope() {
+    return FirewallScope.guest(endpoint.vmid());
+  }
+
+  /** Returns the chains that a packet has to pass, the guest's own first. */
+  List<Chain> all() {
+    NetworkCard card = endpoint.settings();
+    Chain own = own(card);
+    for (Match listed :
+        inbound && (card == null || card.firewall())
+            ? node.lists().blacklist(endpoint.node())
+            : List.<Match>of()) {
+      own = own.after(listed.unless(card == null));
+    }
+    return card != null && state().usesNftables(endpoint.node())
+        ? Stream.concat(Stream.of(own), forwarding(card).stream()).toList()
+        : List.of(own);
+  }
+
+  private Chain own(@Nullable NetworkCard card) {
+    FirewallConfig config = state().config(scope());
+    String unread = state().unread().get(scope());
+    if (card != null && !card.firewall()) {
+      return Chain.open("not filtered: " + card.key() + " doesn't have firewall=1");
+    }
+    if (unread != null) {
+      return Chain.unknown("the guest's firewall is unknown: " + unread);
+    }
+    if (!config.isOn("enable", false)) {
+      return Chain.open("not filtered: the guest's firewall is off");
+    }
+    if (card == null) {
+      return Chain.unknown("the guest's network cards are unknown");
+    }
+    List<Match> all = new ArrayList<>();
+    for (Packets dhcp : inbound ? DHCP_REPLIES : DHCP_REQUESTS) {
+      if (config.isOn("dhcp", true)) {
+        all.add(Match.accept(dhcp, "built-in rule for DHCP"));
+      } else if (state().usesNftables(endpoint.node())) {
+        all.add(Match.drop(dhcp, "the option dhcp is off"));
+      }
+    }
+    all.addAll(addressFilter(config, card));
+    FirewallRule.Type type = inbound ? FirewallRule.Type.IN : FirewallRule.Type.OUT;
+    all.addAll(
+        node.lists()
+            .of(
+                scope(),
+                type,
+                inbound,
+                name -> Bounds.exactly(name.equals(card.key()) ? NumberSet.ALL : NumberSet.NONE)));
+    all.add(RuleLists.policy(config, type, ""));
+    return new Chain(all);
+  }
+
+  /**
+   * The filter drops what the guest sends from other addresses. That includes its answers to ARP,
+   * so nobody reaches such an address either; iptables only filters ARP if the set has IPv4
+   * addresses.
+   */
+  private List<Match> addressFilter(FirewallConfig config, NetworkCard card) {
+    String name = "ipfilter-" + card.key();
+    boolean nftables = state().usesNftables(endpoint.node());
+    boolean listed = config.ipsets().containsKey(name);
+    if (!config.isOn("ipfilter", false) && (nftables || !listed)) {
+      return List.of();
+    }
+    NumberSet allowed = node.lists().names().in(config).set(name);
+    if (endpoint.host().type().equals(GuestType.LXC.manifestName()) && !(nftables && listed)) {
+      allowed =
+          allowed.or(
+              NumberSet.union(
+                  card.networks().stream().map(one -> Addresses.parse(one.address())).toList()));
+    }
+    boolean arp =
+        nftables || (allowed.overlaps(Addresses.V4) && state().cluster().isOn("ebtables", true));
+    return inbound && !arp
+        ? List.of()
+        : List.of(
+            Match.drop(
+                Packets.ALL.withOwn((inbound ? Addresses.V4 : NumberSet.ALL).minus(allowed)),
+                "IP filter: the guest's address isn't in the IP set " + name));
+  }
+
+  /**
+   * A vnet's rules see what stays on its bridge, and the node's FORWARD rules what the node routes.
+   */
+  private List<Chain> forwarding(NetworkCard card) {
+    FirewallScope vnet = FirewallScope.vnet(Objects.toString(card.bridge()));
+    boolean routed =
+        state().sdn().routed().contains(vnet.id())
+            || card.gateways().stream()
+                .anyMatch(one ->
+                    Subnet.address(one) != null
+                        && node.host().addresses().has(Addresses.number(one)));
+    boolean unsure = endpoint.subnet().isEmpty();
+    NumberSet near = endpoint.subnet().or(node.host().addresses());
+    List<Chain> chains = new ArrayList<>();
+    if (state().unread().containsKey(vnet) || state().config(vnet).isOn("enable", false)) {
+      Chain own = vnet(vnet);
+      chains.add(
+          routed
+              ? own.after(
+                  Match.accept(
+                          Packets.ALL.withPeers(NumberSet.ALL.minus(near)),
+                          "routed past the rules of " + vnet)
+                      .unless(unsure))
+              : own);
+    }
+    if (routed) {
+      chains.add(
+          node.of(FirewallRule.Type.FORWARD, inbound)
+              .after(
+                  Match.accept(
+                          Packets.ALL.withPeers(unsure ? NumberSet.ALL : near),
+                          "not routed by the node")
+                      .unless(unsure)));
+    }
+    return chains;
+  }
+
+  private Chain vnet(FirewallScope vnet) {
+    String unread = state().unread().get(vnet);
+    List<Match> all =
+        new ArrayList<>(
+            node.lists()
+                .of(vnet, FirewallRule.Type.FORWARD, inbound, _ -> Bounds.exactly(NumberSet.ALL)));
+    all.add(RuleLists.policy(state().config(vnet), FirewallRule.Type.FORWARD, vnet + ", "));
+    return unread == null
+        ? new Chain(all)
+        : Chain.unknown("the firewall of " + vnet + " is unknown: " + unread);
+  }
+}

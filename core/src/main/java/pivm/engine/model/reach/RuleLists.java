@@ -1,0 +1,143 @@
+package pivm.engine.model.reach;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.AddressNames;
+import pivm.engine.model.firewall.Addresses;
+import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallRule;
+import pivm.engine.model.firewall.FirewallRule.Field;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.FirewallScope.Level;
+import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.firewall.NumberSet;
+import pivm.engine.model.firewall.RuleCheck;
+import pivm.engine.model.firewall.RuleService;
+
+/** Turns the rule lists that apply on one node into matches. Not thread-safe. */
+public final class RuleLists {
+  private final FirewallState state;
+  private final AddressNames names;
+  private final Map<String, List<Match>> groups = new HashMap<>();
+
+  /**
+   * @param subnet the node's own network
+   */
+  public RuleLists(FirewallState state, NumberSet subnet) {
+    this.state = state;
+    names = new AddressNames(state.cluster(), state.sdn().sets(), subnet);
+  }
+
+  public AddressNames names() {
+    return names;
+  }
+
+  /**
+   * Returns the matches of an owner's rules of one type.
+   *
+   * @param inbound true if the destination is the own address, false if the source is
+   * @param behind returns the peers whose packets use an interface
+   */
+  public List<Match> of(
+      FirewallScope scope,
+      FirewallRule.Type type,
+      boolean inbound,
+      Function<String, Bounds<NumberSet>> behind) {
+    FirewallConfig config = state.config(scope);
+    AddressNames known = scope.level() == Level.GUEST ? names.in(config) : names;
+    String list =
+        scope.level() == Level.GUEST
+            ? ""
+            : scope.level() == Level.CLUSTER ? "cluster " : scope + ", ";
+    List<Match> all = new ArrayList<>();
+    int number = 0;
+    for (FirewallRule rule : config.rules()) {
+      number++;
+      if ((rule.type() == type || rule.type() == FirewallRule.Type.GROUP)
+          && counts(rule, config, scope.level(), known)) {
+        List<Match> its =
+            rule.type() == FirewallRule.Type.GROUP
+                ? group(rule.action(), type, inbound)
+                : matches(rule, list + "rule " + number, inbound, known);
+        all.addAll(
+            rule.has(Field.INTERFACE)
+                ? limited(its, behind.apply(rule.get(Field.INTERFACE)))
+                : its);
+      }
+    }
+    return all;
+  }
+
+  private static boolean counts(
+      FirewallRule rule, FirewallConfig config, @Nullable Level level, AddressNames known) {
+    return rule.enabled()
+        && !config.dormant().contains(rule)
+        && RuleCheck.problem(rule, level, known) == null;
+  }
+
+  private static List<Match> limited(List<Match> matches, Bounds<NumberSet> peers) {
+    NumberSet unsure = peers.possible().minus(peers.certain());
+    return matches.stream()
+        .flatMap(
+            one -> Stream.of(one.withPeers(peers.certain()), one.withPeers(unsure).unless(true)))
+        .filter(one -> !one.packets().peers().isEmpty())
+        .toList();
+  }
+
+  /** Returns no matches if the group doesn't exist. */
+  public List<Match> group(String name, FirewallRule.Type type, boolean inbound) {
+    return groups.computeIfAbsent(
+        name + " " + type + inbound,
+        _ -> {
+          FirewallConfig.Group group = state.cluster().groups().get(name);
+          List<Match> all = new ArrayList<>();
+          int number = 0;
+          for (FirewallRule rule : group == null ? List.<FirewallRule>of() : group.rules()) {
+            number++;
+            if (rule.type() == type && counts(rule, state.cluster(), null, names)) {
+              all.addAll(matches(rule, "group " + name + ", rule " + number, inbound, names));
+            }
+          }
+          return all;
+        });
+  }
+
+  /** Returns the matches of a valid rule, one for each part of its macro. */
+  public static List<Match> matches(
+      FirewallRule rule, String place, boolean inbound, AddressNames known) {
+    NumberSet own = known.resolve(rule.get(inbound ? Field.DESTINATION : Field.SOURCE));
+    NumberSet peers = known.resolve(rule.get(inbound ? Field.SOURCE : Field.DESTINATION));
+    List<Match> all = new ArrayList<>();
+    for (RuleService service : RuleService.of(rule)) {
+      NumberSet family = rule.macro().equals("DHCPv6") ? Addresses.V6 : service.family();
+      var packets =
+          new Packets(
+              service.services(),
+              service.sources(),
+              own == null ? NumberSet.ALL : own,
+              peers == null ? family : peers.and(family));
+      all.add(new Match(packets, rule.action(), own != null && peers != null, place, rule));
+    }
+    return all;
+  }
+
+  static Match policy(FirewallConfig config, FirewallRule.Type type, String owner) {
+    return new Match(
+        Packets.ALL, config.policy(type), true, owner + "policy " + config.policy(type), null);
+  }
+
+  /** Only iptables gives the set {@code blacklist} a meaning. */
+  List<Match> blacklist(String node) {
+    NumberSet listed = names.set("blacklist");
+    return listed.isEmpty() || state.usesNftables(node)
+        ? List.of()
+        : List.of(
+            Match.drop(Packets.ALL.withPeers(listed), "the IP set blacklist")
+                .unless(state.unread().containsKey(FirewallScope.node(node))));
+  }
+}
