@@ -1,0 +1,32 @@
+package pivm.engine.model.reach;
+
+import java.util.List;
+import pivm.engine.model.firewall.Addresses;
+import pivm.engine.model.firewall.NumberSet;
+import pivm.engine.model.inventory.Subject;
+
+/**
+ * Connections that open or close together.
+ *
+ * @param reasons the rules that decide afterwards, or the addresses that have changed
+ */
+public record ConnectionChange(
+    Kind kind, End from, End to, NumberSet services, List<String> reasons) {
+  /**
+   * @param certain false if it depends on something unknown, such as an address from DHCP
+   * @param v6 true if it only holds for IPv6
+   */
+  public record Kind(boolean opens, boolean certain, boolean v6, SourcePorts ports) {}
+
+  /**
+   * The senders or receivers.
+   *
+   * @param card the card or interface; empty for all that the hosts have
+   * @param outside addresses outside the cluster
+   */
+  public record End(List<Subject> hosts, String card, NumberSet outside) {
+    public boolean hasInternet() {
+      return Addresses.isInternet(outside);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package pivm.engine.model.reach;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import pivm.engine.model.firewall.Addresses;
+import pivm.engine.model.inventory.Subject;
+
+/** Names the ends of connections in a few words. */
+public final class ConnectionWords {
+  private static final int MOST_NAMES = 4;
+
+  private final List<Subject> guests;
+  private final List<Subject> nodes;
+
+  public ConnectionWords(ClusterNetwork network) {
+    List<Subject> all =
+        network.hosts().stream()
+            .filter(one -> !one.endpoints().isEmpty())
+            .map(Host::subject)
+            .toList();
+    guests = all.stream().filter(one -> one.address().isGuest()).toList();
+    nodes = all.stream().filter(one -> !one.address().isGuest()).toList();
+  }
+
+  /** {@code web-1, web-2 → db-1}, {@code internet, all guests but db-2 → db-1 (net1)}. */
+  public String of(ConnectionChange.End from, ConnectionChange.End to) {
+    return end(from, to) + " → " + end(to, from);
+  }
+
+  /** Names one end. A single host at the other end isn't missed among its own peers. */
+  public String end(ConnectionChange.End end, ConnectionChange.End other) {
+    List<String> parts = new ArrayList<>();
+    if (!end.outside().isEmpty()) {
+      parts.add(outside(end));
+    }
+    List<Subject> apart = other.hosts().size() == 1 ? other.hosts() : List.of();
+    parts.add(
+        hosts(
+            end.hosts().stream().filter(one -> !one.address().isGuest()).toList(),
+            nodes,
+            apart,
+            "nodes"));
+    parts.add(
+        hosts(
+            end.hosts().stream().filter(one -> one.address().isGuest()).toList(),
+            guests,
+            apart,
+            "guests"));
+    parts.removeIf(String::isEmpty);
+    return String.join(", ", parts) + (end.card().isEmpty() ? "" : " (" + end.card() + ")");
+  }
+
+  private static String outside(ConnectionChange.End end) {
+    return end.hasInternet() ? Party.INTERNET : some(Addresses.texts(end.outside()));
+  }
+
+  private static String hosts(
+      List<Subject> named, List<Subject> all, List<Subject> apart, String noun) {
+    if (named.size() > 1 && all.size() - named.size() <= MOST_NAMES) {
+      var rest = new LinkedHashSet<>(all);
+      named.forEach(rest::remove);
+      apart.forEach(rest::remove);
+      if (named.size() > MOST_NAMES
+          || (rest.isEmpty() && (named.size() > 2 || noun.equals("nodes")))) {
+        return "all "
+            + noun
+            + (rest.isEmpty() ? "" : " but " + some(rest.stream().map(Subject::name).toList()));
+      }
+    }
+    return some(named.stream().map(Subject::name).toList());
+  }
+
+  private static String some(List<String> names) {
+    return names.size() <= MOST_NAMES + 1
+        ? String.join(", ", names)
+        : String.join(", ", names.subList(0, MOST_NAMES))
+            + " and "
+            + (names.size() - MOST_NAMES)
+            + " more";
+  }
+}
