@@ -18,6 +18,7 @@ public sealed interface Work extends Operation
         ContainerImageOperation,
         DrainOperation,
         FileSystemGrowth,
+        FirewallOperation,
         HealthOperation,
         HostOperation,
         ImageOperation,
@@ -97,6 +98,7 @@ public sealed interface Work extends Operation
     words.putAll(ContainerImageOperation.JOURNAL_WORDS);
     words.putAll(DrainOperation.JOURNAL_WORDS);
     words.putAll(FileSystemGrowth.JOURNAL_WORDS);
+    words.putAll(FirewallOperation.JOURNAL_WORDS);
     words.putAll(HealthOperation.JOURNAL_WORDS);
     words.putAll(HostOperation.JOURNAL_WORDS);
     words.putAll(ImageOperation.JOURNAL_WORDS);

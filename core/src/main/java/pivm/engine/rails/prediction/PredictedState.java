@@ -30,6 +30,7 @@ import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.FileSystemGrowth;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.HostOperation;
@@ -233,6 +234,7 @@ public final class PredictedState {
           PowerOperation _,
           RehearsalOperation _,
           ReplicationRun _,
+          FirewallOperation _,
           SetupOperation _,
           SetupTakeBack _ ->
           Set.of();

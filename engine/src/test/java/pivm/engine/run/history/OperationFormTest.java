@@ -21,6 +21,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
 import pivm.engine.kinds.datacenter.sdn.SdnCommit;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
+import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallFile;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.ImageReference;
@@ -30,6 +33,7 @@ import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.FileSystemGrowth;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.HostOperation;
@@ -189,6 +193,12 @@ class OperationFormTest {
             List.of("zfs:vm-1-disk-0"),
             ReattachOperation.RenewReplica.Means.NEW_JOB),
         new ReplicationRun(GuestType.LXC, 1, List.of("1-0")),
+        FirewallOperation.of(
+            FirewallScope.guest(1),
+            GuestType.QEMU,
+            FirewallConfig.EMPTY,
+            FirewallFile.parse(List.of("[RULES]", "IN DROP")),
+            FirewallOperation.WayBack.NONE),
         new ObjectOperation(
             PoolRows.POOLS.kind(),
             "a/b",

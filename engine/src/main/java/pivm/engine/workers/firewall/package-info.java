@@ -1,0 +1,5 @@
+/** Reads and changes firewalls. */
+@NullMarked
+package pivm.engine.workers.firewall;
+
+import org.jspecify.annotations.NullMarked;
