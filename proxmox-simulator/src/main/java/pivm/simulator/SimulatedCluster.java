@@ -24,6 +24,7 @@ import pivm.simulator.settings.Tables;
 import pivm.simulator.state.Access;
 import pivm.simulator.state.Backups;
 import pivm.simulator.state.Cluster;
+import pivm.simulator.state.FirewallFiles;
 import pivm.simulator.state.SimulatedTime;
 import pivm.simulator.state.Task;
 import pivm.simulator.state.User;
@@ -157,6 +158,21 @@ public final class SimulatedCluster {
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Replaces a firewall file as an editor would, unchecked. {@link FirewallFiles} has the paths.
+   */
+  public void loadFirewall(String path, String text) {
+    change(c -> {
+      c.firewall().write(path, text);
+      c.changed();
+    });
+  }
+
+  /** Returns the text of a firewall file, which is empty if there is none. */
+  public String firewallText(String path) {
+    return with(c -> c.firewall().read(path));
   }
 
   /**

@@ -22,11 +22,10 @@ final class ApiCallTable {
               + "|/access/.*|/cluster/.*"
               + "|/nodes/\\{node\\}/(status|version|tasks.*|storage.*|vzdump.*|network.*|dns|hosts"
               + "|apt/(update|versions|repositories)|certificates/.*|ceph/pool.*|sdn/.*|rrddata|replication.*|time|services.*|config|lxc.*|qemu.*"
-              + "|query-url-metadata|query-oci-repo-tags|aplinfo|capabilities/.*|hardware/.*)");
+              + "|query-url-metadata|query-oci-repo-tags|aplinfo|capabilities/.*|hardware/.*|firewall.*)");
 
   private static final Pattern LEFT_OUT =
-      Pattern.compile(
-          "/nodes/.*(/firewall.*|mtunnel.*|websocket|dbus-vmstate|/rrd|file-restore.*)");
+      Pattern.compile("/nodes/.*(mtunnel.*|websocket|dbus-vmstate|/rrd|file-restore.*)");
 
   private ApiCallTable() {}
 

@@ -53,6 +53,7 @@ final class FileTexts {
   static Map<String, String> all(Cluster cluster) {
     Map<String, String> files = new TreeMap<>();
     files.put("pve-root-ca.pem", cluster.authority().file());
+    files.putAll(cluster.firewall().all());
     files.put("storage.cfg", storages(cluster));
     files.put("user.cfg", users(cluster));
     files.put("datacenter.cfg", datacenter(cluster));

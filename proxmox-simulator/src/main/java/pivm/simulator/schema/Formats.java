@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * these.
  */
 final class Formats {
-  private static final String IPV4 =
+  static final String IPV4 =
       "(?:(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)\\.){3}(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
   private static final String IPV6 = "(?=[^.]*:)[0-9a-fA-F:]{2,39}";
   private static final String DNS = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
@@ -235,7 +235,7 @@ final class Formats {
     }
   }
 
-  private static void simple(String format, String value) {
+  static void simple(String format, String value) {
     switch (format) {
       case "pve-storage-id" -> storageId(value);
       case "pve-calendar-event" -> CalendarEvent.check(value);
@@ -258,7 +258,9 @@ final class Formats {
       }
       default -> {
         var rule = RULES.get(format);
-        if (rule != null && !rule.pattern.matcher(value).matches()) {
+        if (rule == null) {
+          FirewallFormats.check(format, value);
+        } else if (!rule.pattern.matcher(value).matches()) {
           throw new FormatException(rule.message.apply(value) + "\n");
         }
       }

@@ -1,11 +1,11 @@
 package pivm.simulator.settings;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import pivm.simulator.config.Lines;
 import pivm.simulator.json.Doc;
 import pivm.simulator.json.JsonIn;
 
@@ -51,15 +51,5 @@ public final class Answers {
     }
     Object data = JsonIn.read(text);
     return values -> data;
-  }
-
-  /** The firewall macros with their descriptions. */
-  public static Map<String, String> macros() {
-    Map<String, String> macros = new LinkedHashMap<>();
-    for (String line : Lines.of("macros.tsv")) {
-      int tab = line.indexOf('\t');
-      macros.put(line.substring(0, tab), line.substring(tab + 1));
-    }
-    return macros;
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import pivm.simulator.config.Lines;
 import pivm.simulator.state.Settings;
 
 /** All row types, read from {@code tables.txt}. */

@@ -41,6 +41,7 @@ public final class Cluster {
   private final TreeMap<String, String> options = new TreeMap<>();
   private final Map<String, Map<String, String>> backupJobs = new TreeMap<>();
   private final Settings settings = new Settings();
+  private final FirewallFiles firewall = new FirewallFiles();
   private final Ceph ceph = new Ceph();
   private final List<Note> notes = new ArrayList<>();
   private final List<Runnable> listeners = new ArrayList<>();
@@ -176,6 +177,10 @@ public final class Cluster {
   /** Settings that are stored but have no effect. */
   public Settings settings() {
     return settings;
+  }
+
+  public FirewallFiles firewall() {
+    return firewall;
   }
 
   /** Ceph on the nodes; not installed by default. */
@@ -318,7 +323,7 @@ public final class Cluster {
 
   public void removeGuest(Guest guest) {
     guests.remove(guest.vmid());
-    settings.drop("firewall/" + guest.vmid());
+    firewall.remove(guest.vmid());
     pools.values().forEach(pool -> pool.guests().remove(guest.vmid()));
     changed();
   }

@@ -114,11 +114,10 @@ final class Expectations {
     cluster.change(c -> {
       var settings = c.settings();
       settings.table("/nodes/pve-01/config").put("", Doc.of("description", "node note\n"));
-      settings
-          .table("firewall/101/options")
-          .put("", new Doc().put("enable", 1).put("policy_in", "DROP"));
-      var ssh = new Doc().put("type", "in").put("action", "ACCEPT").put("macro", "SSH");
-      settings.table("firewall/101/rules").put("0", ssh.put("enable", 1));
+      c.firewall()
+          .write(
+              "firewall/101.fw",
+              "[OPTIONS]\nenable: 1\npolicy_in: DROP\n[RULES]\nIN SSH(ACCEPT)\n");
     });
   }
 

@@ -6,8 +6,6 @@ import java.util.regex.Pattern;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.sdn.NodeVnets;
 import pivm.simulator.state.ApiError;
-import pivm.simulator.state.Cluster;
-import pivm.simulator.state.Guest;
 
 /** What restores of VMs and of containers have in common. */
 public final class RestoreChecks {
@@ -77,18 +75,5 @@ public final class RestoreChecks {
       parts.put(equals < 0 ? bare : part.substring(0, equals), part.substring(equals + 1));
     }
     return parts;
-  }
-
-  /** Saves a guest's firewall settings in its backup. */
-  public static void saveFirewall(Cluster cluster, Guest guest, String backup) {
-    cluster.settings().copy("firewall/" + guest.vmid(), "firewall in " + backup);
-  }
-
-  /** Replaces a guest's firewall settings with those in a backup, if the backup has any. */
-  public static void restoreFirewall(Cluster cluster, int vmid, String backup) {
-    if (cluster.settings().hasRows("firewall in " + backup)) {
-      cluster.settings().drop("firewall/" + vmid);
-      cluster.settings().copy("firewall in " + backup, "firewall/" + vmid);
-    }
   }
 }

@@ -93,7 +93,7 @@ final class LxcClone {
     var temporary = new GuestConfig(Kind.LXC);
     temporary.put("lock", "create");
     var guest = cluster.addGuest(newId, temporary, target);
-    cluster.settings().copy("firewall/" + source.vmid(), "firewall/" + newId);
+    cluster.firewall().copy(source.vmid(), newId);
     var copy = new TreeMap<>(values);
     return call.task("vzclone", source, task -> work(call, task, source, guest, copy, full, pool));
   }

@@ -246,7 +246,7 @@ final class LxcCreation {
           if (restore) {
             guest.restored(source);
             if (call.permissions().may("/vms/" + vmid, "VM.Allocate") || pool != null) {
-              RestoreChecks.restoreFirewall(cluster, vmid, archive);
+              cluster.firewall().restore(vmid, archive);
             }
           }
           finish(t, guest);

@@ -108,7 +108,7 @@ final class QemuClone {
     config.put("lock", "clone");
     config.put("description", " qmclone temporary file");
     var guest = cluster.addGuest(newId, config, target);
-    cluster.settings().copy("firewall/" + source.vmid(), "firewall/" + newId);
+    cluster.firewall().copy(source.vmid(), newId);
     long limit = call.number("bwlimit", 0) * 1024;
     return call.task("qmclone", source, task -> work(task, guest, limit));
   }

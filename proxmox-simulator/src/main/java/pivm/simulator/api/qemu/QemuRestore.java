@@ -55,7 +55,7 @@ record QemuRestore(Call call, Guest guest, String archive, @Nullable String stor
           "live-restore is only compatible with backup images from a Proxmox Backup Server");
     }
     task.log("restore vma archive: " + archive);
-    RestoreChecks.restoreFirewall(cluster, guest.vmid(), archive);
+    cluster.firewall().restore(guest.vmid(), archive);
     Map<String, String> requests;
     try {
       requests = requests(config);

@@ -1,4 +1,4 @@
-package pivm.simulator.settings;
+package pivm.simulator.config;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -7,13 +7,13 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Reads the text files of this package. */
-final class Lines {
+/** Reads the simulator's tables from its resources. */
+public final class Lines {
   private Lines() {}
 
   /** Returns the lines that are neither empty nor comments. */
-  static List<String> of(String name) {
-    var stream = Lines.class.getResourceAsStream(name);
+  public static List<String> of(String name) {
+    var stream = Lines.class.getResourceAsStream("/pivm/simulator/settings/" + name);
     if (stream == null) {
       throw new IllegalStateException(name + " is missing");
     }
