@@ -269,4 +269,9 @@ final class FilesystemObserver implements Observer {
             reading.ha()),
         seen);
   }
+
+  @Override
+  public ClusterFilesystem files() {
+    return files;
+  }
 }

@@ -12,6 +12,7 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.files.ClusterFilesystem;
 
 /**
  * Reads a cluster from one of its nodes, as root. The first pass only reads files, with one
@@ -125,5 +126,10 @@ final class NodeObserver implements Observer {
     String path = new GuestLocation(seen.type(), vmid, seen.node()).path();
     return GuestFacts.withStatus(
         seen, proxmox.call(ApiCall.get(path + "/status/current")).asObject());
+  }
+
+  @Override
+  public ClusterFilesystem files() {
+    return files.files();
   }
 }

@@ -12,6 +12,7 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.files.ClusterFilesystem;
 
 /** Reads the state of a cluster. */
 public interface Observer {
@@ -114,6 +115,11 @@ public interface Observer {
    */
   default @Nullable ObservedGuest guest(GuestLocation expected) {
     return guest(expected.vmid());
+  }
+
+  /** Returns the cluster file system; null if this observer only has the API. */
+  default @Nullable ClusterFilesystem files() {
+    return null;
   }
 
   /** Returns an observer that uses the API with the rights of a user or token. */

@@ -2,6 +2,7 @@ package pivm.engine.model.firewall;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +21,12 @@ public final class FirewallFile {
   private static final Pattern SECTION =
       Pattern.compile(
           "(?i)\\[(options|aliases|rules|ipset|group)(?:\\s+(\\S+))?]\\s*(?:#\\s*(.*))?");
+
+  private static final List<String> ORDER =
+      List.of("OPTIONS", "ALIASES", "IPSET", "RULES", "group");
+  private static final Pattern OPTION =
+      Pattern.compile(
+          "policy_\\w+: (ACCEPT|DROP|REJECT)|(?!policy_)\\w+: [01]|(\\w*log_|nf_|protection_)\\w+: \\S+");
 
   private final Map<String, String> options = new HashMap<>();
   private final Map<String, Alias> aliases = new HashMap<>();
@@ -46,6 +53,29 @@ public final class FirewallFile {
     }
     file.add(section, body);
     return new FirewallConfig(file.options, file.aliases, file.ipsets, file.groups, file.rules);
+  }
+
+  /**
+   * Parses a file that looks as if the API had written it.
+   *
+   * @return null for any other file, because Proxmox may skip lines that {@link #parse} accepts
+   */
+  public static @Nullable FirewallConfig parseIfRegular(List<String> lines) {
+    FirewallConfig config = parse(lines);
+    var regular = new HashSet<>(lines(config));
+    int place = 0;
+    for (String line : lines) {
+      Matcher section = SECTION.matcher(line);
+      int next = section.matches() ? ORDER.indexOf(section.group(1)) : place;
+      if (next < place || !(line.isBlank() || regular.contains(line.stripTrailing()))) {
+        return null;
+      }
+      place = next;
+    }
+    return config.options().entrySet().stream()
+            .allMatch(one -> OPTION.matcher(one.getKey() + ": " + one.getValue()).matches())
+        ? config
+        : null;
   }
 
   private void add(@Nullable MatchResult section, List<String> body) {

@@ -1,6 +1,7 @@
 package pivm.engine.model.firewall;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,12 +14,23 @@ import pivm.proxmox.config.Subnet;
  * @param configs an owner that is neither here nor in {@code unread} has no configuration
  * @param unread why each of the unknown configurations is unknown
  * @param nodes by name, for the nodes whose addresses are known
+ * @param partial the configurations that lack the parts which have no effect today
  */
 public record FirewallState(
     Map<FirewallScope, FirewallConfig> configs,
     Map<FirewallScope, String> unread,
     Map<String, NodeAddresses> nodes,
-    Sdn sdn) {
+    Sdn sdn,
+    Set<FirewallScope> partial) {
+  /** Variant for configurations that are complete. */
+  public FirewallState(
+      Map<FirewallScope, FirewallConfig> configs,
+      Map<FirewallScope, String> unread,
+      Map<String, NodeAddresses> nodes,
+      Sdn sdn) {
+    this(configs, unread, nodes, sdn, Set.of());
+  }
+
   /**
    * @param address the address of the node's name, whose subnet is the default {@code
    *     local_network}
@@ -75,6 +87,8 @@ public record FirewallState(
     var missing = new HashMap<>(unread);
     missing.keySet().removeAll(known.keySet());
     missing.putAll(unknown);
-    return new FirewallState(all, missing, nodes, sdn);
+    var still = new HashSet<>(partial);
+    still.removeAll(known.keySet());
+    return new FirewallState(all, missing, nodes, sdn, still);
   }
 }

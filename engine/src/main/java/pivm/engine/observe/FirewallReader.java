@@ -1,0 +1,265 @@
+package pivm.engine.observe;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallFile;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.files.ClusterFilesystem;
+
+/**
+ * Adds the firewall to an inventory, reading only what the inventory lacks. A configuration that
+ * wasn't needed, is refused, or is on an offline node is {@link FirewallState#unread}.
+ */
+public final class FirewallReader {
+  private static final String NOT_READ = "it wasn't read";
+  private static final FirewallState.Sdn UNREAD_SDN =
+      new FirewallState.Sdn(null, Map.of(), Set.of());
+
+  private final Proxmox proxmox;
+  private final Observer observer;
+  private final Map<FirewallScope, FirewallConfig> configs = new ConcurrentHashMap<>();
+  private final Map<FirewallScope, String> unread = new ConcurrentHashMap<>();
+  private final Set<FirewallScope> partial = ConcurrentHashMap.newKeySet();
+  private Map<String, FirewallState.NodeAddresses> nodes = Map.of();
+  private FirewallState.Sdn sdn = UNREAD_SDN;
+  private Inventory inventory;
+
+  /**
+   * A whole configuration.
+   *
+   * @param digests by the path below the owner's: {@code options}, {@code rules}, {@code aliases},
+   *     {@code ipset}, {@code ipset/NAME}, {@code groups}, {@code groups/NAME}. An empty list has
+   *     none
+   */
+  public record Read(FirewallConfig config, Map<String, String> digests) {}
+
+  private FirewallReader(Proxmox proxmox, Observer observer, Inventory inventory) {
+    this.proxmox = proxmox;
+    this.observer = observer;
+    this.inventory = inventory;
+    FirewallState earlier = inventory.firewall();
+    if (earlier == null) {
+      unread.put(FirewallScope.CLUSTER, NOT_READ);
+      inventory.nodes().keySet().forEach(node -> unread.put(FirewallScope.node(node), NOT_READ));
+      inventory.guests().keySet().forEach(vmid -> unread.put(FirewallScope.guest(vmid), NOT_READ));
+    } else {
+      configs.putAll(earlier.configs());
+      unread.putAll(earlier.unread());
+      partial.addAll(earlier.partial());
+      nodes = earlier.nodes();
+      sdn = earlier.sdn();
+    }
+  }
+
+  /**
+   * Reads one owner's configuration as it is now.
+   *
+   * @param apiPath such as {@code /cluster/firewall}
+   * @throws ProxmoxException if a call fails
+   */
+  public static Read config(Proxmox proxmox, FirewallScope scope, String apiPath) {
+    var lists = new FirewallLists(proxmox, scope, apiPath);
+    return new Read(lists.whole(), lists.digests());
+  }
+
+  /**
+   * Reads what decides about the packets of the nodes and some guests. If the cluster's firewall is
+   * off, that takes one call.
+   */
+  public static Inventory completed(
+      Proxmox proxmox, Observer observer, Inventory inventory, Predicate<ObservedGuest> guests) {
+    var reader = new FirewallReader(proxmox, observer, inventory);
+    reader.read(List.of(FirewallScope.CLUSTER), false);
+    if (!reader.state().isOff()) {
+      reader.readAddresses(guests);
+      reader.readRules(guests);
+    }
+    return reader.result();
+  }
+
+  /** Variant of {@link #completed} for a plan that may turn the cluster's firewall on. */
+  public static Inventory completedEvenIfOff(
+      Proxmox proxmox, Observer observer, Inventory inventory, Predicate<ObservedGuest> guests) {
+    var reader = new FirewallReader(proxmox, observer, inventory);
+    reader.read(List.of(FirewallScope.CLUSTER), true);
+    reader.readAddresses(guests);
+    reader.readRules(guests);
+    return reader.result();
+  }
+
+  /**
+   * Reads some configurations whole, whatever their switches say. Skips guests and nodes that don't
+   * exist.
+   */
+  public static Inventory whole(
+      Proxmox proxmox, Observer observer, Inventory inventory, Collection<FirewallScope> owners) {
+    var reader = new FirewallReader(proxmox, observer, inventory);
+    reader.read(owners, true);
+    return reader.result();
+  }
+
+  /** Reads no rules, only the addresses of the nodes, of SDN and of some guests. */
+  public static Inventory withAddresses(
+      Proxmox proxmox, Observer observer, Inventory inventory, Predicate<ObservedGuest> guests) {
+    var reader = new FirewallReader(proxmox, observer, inventory);
+    reader.readAddresses(guests);
+    return reader.result();
+  }
+
+  private FirewallState state() {
+    return new FirewallState(
+        new HashMap<>(configs), new HashMap<>(unread), nodes, sdn, new HashSet<>(partial));
+  }
+
+  private Inventory result() {
+    return inventory.withFirewall(state());
+  }
+
+  private void readAddresses(Predicate<ObservedGuest> wanted) {
+    if (nodes.isEmpty() && sdn.equals(UNREAD_SDN)) {
+      nodes = new NodeAddressReading(proxmox, inventory).read();
+      sdn = new SdnAddressReading(proxmox).read(inventory.rights());
+    }
+    var missing = new TreeMap<>(inventory.guests());
+    missing
+        .values()
+        .removeIf(guest -> guest.config() != null || guest.template() || !wanted.test(guest));
+    if (!missing.isEmpty()) {
+      var all = new TreeMap<>(inventory.guests());
+      all.putAll(observer.withAddresses(inventory.withGuests(missing)).guests());
+      inventory = inventory.withGuests(all);
+    }
+  }
+
+  private void readRules(Predicate<ObservedGuest> wanted) {
+    read(inventory.nodes().keySet().stream().map(FirewallScope::node).toList(), false);
+    List<FirewallScope> owners = new ArrayList<>();
+    boolean nftables = configs.values().stream().anyMatch(one -> one.isOn("nftables", false));
+    for (ObservedGuest guest : inventory.guests().values()) {
+      if (!guest.template() && wanted.test(guest)) {
+        List<NetworkCard> cards = NetworkCard.of(guest.config());
+        if (guest.config() == null || cards.stream().anyMatch(NetworkCard::firewall)) {
+          owners.add(FirewallScope.guest(guest.vmid()));
+        }
+        cards.stream()
+            .flatMap(card -> Stream.ofNullable(card.bridge()))
+            .filter(bridge -> nftables && mayBeVnet(bridge))
+            .forEach(bridge -> owners.add(FirewallScope.vnet(bridge)));
+      }
+    }
+    read(owners, false);
+  }
+
+  private boolean mayBeVnet(String bridge) {
+    Map<String, List<String>> sets = sdn.sets();
+    return sets == null ? !bridge.matches("vmbr\\d+") : sets.containsKey(bridge + "-all");
+  }
+
+  private void read(Collection<FirewallScope> owners, boolean whole) {
+    ParallelReads.map(
+        owners.stream()
+            .distinct()
+            .filter(scope -> isMissing(scope) || (whole && partial.contains(scope)))
+            .toList(),
+        scope -> {
+          readOne(scope, whole);
+          return scope;
+        });
+  }
+
+  private boolean isMissing(FirewallScope scope) {
+    return unread.containsKey(scope)
+        ? NOT_READ.equals(unread.get(scope))
+        : scope.level() == FirewallScope.Level.VNET && !configs.containsKey(scope);
+  }
+
+  private void readOne(FirewallScope scope, boolean whole) {
+    configs.remove(scope);
+    unread.remove(scope);
+    partial.remove(scope);
+    FirewallConfig stored = fromFile(scope);
+    if (stored != null) {
+      configs.put(scope, stored);
+    } else if (scope.level() == FirewallScope.Level.NODE && !inventory.online(scope.id())) {
+      unread.put(scope, scope.id() + " is offline");
+    } else {
+      fromApi(scope, whole);
+    }
+  }
+
+  private void fromApi(FirewallScope scope, boolean whole) {
+    try {
+      var lists = new FirewallLists(proxmox, scope, path(scope));
+      FirewallConfig config = whole ? lists.whole() : lists.effective();
+      configs.put(scope, config);
+      if (!whole
+          && (scope.vmid() != 0
+              || !config.isOn("enable", scope.level() == FirewallScope.Level.NODE))) {
+        partial.add(scope);
+      }
+    } catch (ProxmoxException refused) {
+      if (refused.concernsAllCalls()) {
+        throw refused;
+      }
+      unread.put(scope, ClusterAnswers.reason(refused));
+    } catch (IllegalArgumentException unreadable) {
+      unread.put(scope, Objects.toString(unreadable.getMessage()));
+    }
+  }
+
+  private String path(FirewallScope scope) {
+    return switch (scope.level()) {
+          case CLUSTER -> "/cluster";
+          case NODE -> "/nodes/" + scope.id();
+          case VNET -> "/cluster/sdn/vnets/" + scope.id();
+          case GUEST -> guestPath(scope.vmid());
+        }
+        + "/firewall";
+  }
+
+  private String guestPath(int vmid) {
+    ObservedGuest guest = inventory.guest(vmid);
+    if (guest == null || !inventory.online(guest.node())) {
+      throw new IllegalArgumentException(
+          guest == null ? "it no longer exists" : guest.node() + " is offline");
+    }
+    return guest.path();
+  }
+
+  /** On a node, a call takes most of a second. Returns null if only the API can tell. */
+  private @Nullable FirewallConfig fromFile(FirewallScope scope) {
+    ClusterFilesystem files = observer.files();
+    if (files == null) {
+      return null;
+    }
+    String text =
+        files.text(
+            switch (scope.level()) {
+              case CLUSTER -> "firewall/cluster.fw";
+              case NODE -> "nodes/" + scope.id() + "/host.fw";
+              case GUEST -> "firewall/" + scope.id() + ".fw";
+              case VNET -> "sdn/firewall/" + scope.id() + ".fw";
+            });
+    return text == null
+        ? FirewallConfig.EMPTY
+        : text.contains("\r") ? null : FirewallFile.parseIfRegular(text.lines().toList());
+  }
+}
