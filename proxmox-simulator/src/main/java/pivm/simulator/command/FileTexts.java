@@ -326,8 +326,10 @@ final class FileTexts {
     var out = new StringBuilder("logging {\n  debug: off\n  to_syslog: yes\n}\n\nnodelist {\n");
     for (var node : cluster.nodes()) {
       out.append("  node {\n    name: ").append(node.name()).append("\n    nodeid: ");
-      out.append(node.number()).append("\n    quorum_votes: 1\n    ring0_addr: ");
-      out.append(node.address()).append("\n  }\n");
+      out.append(node.number()).append("\n    quorum_votes: 1\n");
+      node.links()
+          .forEach((link, address) -> out.append("    ring" + link + "_addr: " + address + "\n"));
+      out.append("  }\n");
     }
     return out.append(
             "}\n\nquorum {\n  provider: corosync_votequorum\n}\n\ntotem {\n  cluster_name: ")

@@ -100,9 +100,8 @@ public final class Table {
   }
 
   private String rows(TableRequest request) {
-    var own = rules.get("table");
     var list = listPath();
-    return Refusal.fill(own != null ? own : list != null ? list : path, request.values());
+    return Refusal.fill(list != null ? list : path, request.values());
   }
 
   /** Adds the table's built-in rows, if there are any. */
@@ -151,39 +150,25 @@ public final class Table {
     return shown("row", id, row, shownDigest(request, rows));
   }
 
-  /** Adds a row, or renames an existing one if the call requests it. */
+  /** Adds a row. */
   public void create(TableRequest request) {
     needParent(request);
     var rows = request.settings().table(rows(request));
     String id = id(request);
-    var renamed = request.text("rename");
-    if (rows.containsKey(id) && !id.equals(renamed)) {
+
+    if (rows.containsKey(id)) {
       throw refusal("exists", request);
     }
     var row = new Doc();
     checkOptions(request, request.text("type"), true);
-    if (!renamed.isEmpty()) {
-      var old = rows.remove(renamed);
-      if (old == null) {
-        throw ApiError.parameter(String.valueOf(key), "'" + renamed + "' does not exist");
-      }
-      row.putAll(old);
-      String table = rows(request);
-      request.settings().copy(table + "/" + renamed, table + "/" + id);
-    }
     pairs("set").forEach((name, value) -> row.put(name, number(value)));
     row.putAll(valuesToStore(request));
     insert(request, rows, id, row);
   }
 
   private void insert(TableRequest request, Map<String, Doc> rows, String id, Doc row) {
-    boolean first = "first".equals(rules.get("order"));
-    Map<String, Doc> ordered = first ? new LinkedHashMap<>() : new TreeMap<>(rows);
+    Map<String, Doc> ordered = new TreeMap<>(rows);
     ordered.put(id, row);
-    if (first) {
-      ordered.putAll(rows);
-      ordered.put(id, row);
-    }
     request.settings().replace(rows(request), ordered);
   }
 
@@ -205,15 +190,7 @@ public final class Table {
       }
       row.remove(name);
     }
-    if ("whole".equals(rules.get("change"))) {
-      List.copyOf(row.names()).forEach(row::remove);
-    }
     row.putAll(stored);
-    String renamed = request.text("rename");
-    if (!renamed.isEmpty() && key != null && !renamed.equals(id)) {
-      rows.remove(id);
-      insert(request, rows, renamed, row.put(keyName(), renamed));
-    }
   }
 
   /** Refuses the options of other types, if the table lists the options of this one. */
@@ -242,14 +219,8 @@ public final class Table {
     if (!rows.containsKey(id) && rules.containsKey("undeleted")) {
       throw refusal("undeleted", request);
     }
-    String below = table + "/" + id;
-    if (rules.containsKey("full")
-        && !request.text("force").equals("1")
-        && request.settings().hasRows(below)) {
-      throw refusal("full", request);
-    }
     rows.remove(id);
-    request.settings().drop(below);
+    request.settings().drop(table + "/" + id);
   }
 
   /**
@@ -305,10 +276,6 @@ public final class Table {
     var packed = rules.get("packed");
     if (packed != null && row.text(packed) != null) {
       row.put(packed, unpacked(String.valueOf(row.text(packed))));
-    }
-    var address = rules.get("address");
-    if (address != null && row.text(address) != null) {
-      row.put("ipversion", String.valueOf(row.text(address)).indexOf(':') < 0 ? 4 : 6);
     }
     return row;
   }

@@ -40,11 +40,7 @@ public final class Tables {
       String rule = line.strip();
       int space = rule.indexOf(' ');
       String value = rule.substring(space + 1);
-      if (rule.startsWith("as ")) {
-        blocks.getOrDefault(value, Map.of()).forEach(rules::putIfAbsent);
-      } else {
-        rules.put(rule.substring(0, space), value);
-      }
+      rules.put(rule.substring(0, space), value);
     }
     List<Table> tables = new ArrayList<>();
     blocks.forEach((path, own) -> tables.add(new Table(path, own)));

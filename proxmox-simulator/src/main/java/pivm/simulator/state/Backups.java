@@ -40,6 +40,7 @@ public final class Backups {
             started.getEpochSecond());
     volume.savedConfig(guest.config().copyOfValues().text());
     volume.savedSystem(guest.system());
+    cluster.firewall().backUp(guest.vmid(), volume.id());
     volume.notes(guest.name());
     if (storage.isBackupServer()) {
       volume.key(storage.option("encryption-key"));

@@ -4,6 +4,7 @@ import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -16,6 +17,7 @@ public final class Node {
   private final String name;
   private final int number;
   private final String address;
+  private final Map<Integer, String> links = new TreeMap<>();
   private int cpus;
   private final Hardware hardware = new Hardware();
   private long memory;
@@ -56,6 +58,7 @@ public final class Node {
     this.name = name;
     this.number = number;
     this.address = address;
+    links.put(0, address);
     this.cpus = cpus;
     this.memory = memory;
     this.bootedMillis = bootedMillis;
@@ -79,6 +82,11 @@ public final class Node {
 
   public String address() {
     return address;
+  }
+
+  /** The addresses or host names of Corosync's links, by number. The map can be changed. */
+  public Map<Integer, String> links() {
+    return links;
   }
 
   public int cpus() {

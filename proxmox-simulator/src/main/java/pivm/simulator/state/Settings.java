@@ -33,12 +33,6 @@ public final class Settings {
     tables.keySet().removeIf(table -> isWithin(table, name));
   }
 
-  /** Returns true if the table, or any table below its path, has rows. */
-  public boolean hasRows(String name) {
-    return tables.entrySet().stream()
-        .anyMatch(table -> isWithin(table.getKey(), name) && !table.getValue().isEmpty());
-  }
-
   /** Copies a table and all tables below its path. */
   public void copy(String from, String to) {
     for (String name : List.copyOf(tables.keySet())) {

@@ -167,7 +167,7 @@ public final class ClusterApi {
                 .put("name", node.name())
                 .put("nodeid", Integer.toString(node.number()))
                 .put("quorum_votes", "1")
-                .put("ring0_addr", node.address()));
+                .putAll(links(node)));
       }
     }
     return found;
@@ -200,7 +200,7 @@ public final class ClusterApi {
               .put("name", node.name())
               .put("nodeid", Integer.toString(node.number()))
               .put("quorum_votes", "1")
-              .put("ring0_addr", node.address())
+              .putAll(links(node))
               .put("pve_addr", node.address())
               .put("pve_fp", node.fingerprint()));
     }
@@ -222,5 +222,11 @@ public final class ClusterApi {
         .put("QNetd host", "10.213.8.4:5403")
         .put("Tie-breaker", "Node with lowest node ID")
         .put("State", device == Cluster.QuorumDevice.CONNECTED ? "Connected" : "Connect failed");
+  }
+
+  private static Doc links(Node node) {
+    var links = new Doc();
+    node.links().forEach((number, address) -> links.put("ring" + number + "_addr", address));
+    return links;
   }
 }

@@ -254,7 +254,7 @@ final class VzdumpRun {
             .replace("{{vmid}}", Integer.toString(guest.vmid()))
             .replace("{{cluster}}", cluster.name())
             .replace("{{node}}", guest.node()));
-    cluster.firewall().backUp(guest.vmid(), backup.id());
+
     backup.protect(protects());
     cluster.changed();
     task.log("INFO: archive file size: " + Backups.size(guest) / Sizes.MIB + "MB");
