@@ -23,7 +23,7 @@ public final class ConnectionWords {
     nodes = all.stream().filter(one -> !one.address().isGuest()).toList();
   }
 
-  /** {@code web-1, web-2 → db-1}, {@code internet, all guests but db-2 → db-1 (net1)}. */
+  /** {@code web-1, web-2 → db-1}, {@code 10.0.0.0/8, all guests but db-2 → db-1 (net1)}. */
   public String of(ConnectionChange.End from, ConnectionChange.End to) {
     return end(from, to) + " → " + end(to, from);
   }
@@ -31,9 +31,10 @@ public final class ConnectionWords {
   /** Names one end. A single host at the other end isn't missed among its own peers. */
   public String end(ConnectionChange.End end, ConnectionChange.End other) {
     List<String> parts = new ArrayList<>();
-    if (!end.outside().isEmpty()) {
-      parts.add(outside(end));
+    if (end.hasInternet()) {
+      return end.hosts().isEmpty() ? Party.INTERNET : Party.INTERNET + " and local hosts";
     }
+    parts.add(some(Addresses.texts(end.outside())));
     List<Subject> apart = other.hosts().size() == 1 ? other.hosts() : List.of();
     parts.add(
         hosts(
@@ -49,10 +50,6 @@ public final class ConnectionWords {
             "guests"));
     parts.removeIf(String::isEmpty);
     return String.join(", ", parts) + (end.card().isEmpty() ? "" : " (" + end.card() + ")");
-  }
-
-  private static String outside(ConnectionChange.End end) {
-    return end.hasInternet() ? Party.INTERNET : some(Addresses.texts(end.outside()));
   }
 
   private static String hosts(

@@ -72,6 +72,9 @@ public final class PredictedState {
   private final Inventory before;
   private final Instant now;
 
+  /** Null if the firewall wasn't read. */
+  private final @Nullable FirewallEffects firewall;
+
   /** The guests that differ from the observed ones; empty if a guest is gone. */
   private final Map<Integer, Optional<ObservedGuest>> guests = new HashMap<>();
 
@@ -84,6 +87,7 @@ public final class PredictedState {
   public PredictedState(Inventory before, Instant now) {
     this.before = before;
     this.now = now;
+    firewall = before.firewall() == null ? null : new FirewallEffects(before.firewall());
     cluster = before.cluster();
     nodes = before.nodes();
     hosting = before.hosting();
@@ -106,14 +110,16 @@ public final class PredictedState {
     var all = new TreeMap<>(before.guests());
     guests.forEach(
         (vmid, guest) -> guest.ifPresentOrElse(one -> all.put(vmid, one), () -> all.remove(vmid)));
-    return before.with(
-        cluster,
-        nodes,
-        all,
-        storages,
-        cluster.haRules().equals(before.cluster().haRules())
-            ? hosting
-            : AvailabilityEffects.withRulesRevived(hosting, cluster, nodes.size()));
+    return before
+        .with(
+            cluster,
+            nodes,
+            all,
+            storages,
+            cluster.haRules().equals(before.cluster().haRules())
+                ? hosting
+                : AvailabilityEffects.withRulesRevived(hosting, cluster, nodes.size()))
+        .withFirewall(firewall == null ? null : firewall.state());
   }
 
   /**
@@ -122,6 +128,9 @@ public final class PredictedState {
    * @return the VMIDs of the guests that it changes
    */
   public Set<Integer> apply(Step step) {
+    if (firewall != null) {
+      firewall.apply(step.operation());
+    }
     return switch (step.operation()) {
       case Operation.Call call -> call(call, step.node());
       case Work work -> work(work);
@@ -224,6 +233,8 @@ public final class PredictedState {
                 guest.configure(ConfigDraft::replaceRoot);
               });
       case SetupHandOver setup -> filesChanged(setup.storage());
+      // See FirewallEffects.
+      case FirewallOperation _ -> Set.of();
       // The step that opens a drain stands for its parts.
       case DrainOperation _, MaintenanceOperation _ -> Set.of();
       // These act inside guests or nodes, or leave the guests as they found them.
@@ -234,7 +245,6 @@ public final class PredictedState {
           PowerOperation _,
           RehearsalOperation _,
           ReplicationRun _,
-          FirewallOperation _,
           SetupOperation _,
           SetupTakeBack _ ->
           Set.of();

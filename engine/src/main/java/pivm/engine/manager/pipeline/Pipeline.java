@@ -382,6 +382,10 @@ public final class Pipeline {
             ? new DesiredState(desired.guests(), promises.get())
             : desired;
     inventory = ConsequenceFacts.completed(context, orderedPlan.steps(), inventory);
+    if (!orderedPlan.steps().isEmpty()) {
+      inventory =
+          ConnectionFacts.completed(context, orderedPlan.steps(), inventory, promised.promises());
+    }
     ReviewRequest request = request(orderedPlan, inventory, promised, input);
     SortedMap<Integer, Preflight> preflights = preflights(request, inventory);
     request = request.withPreflights(preflights);

@@ -1,0 +1,79 @@
+package pivm.engine.rails.consequence;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.reach.ClusterNetwork;
+import pivm.engine.rails.ReviewRequest;
+
+/** Who can reach what, before and after a plan. */
+public final class ConnectionComparison implements ClusterComparison {
+  @Override
+  public boolean concerns(Step step, Inventory before) {
+    return changesPackets(step, before)
+        || changesSelection(step)
+        || step.operation() instanceof Operation.Migrate;
+  }
+
+  /** True if a step may change a rule, a network card or an address. */
+  public static boolean changesPackets(Step step, Inventory before) {
+    return switch (step.operation()) {
+      case FirewallOperation _, Operation.Create _, Operation.Clone _, Operation.Rollback _ -> true;
+      case Operation.Configure change -> keys(change).anyMatch(ConnectionComparison::isOfCard);
+      case Operation.Reboot _, Operation.Start _ -> {
+        ObservedGuest guest = before.guest(step.vmid());
+        yield guest != null
+            && guest.config() != null
+            && guest.config().pending().keySet().stream().anyMatch(ConnectionComparison::isOfCard);
+      }
+      default -> false;
+    };
+  }
+
+  /** True if a step may change which guests a promise is about. */
+  public static boolean changesSelection(Step step) {
+    return switch (step.operation()) {
+      case Operation.SetPool _, Operation.Destroy _ -> true;
+      case Operation.Configure change ->
+          keys(change).anyMatch(Set.of("tags", "name", "hostname")::contains);
+      default -> false;
+    };
+  }
+
+  private static Stream<String> keys(Operation.Configure change) {
+    return Stream.concat(change.set().keySet().stream(), change.delete().stream());
+  }
+
+  private static boolean isOfCard(String key) {
+    return key.startsWith("net") || key.startsWith("ipconfig");
+  }
+
+  @Override
+  public List<Consequence> compare(ReviewRequest request, List<Step> steps, Inventory after) {
+    FirewallState was = request.inventory().firewall();
+    FirewallState will = after.firewall();
+    if (was == null
+        || will == null
+        || (was.isOff() && will.isOff() && request.desired().promises().connections().isEmpty())) {
+      return List.of();
+    }
+    var plan =
+        new ConnectionPlan(
+            request,
+            steps,
+            new ClusterNetwork(request.inventory(), was),
+            new ClusterNetwork(after, will));
+    List<Consequence> all = new ArrayList<>(ConnectionPromiseChanges.of(plan));
+    if (!was.isOff() || !will.isOff()) {
+      all.addAll(new ConnectionLines(plan).all());
+    }
+    return all;
+  }
+}

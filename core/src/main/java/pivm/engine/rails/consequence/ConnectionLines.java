@@ -1,0 +1,183 @@
+package pivm.engine.rails.consequence;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.Services;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.reach.ClusterNetwork;
+import pivm.engine.model.reach.ConnectionChange;
+import pivm.engine.model.reach.ConnectionChanges;
+import pivm.engine.model.reach.Endpoint;
+import pivm.engine.model.reach.Host;
+import pivm.engine.model.reach.SourcePorts;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.consequence.Consequence.Approval;
+import pivm.engine.rails.consequence.Consequence.Direction;
+
+/** Lists the connections that open and close, and decides which of them need approval. */
+final class ConnectionLines {
+  private final ConnectionPlan plan;
+
+  /** The guests whose firewall the plan writes. */
+  private final Set<Integer> written;
+
+  ConnectionLines(ConnectionPlan plan) {
+    this.plan = plan;
+    written =
+        plan.steps().stream()
+            .filter(step -> step.operation() instanceof FirewallOperation)
+            .map(Step::vmid)
+            .collect(Collectors.toSet());
+  }
+
+  List<Consequence> all() {
+    List<Consequence> all = new ArrayList<>();
+    Set<Integer> changed =
+        plan.steps().stream()
+            .filter(step -> ConnectionComparison.changesPackets(step, plan.before().inventory()))
+            .map(Step::vmid)
+            .collect(Collectors.toSet());
+    var comparable = new TreeMap<>(plan.after().inventory().guests());
+    for (Host host : plan.after().hosts()) {
+      int vmid = host.subject().address().vmid();
+      String unknown = vmid != 0 && changed.contains(vmid) ? whyUnknown(host) : null;
+      if (unknown != null) {
+        comparable.remove(vmid);
+        all.add(
+            ConnectionPlan.remark(
+                host.subject(), Direction.UNKNOWN, "not compared: " + unknown, null));
+      }
+    }
+    ClusterNetwork after =
+        all.isEmpty()
+            ? plan.after()
+            : new ClusterNetwork(
+                plan.after().inventory().withGuests(comparable), plan.after().state());
+    all.addAll(unfiltered());
+    ConnectionChanges.between(plan.before(), after).forEach(change -> all.add(line(change)));
+    return all;
+  }
+
+  private @Nullable String whyUnknown(Host host) {
+    Map<FirewallScope, String> unread = plan.after().state().unread();
+    String own = unread.get(FirewallScope.guest(host.subject().address().vmid()));
+    return host.endpoints().stream().noneMatch(plan.after()::filters)
+        ? null
+        : unread.containsKey(FirewallScope.CLUSTER)
+            ? "the cluster's firewall is unknown (" + unread.get(FirewallScope.CLUSTER) + ")"
+            : own != null
+                ? "its firewall is unknown (" + own + ")"
+                : host.endpoints().getFirst().settings() == null
+                    ? "its network cards are only known afterwards"
+                    : null;
+  }
+
+  private List<Consequence> unfiltered() {
+    Approval approval = Approval.of("turn its firewall off", "turn off the firewall of {}");
+    if (plan.after().state().isOff()) {
+      return List.of(
+          ConnectionPlan.remark(
+              Subject.plain("all nodes and guests"),
+              Direction.WIDER,
+              "no longer filtered",
+              approval.about("off")));
+    }
+    List<Consequence> all = new ArrayList<>();
+    for (Host host : plan.after().hosts()) {
+      Host was = plan.before().host(host.subject().address());
+      List<String> filtered =
+          was == null
+              ? List.of()
+              : was.endpoints().stream()
+                  .filter(plan.before()::filters)
+                  .map(Endpoint::card)
+                  .toList();
+      List<String> cards =
+          host.endpoints().stream()
+              .filter(one -> filtered.contains(one.card()) && !plan.after().filters(one))
+              .map(Endpoint::card)
+              .distinct()
+              .toList();
+      if (!cards.isEmpty()) {
+        all.add(
+            ConnectionPlan.remark(
+                host.subject(),
+                Direction.WIDER,
+                "no longer filtered"
+                    + (host.subject().address().isGuest() ? " on " + String.join(", ", cards) : ""),
+                approval.about("off", host.subject().address().id(), cards)));
+      }
+    }
+    return all;
+  }
+
+  private Consequence line(ConnectionChange change) {
+    ConnectionChange.Kind kind = change.kind();
+    String verb = kind.opens() ? "open" : "close";
+    String services =
+        Services.text(change.services())
+            + (kind.v6() ? " over IPv6" : "")
+            + (kind.ports() == SourcePorts.CHOSEN ? " for certain source ports" : "");
+    String finding =
+        (kind.certain() ? verb + "s " : "may " + verb + " ")
+            + services
+            + (kind.certain()
+                ? ""
+                : hasUnknownAddress(change) ? ", depending on addresses that aren't static" : "")
+            + (change.reasons().isEmpty() ? "" : " (" + String.join("; ", change.reasons()) + ")");
+    Approval approval =
+        needsApproval(change)
+            ? Approval.of("open {}", "open {}")
+                .about(
+                    "opens",
+                    kind.v6(),
+                    kind.ports(),
+                    ConnectionPlan.facts(change.from(), change.to(), change.services()))
+            : null;
+    return plan.line(
+        change.from(),
+        change.to(),
+        change.services(),
+        !kind.certain() ? Direction.UNKNOWN : kind.opens() ? Direction.WIDER : Direction.NARROWER,
+        finding,
+        approval,
+        null);
+  }
+
+  private boolean hasUnknownAddress(ConnectionChange change) {
+    return Stream.concat(change.from().hosts().stream(), change.to().hosts().stream())
+        .flatMap(one ->
+            Stream.of(plan.before(), plan.after())
+                .flatMap(network -> Stream.ofNullable(network.host(one.address()))))
+        .flatMap(host -> host.endpoints().stream())
+        .anyMatch(one -> one.address() == null && one.v6() == change.kind().v6());
+  }
+
+  /**
+   * A guest without a firewall has always been open, and a clone only inherits its rules, so
+   * neither counts as opening something to the internet.
+   */
+  private boolean needsApproval(ConnectionChange change) {
+    ConnectionChange.End own = change.to().hosts().isEmpty() ? change.from() : change.to();
+    return change.kind().opens()
+        && (plan.request().actor() instanceof Actor.Assistant
+            || ((change.from().hasInternet() || change.to().hasInternet())
+                && own.hosts().stream().anyMatch(this::isGuarded)));
+  }
+
+  private boolean isGuarded(Subject subject) {
+    Host was = plan.before().host(subject.address());
+    return (was == null || was.endpoints().isEmpty())
+        ? written.contains(subject.address().vmid())
+        : was.endpoints().stream().anyMatch(plan.before()::filters);
+  }
+}

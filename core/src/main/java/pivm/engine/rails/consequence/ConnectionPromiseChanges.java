@@ -1,0 +1,81 @@
+package pivm.engine.rails.consequence;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.Services;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.Advice;
+import pivm.engine.model.reach.BrokenConnections;
+import pivm.engine.model.reach.ConnectionPromise;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.consequence.Consequence.Approval;
+import pivm.engine.rails.consequence.Consequence.Direction;
+
+/** Blocks what breaks a promise about connections, and asks about what may break one. */
+final class ConnectionPromiseChanges {
+  private ConnectionPromiseChanges() {}
+
+  static List<Consequence> of(ConnectionPlan plan) {
+    return plan.request().desired().promises().connections().stream()
+        .map(ConnectionPromise::parse)
+        .flatMap(promise -> of(promise, plan).stream())
+        .toList();
+  }
+
+  private static List<Consequence> of(ConnectionPromise promise, ConnectionPlan plan) {
+    String quoted = "the promise \"" + promise.text() + "\"";
+    String unknown = whyUnknown(promise, plan);
+    if (unknown != null) {
+      return List.of(
+          ConnectionPlan.remark(
+              Subject.plain("promise"),
+              Direction.UNKNOWN,
+              "\"" + promise.text() + "\" can't be checked: " + unknown,
+              Approval.of("leave a promise unchecked").about("unchecked", promise.text())));
+    }
+    return BrokenConnections.of(promise, plan.before(), plan.after()).stream()
+        .map(one -> {
+          String effect =
+              (promise.always() ? "close " : "open ")
+                  + Services.text(one.services())
+                  + ", against "
+                  + quoted;
+          return one.certain()
+              ? plan.line(
+                  one.from(),
+                  one.to(),
+                  one.services(),
+                  promise.always() ? Direction.NARROWER : Direction.WIDER,
+                  "would " + effect,
+                  null,
+                  new Consequence.Refusal(
+                      Rail.PROMISE,
+                      "break " + quoted,
+                      Advice.of("change the rules, or the promise in cluster/firewall.json")))
+              : plan.line(
+                  one.from(),
+                  one.to(),
+                  one.services(),
+                  Direction.UNKNOWN,
+                  "may " + effect,
+                  Approval.of("risk " + quoted)
+                      .about(
+                          "risk",
+                          promise.text(),
+                          ConnectionPlan.facts(one.from(), one.to(), one.services())),
+                  null);
+        })
+        .toList();
+  }
+
+  private static @Nullable String whyUnknown(ConnectionPromise promise, ConnectionPlan plan) {
+    String unread = plan.after().state().unread().get(FirewallScope.CLUSTER);
+    String empty = BrokenConnections.whyEmpty(promise, plan.after());
+    return unread != null
+        ? "the cluster's firewall is unknown (" + unread + ")"
+        : empty != null && BrokenConnections.whyEmpty(promise, plan.before()) == null
+            ? empty + " any more"
+            : null;
+  }
+}

@@ -1,0 +1,57 @@
+package pivm.engine.rails.prediction;
+
+import java.util.HashMap;
+import java.util.Map;
+import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.GuestAttachment;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.ReattachOperation;
+
+/** The effects of operations on the firewall's configuration. Not thread-safe. */
+final class FirewallEffects {
+  private final FirewallState before;
+  private final Map<FirewallScope, FirewallConfig> known = new HashMap<>();
+  private final Map<FirewallScope, String> unknown = new HashMap<>();
+
+  FirewallEffects(FirewallState before) {
+    this.before = before;
+  }
+
+  FirewallState state() {
+    return known.isEmpty() && unknown.isEmpty() ? before : before.with(known, unknown);
+  }
+
+  void apply(Operation operation) {
+    FirewallScope guest = FirewallScope.guest(operation.vmid());
+    switch (operation) {
+      case FirewallOperation change -> put(change.scope(), change.after());
+      case Operation.Destroy _ -> put(guest, FirewallConfig.EMPTY);
+      case Operation.Create create when create.restores() ->
+          unknown.put(guest, "it comes from a backup");
+      case Operation.Clone clone -> copy(FirewallScope.guest(clone.source()), guest);
+      case ReattachOperation reattach
+          when reattach.step().equals(GuestAttachment.Kind.FIREWALL_RULE.step()) -> {
+        known.remove(guest);
+        unknown.remove(guest);
+      }
+      default -> {}
+    }
+  }
+
+  private void put(FirewallScope scope, FirewallConfig config) {
+    known.put(scope, config);
+    unknown.remove(scope);
+  }
+
+  private void copy(FirewallScope source, FirewallScope clone) {
+    if (unknown.containsKey(source)
+        || (!known.containsKey(source) && before.unread().containsKey(source))) {
+      unknown.put(clone, "it comes from " + source + ", whose firewall is unknown");
+    } else {
+      put(clone, known.getOrDefault(source, before.config(source)));
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package pivm.engine.manager.pipeline;
+
+import java.util.List;
+import java.util.Objects;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.Promises;
+import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.observe.FirewallReader;
+import pivm.engine.rails.consequence.ConnectionComparison;
+
+/** Reads the firewall if a plan can change who reaches what, or break a promise about that. */
+final class ConnectionFacts {
+  private ConnectionFacts() {}
+
+  static Inventory completed(
+      PipelineContext context, List<Step> steps, Inventory inventory, Promises promises) {
+    Inventory read = inventory;
+    List<Step> changing =
+        steps.stream()
+            .filter(step -> ConnectionComparison.changesPackets(step, inventory))
+            .toList();
+    if (changing.isEmpty() && promises.connections().isEmpty()) {
+      if (steps.stream().noneMatch(step -> step.operation() instanceof Operation.Migrate)) {
+        return inventory;
+      }
+      read = FirewallReader.completed(context.proxmox(), context.observer(), read, _ -> false);
+      if (inventory.nodes().keySet().stream()
+              .map(Objects.requireNonNull(read.firewall())::usesNftables)
+              .distinct()
+              .count()
+          < 2) {
+        return read;
+      }
+    }
+    boolean writes =
+        changing.stream()
+            .anyMatch(step ->
+                step.operation() instanceof FirewallOperation write
+                    && write.scope().equals(FirewallScope.CLUSTER));
+    read =
+        writes
+            ? FirewallReader.completedEvenIfOff(
+                context.proxmox(), context.observer(), read, _ -> true)
+            : FirewallReader.completed(context.proxmox(), context.observer(), read, _ -> true);
+    return !writes && Objects.requireNonNull(read.firewall()).isOff()
+        ? read
+        : FirewallReader.whole(
+            context.proxmox(), context.observer(), read, owners(changing, inventory));
+  }
+
+  /** A change may turn on rules that don't count today, and a clone gets those of its source. */
+  private static List<FirewallScope> owners(List<Step> changing, Inventory inventory) {
+    return changing.stream()
+        .map(step ->
+            step.operation() instanceof Operation.Clone clone ? clone.source() : step.vmid())
+        .filter(vmid -> inventory.guest(vmid) != null)
+        .map(FirewallScope::guest)
+        .toList();
+  }
+}
