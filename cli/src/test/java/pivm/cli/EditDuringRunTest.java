@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.kinds.ResourceKinds;
 
 /** A person's run only settles the assistants' edits that it has read. */
@@ -17,11 +18,13 @@ class EditDuringRunTest extends CollectionsFixture {
     return InProcess.in(folder).with(environment);
   }
 
-  @Test
-  void aTimerLeavesAnEditThatWasMadeDuringAPersonsRun() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {600, 650})
+  void aTimerLeavesAnEditThatWasMadeDuringAPersonsRun(int personsEdit) throws IOException {
     guests(existing(101, "'memory': 600"));
     Path file = folder.resolve(ResourceKinds.GUESTS.path());
     String read = Files.readString(file);
+    guests(existing(101, "'memory': " + personsEdit));
     as("assistant:shell").run("guest", "set", "101", "memory=700");
     String edited = Files.readString(file);
     // The run still works with the manifest from before the edit.

@@ -24,6 +24,11 @@ public final class RedactedValue {
       Pattern.compile(
           "(?i)((?:^|\\x00)\\w*(?:(?:pass|secret|token|credential|api_?key)\\w*|_key|_pwd?)=)[^\\x00]+");
 
+  /** Matches {@code --password VALUE}, but neither the next option nor {@code --password-file}. */
+  private static final Pattern OPTION =
+      Pattern.compile(
+          "(?i)((?<!\\S)--?(?!no-)[\\w.-]{0,40}(?:(?<!by)pass|passw(?:or)?d|secret|token|api[_-]?key)\\s+)(?:\"[^\"]*\"|'[^']*'|[^-\\s\\x00][^\\s\\x00]*)");
+
   private static final Pattern LOGIN = Pattern.compile("(//[^/@\\s:]*:)[^/@\\s]+(?=@)");
 
   private RedactedValue() {}
@@ -37,7 +42,7 @@ public final class RedactedValue {
     if (key.equals("env")) {
       return ofText(VARIABLE.matcher(value).replaceAll("$1(hidden)"));
     }
-    return HANDED_ON.contains(key) ? ofText(value) : value;
+    return HANDED_ON.contains(key) ? ofText(OPTION.matcher(value).replaceAll("$1(hidden)")) : value;
   }
 
   /** Masks possible secrets in text that may contain the values of any key. */
@@ -55,6 +60,6 @@ public final class RedactedValue {
   public static boolean hasPassword(String key, String value) {
     return !of(key, value).equals(value)
         && (key.equals("env")
-            || value.matches("(?is).*(pass(?!through)|secret|token|credential|api_?key|@).*"));
+            || value.matches("(?is).*(pass(?!through)|secret|token|credential|api[_-]?key|@).*"));
   }
 }

@@ -21,6 +21,8 @@ class RedactedValueTest {
           env  | MYSQL_ROOT_PASSWORD=hunter                | MYSQL_ROOT_PASSWORD=(hidden)
           env  | CACHE=redis://:hunter@host                | CACHE=redis://:(hidden)@host
           env  | DB_PW=hunter                              | DB_PW=(hidden)
+          entrypoint | db --password hunter --port 1       | db --password (hidden) --port 1
+          entrypoint | db --password-file /a --token -v    | db --password-file /a --token -v
           net0 | virtio,bridge=vmbr0                       | virtio,bridge=vmbr0
           """)
   void whatIsHandedOnShowsNoPassword(String key, String value, String shown) {

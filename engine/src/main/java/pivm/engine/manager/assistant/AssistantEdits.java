@@ -208,20 +208,36 @@ public record AssistantEdits(Store store) {
       if (known.has(id)) {
         store.change(
             DOCUMENT,
-            all ->
-                isNewer(RecordCodec.COMMON.map(Edited.class, all).get(id), applied.guest(vmid))
-                    ? all
-                    : all.asObject().without(id));
+            all -> {
+              Edited rest =
+                  unapplied(RecordCodec.COMMON.map(Edited.class, all).get(id), applied.guest(vmid));
+              return rest == null
+                  ? all.asObject().without(id)
+                  : all.asObject().with(id, RecordCodec.COMMON.write(rest));
+            });
       }
     }
   }
 
-  private static boolean isNewer(@Nullable Edited edited, @Nullable DesiredGuest applied) {
-    if (edited == null || applied == null || edited.entry().isEmpty()) {
-      return false;
+  /** Keeps the fields that the run found with other values; they only count while they stand. */
+  private static @Nullable Edited unapplied(
+      @Nullable Edited edited, @Nullable DesiredGuest applied) {
+    if (edited == null
+        || applied == null
+        || edited.entry().isEmpty()
+        || edited.entry().equals(Hold.entry(applied))) {
+      return null;
     }
-    String entry = Hold.entry(applied);
-    return !entry.equals(edited.entry())
-        && (entry.equals(edited.original()) || edited.earlier().contains(entry));
+    Map<String, String> values = values(applied);
+    var rest = new TreeMap<>(edited.fields());
+    rest.entrySet()
+        .removeIf(field -> field.getValue().equals(values.getOrDefault(field.getKey(), "")));
+    return Hold.entry(applied).equals(edited.original())
+            || edited.earlier().contains(Hold.entry(applied))
+        ? edited
+        : rest.isEmpty()
+            ? null
+            : new Edited(
+                edited.by(), edited.entry(), rest, List.of(), edited.original(), edited.stopped());
   }
 }
