@@ -119,7 +119,11 @@ abstract class CollectionContract {
     assertThat(folder.resolve(row.manifest()))
         .content()
         .containsAnyOf(
-            row.isOnly() ? row.list() : sample.text("id", ""),
+            row.isOnly()
+                ? row.list()
+                : row.compositeId() == null
+                    ? sample.text("id", "")
+                    : row.compositeId().split(sample.text("id", "")).text("path", ""),
             row.forEveryNode(sample.text("id", "")));
     assertThat(plan(row).changes()).isEmpty();
 

@@ -281,7 +281,7 @@ public final class ResourceKinds {
             && top.members().stream()
                 .allMatch(one ->
                     one.comment()
-                        || one.name().matches("\\$schema|defaults|others")
+                        || row.family().settings().contains(one.name())
                         || row.family().lists().contains(one.name())));
   }
 

@@ -27,6 +27,13 @@ public final class TextEdit {
 
   /** Appends entries to a list. */
   public String append(JsonTree.Arr list, List<Json.Obj> entries) {
+    return append(list, entries, false);
+  }
+
+  /**
+   * @param compact true to write each entry on one line, if it fits
+   */
+  public String append(JsonTree.Arr list, List<Json.Obj> entries, boolean compact) {
     List<Item> items = items(list);
     String inner =
         items.isEmpty() || !startsLine(items.getLast().start())
@@ -34,7 +41,7 @@ public final class TextEdit {
             : indentAt(items.getLast().start());
     String shown =
         entries.stream()
-            .map(entry -> layOut(entry, 1, inner))
+            .map(entry -> layOut(entry, compact ? 0 : 1, inner))
             .collect(Collectors.joining("," + newline + inner));
     if (items.isEmpty()) {
       return into(list, shown, inner);

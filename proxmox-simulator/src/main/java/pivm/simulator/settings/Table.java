@@ -162,6 +162,7 @@ public final class Table {
     var row = new Doc();
     checkOptions(request, request.text("type"), true);
     pairs("set").forEach((name, value) -> row.put(name, number(value)));
+    takeFlag(request, rows);
     row.putAll(valuesToStore(request));
     insert(request, rows, id, row);
   }
@@ -190,6 +191,7 @@ public final class Table {
       }
       row.remove(name);
     }
+    takeFlag(request, rows);
     row.putAll(stored);
   }
 
@@ -199,13 +201,20 @@ public final class Table {
     if (listed == null) {
       return;
     }
-    var plugin = Plugin.of("", "", listed);
+    var plugin = Plugin.of(rules.getOrDefault("required-" + type, ""), "", listed);
+    String failed =
+        rules.containsKey("failed")
+            ? (create ? "add " : "update ") + rules.get("failed") + " "
+            : "";
     Map<String, String> given = new LinkedHashMap<>();
     valuesToStore(request).names().forEach(name -> given.put(name, request.text(name)));
     given.remove("type");
-    plugin.check("", given, create);
+    if (create && isPermanent(type)) {
+      throw ApiError.die(failed + "unable to create builtin type '" + type + "'");
+    }
+    plugin.check(failed, given, create);
     if (request.has("delete")) {
-      plugin.checkDeleted("", request.names("delete"), given);
+      plugin.checkDeleted(failed, request.names("delete"), given);
     }
   }
 
@@ -219,8 +228,10 @@ public final class Table {
     if (!rows.containsKey(id) && rules.containsKey("undeleted")) {
       throw refusal("undeleted", request);
     }
-    rows.remove(id);
-    request.settings().drop(table + "/" + id);
+    if (!isPermanent(id)) {
+      rows.remove(id);
+      request.settings().drop(table + "/" + id);
+    }
   }
 
   /**
@@ -336,6 +347,17 @@ public final class Table {
     if (request.has("digest") && !request.text("digest").equals(digest(rows))) {
       throw ApiError.die(
           "detected modified configuration - file changed by other user? Try again.");
+    }
+  }
+
+  private boolean isPermanent(String name) {
+    return pairs("permanent").containsKey(name);
+  }
+
+  private void takeFlag(TableRequest request, Map<String, Doc> rows) {
+    String flag = rules.get("single");
+    if (flag != null && request.wants(flag)) {
+      rows.values().forEach(row -> row.remove(flag));
     }
   }
 }

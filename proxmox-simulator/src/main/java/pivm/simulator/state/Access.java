@@ -106,14 +106,12 @@ public final class Access {
 
   /** Returns the normalised path; null if it is invalid. */
   public static @Nullable String normalize(String path) {
-    String clean = ("/" + path).replaceAll("/+", "/");
-    if (clean.length() > 1 && clean.endsWith("/")) {
-      clean = clean.substring(0, clean.length() - 1);
-    }
-    return clean.matches(
-            "/|/(access|nodes|pool|sdn|storage|vms|mapping)"
-                + "|/access/(groups|realm)|/(pool|sdn|mapping|access/groups|access/realm)/.+"
-                + "|/nodes/[^/]+|/storage/[^/]+|/vms/\\d+")
+    String clean = clean(path);
+    return clean.matches("[\\w./-]+")
+            && clean.matches(
+                "/|/access(/(groups|realm)(/[^/]+)?)?|/(nodes|storage)(/[^/]+)?|/vms(/[1-9]\\d{2,})?"
+                    + "|/pool(/[^/]+){0,3}|/mapping(/[^/]+){0,2}|/sdn/zones(/[^/]+){0,3}"
+                    + "|/sdn(/(controllers|dns|fabrics|ipams|prefix-lists|route-maps)(/[^/]+)?)?")
         ? clean
         : null;
   }
@@ -260,10 +258,10 @@ public final class Access {
   private Map<String, Boolean> fromRoles(String authId, Set<String> groupsOf, String path) {
     var granted = rolesOn(authId, groupsOf, path);
     if (path.startsWith("/vms/") || path.startsWith("/storage/")) {
-      var pool = cluster.poolOf(path);
-      if (pool != null && !granted.containsKey("NoAccess")) {
+      for (String pool : cluster.poolsOf(path)) {
         rolesOn(authId, groupsOf, "/pool/" + pool)
-            .forEach((role, propagate) -> granted.merge(role, propagate, Boolean::logicalOr));
+            .keySet()
+            .forEach(role -> granted.putIfAbsent(role, false));
       }
     }
     var privileges = new TreeMap<String, Boolean>();
@@ -332,5 +330,10 @@ public final class Access {
 
   public boolean has(String authId, String path, String privilege) {
     return permissions(authId, path).containsKey(privilege);
+  }
+
+  /** Returns a path without needless slashes. */
+  public static String clean(String path) {
+    return ("/" + path).replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
   }
 }

@@ -365,16 +365,17 @@ public final class Cluster {
     }
   }
 
-  /** Returns the pool of the guest or storage that an access control path refers to. */
-  @Nullable String poolOf(String aclPath) {
-    for (var entry : pools.entrySet()) {
-      if (aclPath.startsWith("/vms/")
-          ? entry.getValue().guests().contains(Integer.parseInt(aclPath.substring(5)))
-          : entry.getValue().storages().contains(aclPath.substring("/storage/".length()))) {
-        return entry.getKey();
-      }
-    }
-    return null;
+  /** Returns the pools that contain a guest or storage. A storage may be in several. */
+  List<String> poolsOf(String aclPath) {
+    String name = aclPath.substring(aclPath.indexOf('/', 1) + 1);
+    int vmid = aclPath.matches("/vms/\\d{1,9}") ? Integer.parseInt(name) : 0;
+    return pools().entrySet().stream()
+        .filter(pool ->
+            aclPath.startsWith("/storage/")
+                ? pool.getValue().storages().contains(name)
+                : pool.getValue().guests().contains(vmid))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   public @Nullable HaResource haOf(Guest guest) {

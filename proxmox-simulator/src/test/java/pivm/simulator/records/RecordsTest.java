@@ -51,6 +51,11 @@ class RecordsTest {
         total,
         "11-cluster",
         play(new Replay(RecordedCluster.pair(), new HashMap<>()), shared, "11-cluster"));
+    add(
+        report,
+        total,
+        "17-access",
+        play(new Replay(RecordedCluster.pair(), new HashMap<>()), shared, "17-access"));
     double share = (double) total[0] / total[1];
     report.append(
         String.format(Locale.ROOT, "total %d of %d (%.1f %%)%n", total[0], total[1], 100 * share));

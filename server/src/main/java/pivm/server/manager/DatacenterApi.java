@@ -244,7 +244,7 @@ record DatacenterApi(ClusterCache cache) {
     if (object == null && (entry == null || entry.absent())) {
       return null;
     }
-    String subject = row.subject(id);
+    String subject = row.subject(entry == null ? id : entry.id());
     ObjectState state;
     if (listing.unread().contains(row.owner(id))) {
       state = ObjectState.UNCHECKED;

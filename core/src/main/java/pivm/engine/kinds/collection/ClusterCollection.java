@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
@@ -76,6 +77,8 @@ public final class ClusterCollection {
   boolean unicode;
   private final Set<String> staysSet = new TreeSet<>();
   private boolean permanent;
+  private @Nullable CompositeId compositeId;
+  private @Nullable UnaryOperator<String> changedOn;
 
   /**
    * @param noun the name of one object: {@code backup job}
@@ -106,6 +109,27 @@ public final class ClusterCollection {
   /** Gives each object of another collection its own objects. */
   public ClusterCollection under(ClusterCollection parent) {
     scope = new ObjectScope.Under(parent);
+    return this;
+  }
+
+  /** Lets entries have several members instead of {@code id}. */
+  public ClusterCollection identifiedBy(CompositeId members) {
+    compositeId = members;
+    return this;
+  }
+
+  public @Nullable CompositeId compositeId() {
+    return compositeId;
+  }
+
+  /** See {@link CompositeId#isAlias}. */
+  public boolean isAlias(String id) {
+    return compositeId != null && compositeId.isAlias(id);
+  }
+
+  /** Derives the path of {@link #changedWith} from an object's id. */
+  public ClusterCollection changedOn(UnaryOperator<String> pathOfId) {
+    changedOn = pathOfId;
     return this;
   }
 
@@ -502,7 +526,10 @@ public final class ClusterCollection {
   }
 
   public RequiredPrivileges toChange(String id) {
-    return on(toChange, id);
+    return changedOn == null
+        ? on(toChange, id)
+        : new RequiredPrivileges(
+            List.of(changedOn.apply(id)), toChange.privileges(), toChange.what());
   }
 
   private RequiredPrivileges on(RequiredPrivileges needed, String id) {

@@ -161,7 +161,8 @@ public final class CollectionImport {
             .filter(entry -> declared.entry(row, entry.text("id", "")) == null)
             .toList();
     var edited = new CollectionText(row, text);
-    edited.add(added.stream().map(CollectionImport::declarable).toList());
+    edited.add(
+        added.stream().map(row.rules()::imported).map(CollectionImport::declarable).toList());
     if (!added.isEmpty() && declared.isEmpty()) {
       edited.reportOthers();
     }

@@ -73,12 +73,14 @@ public final class CollectionPlanner implements KindPlanner {
       DueSecrets secrets) {
     this.secrets = secrets;
     this.row = row;
-    this.declared = declared.onNodes(row, reader.inventory().nodes().keySet());
+    var aliases = new EntryAliases(row, declared, () -> guests, reader.inventory());
+    this.declared = aliases.resolved().onNodes(row, reader.inventory().nodes().keySet());
     this.guests = guests;
     this.reader = reader;
     this.users = reader.rows().stream().filter(other -> other.refersTo(row)).toList();
     this.fields =
-        new RequestedObjects(row, fields).onNodes(declared, reader.inventory().nodes().keySet());
+        new RequestedObjects(row, aliases.resolved(row, fields))
+            .onNodes(declared, reader.inventory().nodes().keySet());
     this.commit = row.family().commit();
     this.ineffective = commit.covers(row) ? commit.ineffective(row, reader) : new TreeMap<>();
     this.found =
@@ -137,7 +139,9 @@ public final class CollectionPlanner implements KindPlanner {
     }
     if (declared.others() == DesiredGuest.Others.REMOVE) {
       SortedMap<String, SortedMap<String, String>> others = undeclared(facts);
-      others.keySet().removeIf(id -> !requested().mayRemove(id));
+      others
+          .keySet()
+          .removeIf(id -> !requested().mayRemove(id) || row.rules().isSpared(id, reader));
       others.forEach((id, values) ->
           all.add(new ObjectDifference(id, ChangeAction.DESTROY, values, new TreeMap<>())));
     }
@@ -349,9 +353,10 @@ public final class CollectionPlanner implements KindPlanner {
     row.rules()
         .unmet(row.rules().isNamedByAny(guests) ? requestedGuests() : guests, then)
         .forEach(message -> obstacles.add(new Obstacle(row.asSubject(), message)));
-    if (declared.others() == DesiredGuest.Others.REPORT) {
-      undeclared(now)
-          .keySet()
+    if (declared.others() != DesiredGuest.Others.IGNORE) {
+      undeclared(now).keySet().stream()
+          .filter(id ->
+              declared.others() == DesiredGuest.Others.REPORT || row.rules().isSpared(id, reader))
           .forEach(id ->
               changes.add(
                   new Change(

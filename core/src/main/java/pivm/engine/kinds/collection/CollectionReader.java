@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.read.FieldReader;
@@ -65,7 +66,9 @@ public final class CollectionReader {
       found.error(tree.start(), "the manifest is " + tree.describe() + "; write " + form);
       return DesiredObjects.NONE;
     }
-    Map<String, JsonTree.Member> members = members(object, "$schema", "defaults", "others");
+    Map<String, JsonTree.Member> members =
+        members(object, row.family().settings().toArray(String[]::new));
+    promises(members.get(Promises.LIST));
     JsonTree.Member wanted = members.get("others");
     String others =
         new FieldReader(found, CollectionSchema.top(row.family()), "")
@@ -104,6 +107,31 @@ public final class CollectionReader {
             : DesiredGuest.Others.valueOf(others.toUpperCase(Locale.ROOT)));
   }
 
+  private void promises(JsonTree.@Nullable Member list) {
+    if (list == null) {
+      return;
+    }
+    if (!(list.value() instanceof JsonTree.Arr all)) {
+      found.error(
+          list.value().start(),
+          "promises is " + list.value().describe() + "; write a list of sentences");
+      return;
+    }
+    for (JsonTree promise : all.elements()) {
+      try {
+        if (promise instanceof JsonTree.Text text) {
+          row.family().checkPromise(text.value());
+        } else {
+          found.error(
+              promise.start(),
+              "a promise is " + promise.describe() + "; write a sentence in quotes");
+        }
+      } catch (IllegalArgumentException wrong) {
+        found.error(promise.start(), String.valueOf(wrong.getMessage()));
+      }
+    }
+  }
+
   /** Reads an object whose members are named after the family's lists. */
   private Map<String, JsonTree.Member> members(JsonTree.Obj object, String... further) {
     List<String> known = Stream.concat(Stream.of(further), row.family().lists().stream()).toList();
@@ -135,10 +163,11 @@ public final class CollectionReader {
 
   private void entries(List<JsonTree> entries, JsonTree.@Nullable Member defaults) {
     SchemaFields fields = CollectionSchema.fields(row);
-    SortedMap<String, Setting> shared = new TreeMap<>();
+    SortedMap<String, Setting> shared = new TreeMap<>(row.rules().defaults());
     if (defaults != null && defaults.value() instanceof JsonTree.Obj object) {
       Map<String, JsonTree.Member> members = check.read(object, fields, "defaults.");
-      Stream.of("id", "state")
+      members.keySet().stream()
+          .filter(name -> !row.fields().containsKey(name))
           .map(members::get)
           .filter(Objects::nonNull)
           .forEach(own ->
@@ -162,7 +191,7 @@ public final class CollectionReader {
 
   private void entry(JsonTree.Obj entry, SchemaFields fields, SortedMap<String, Setting> defaults) {
     var reader = new FieldReader(found, fields, "");
-    String written = row.isOnly() ? ObjectKind.ONLY : reader.text(entry.find("id"));
+    String written = row.isOnly() ? ObjectKind.ONLY : id(entry, reader);
     String id = written == null ? null : row.rules().normalId(written);
     found.setSubject(id == null ? Subject.plain("") : row.asSubject(id));
     Map<String, JsonTree.Member> members = check.read(entry, fields, "");
@@ -177,7 +206,7 @@ public final class CollectionReader {
       settings.values().removeIf(setting -> !(setting instanceof Setting.Secret));
     }
     if (id == null) {
-      if (!members.containsKey("id")) {
+      if (!members.containsKey("id") && row.compositeId() == null) {
         found.error(
             entry.start(),
             "id is missing; set it to "
@@ -208,6 +237,16 @@ public final class CollectionReader {
       found.error(
           entry.start(),
           "it is declared twice (first in line " + first.place().line() + "); remove one entry");
+    }
+  }
+
+  private @Nullable String id(JsonTree.Obj entry, FieldReader reader) {
+    try {
+      String joined = CollectionText.joinedId(row, entry);
+      return joined == null ? reader.text(entry.find("id")) : joined;
+    } catch (IllegalArgumentException wrong) {
+      found.error(entry.start(), String.valueOf(wrong.getMessage()));
+      return null;
     }
   }
 

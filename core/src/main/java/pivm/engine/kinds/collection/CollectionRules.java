@@ -19,6 +19,7 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.json.Json;
 
@@ -40,6 +41,21 @@ public interface CollectionRules {
    * never counts as undeclared.
    */
   default boolean isBuiltIn(String id, Json.Obj seen) {
+    return false;
+  }
+
+  /** True for an object that {@code "others": "remove"} only reports. */
+  default boolean isSpared(String id, ObjectReader reader) {
+    return false;
+  }
+
+  /** Returns the settings that an entry has unless it declares others. */
+  default Map<String, Setting> defaults() {
+    return Map.of();
+  }
+
+  /** True if Proxmox deletes an object of another kind together with this one. */
+  default boolean takesAlong(String id, ObjectKind kind, String other) {
     return false;
   }
 
@@ -86,6 +102,11 @@ public interface CollectionRules {
    * that are already declared in guest entries.
    */
   default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
+
+  /** Returns the new entry that an import writes for an object with these fields. */
+  default Json.Obj imported(Json.Obj entry) {
+    return entry;
+  }
 
   /** Returns an imported entry without what the guests that are imported with it will declare. */
   default Json.Obj besides(Json.Obj entry, List<ObservedGuest> imported) {

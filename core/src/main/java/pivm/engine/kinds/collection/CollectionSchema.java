@@ -3,6 +3,7 @@ package pivm.engine.kinds.collection;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.GuestSchema;
 import pivm.engine.model.manifest.schema.KnownKeys;
@@ -40,9 +41,18 @@ public final class CollectionSchema {
           "id",
           new FieldShape.Pattern(row.ids(), row.idsInWords()),
           false,
-          row.scope() instanceof ObjectScope.WholeCluster
-              ? "Name of the " + row.kind().noun()
-              : row.idsInWords().replaceFirst("the name", "Name"));
+          row.compositeId() != null
+              ? "In commands and tools: " + row.idsInWords()
+              : row.scope() instanceof ObjectScope.WholeCluster
+                  ? "Name of the " + row.kind().noun()
+                  : row.idsInWords().replaceFirst("the name", "Name"));
+    }
+    CompositeId composite = row.compositeId();
+    if (composite != null) {
+      composite
+          .members()
+          .forEach((name, description) ->
+              fields.plain(name, new FieldShape.Pattern(".+", "text"), false, description));
     }
     if (!row.isPermanent()) {
       fields.plain(
@@ -133,6 +143,13 @@ public final class CollectionSchema {
         choices.only(List.of("others")).toBuilder()
             .put("$schema", types("string"))
             .put("defaults", reference("fields"));
+    if (family.settings().contains(Promises.LIST)) {
+      members.put(
+          Promises.LIST,
+          types("array")
+              .with("items", types("string"))
+              .with("description", Json.of("Sentences that every plan must keep true")));
+    }
     Json.Builder defaults = Json.object();
     Json.Builder definitions = Json.object();
     for (ClusterCollection row : family.rows()) {
@@ -143,7 +160,12 @@ public final class CollectionSchema {
           row.list(),
           row.isOnly()
               ? reference(name)
-              : types("array").with("items", reference(name).with("required", names("id"))));
+              : types("array")
+                  .with(
+                      "items",
+                      row.compositeId() != null
+                          ? reference(name)
+                          : reference(name).with("required", names("id"))));
     }
     if (family.isShared()) {
       Json.Obj byList = top.with("properties", choices.without("others"));

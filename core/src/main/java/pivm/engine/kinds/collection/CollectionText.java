@@ -2,6 +2,7 @@ package pivm.engine.kinds.collection;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.text.JsonTree;
@@ -44,7 +45,10 @@ final class CollectionText {
     if (member != null && row.isOnly()) {
       text = new TextEdit(text).replace(member, entries.getFirst().without("id"));
     } else if (member != null && member.value() instanceof JsonTree.Arr list) {
-      text = new TextEdit(text).append(list, entries);
+      text =
+          new TextEdit(text)
+              .append(
+                  list, entries.stream().map(this::written).toList(), row.compositeId() != null);
     } else {
       throw new IllegalArgumentException(row.manifest() + " has no list " + row.list());
     }
@@ -126,7 +130,42 @@ final class CollectionText {
 
   private @Nullable String id(JsonTree.Obj entry) {
     JsonTree.Member id = entry.find("id");
-    String written = id == null ? null : id.value().scalar();
+    String written = id == null ? joinedId(row, entry) : id.value().scalar();
     return written == null ? null : row.rules().normalId(written);
+  }
+
+  /**
+   * Returns the id that an entry's members form; null if it is written as {@code id}.
+   *
+   * @throws IllegalArgumentException if they form none
+   */
+  static @Nullable String joinedId(ClusterCollection row, JsonTree.Obj entry) {
+    CompositeId composite = row.compositeId();
+    if (composite == null) {
+      return null;
+    }
+    var members = new TreeMap<String, String>();
+    entry.members().stream()
+        .filter(one -> composite.members().containsKey(one.name()))
+        .forEach(one ->
+            members.put(one.name(), Objects.requireNonNullElse(one.value().scalar(), "").strip()));
+    if (entry.find("id") == null) {
+      return composite.join(members);
+    }
+    if (!members.isEmpty()) {
+      throw new IllegalArgumentException(
+          "an entry has both id and " + members.firstKey() + "; remove id");
+    }
+    return null;
+  }
+
+  private Json.Obj written(Json.Obj entry) {
+    CompositeId composite = row.compositeId();
+    if (composite == null) {
+      return entry;
+    }
+    Json.Builder all = composite.split(row.rules().normalId(entry.text("id", ""))).toBuilder();
+    entry.without("id").members().forEach(all::put);
+    return all.build();
   }
 }

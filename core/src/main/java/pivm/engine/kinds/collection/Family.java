@@ -2,8 +2,11 @@ package pivm.engine.kinds.collection;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.plan.ObjectKind;
 
 /** Collections that share a manifest, such as the zones, vnets and subnets of SDN. */
@@ -15,6 +18,7 @@ public final class Family {
   private FamilyCommit commit = FamilyCommit.IMMEDIATE;
   private Check check = _ -> List.of();
   private Set<Trait> traits = Set.of();
+  private @Nullable Consumer<String> promiseParser;
 
   /** Special treatment that a family can ask for. */
   public enum Trait {
@@ -68,6 +72,29 @@ public final class Family {
   public Family with(Trait... own) {
     traits = Set.of(own);
     return this;
+  }
+
+  /**
+   * Gives the manifest a list of promises. Only called where the family is defined.
+   *
+   * @param parser throws an {@link IllegalArgumentException} that says what is wrong with one
+   */
+  public Family promising(Consumer<String> parser) {
+    promiseParser = parser;
+    return this;
+  }
+
+  void checkPromise(String sentence) {
+    if (promiseParser != null) {
+      promiseParser.accept(sentence);
+    }
+  }
+
+  /** Returns the manifest's members besides its {@link #lists}. */
+  public List<String> settings() {
+    return promiseParser == null
+        ? List.of("$schema", "defaults", "others")
+        : List.of("$schema", "defaults", "others", Promises.LIST);
   }
 
   public boolean is(Trait trait) {

@@ -45,6 +45,11 @@ public interface ObjectReader {
     return Set.of();
   }
 
+  /** The user or token that a plan is made with; empty if unknown. */
+  default String identity() {
+    return "";
+  }
+
   /** Returns all collections. */
   List<ClusterCollection> rows();
 

@@ -282,6 +282,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
             stuck.stream()
                 .noneMatch(subject ->
                     id.equals(UNDECLARED)
+                        || row.isAlias(id)
                         || subject.address().id().isEmpty()
                         || subject.address().id().equals(id)
                         || owns(subject.address().id(), id)
@@ -292,7 +293,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
         open.put(
             write.id(),
             write.action() == ChangeAction.CHANGE
-                ? asked(write.id()).within(keys)
+                ? askedUnderAnyId(write.id()).within(keys)
                 : asked(write.id()).isEmpty() ? FieldSelection.ALL : asked(write.id()));
       }
     }
@@ -311,5 +312,10 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
   /** Returns the id that requests an object together with others. */
   private String general(String id) {
     return row.rules().group(row.forEveryNode(id));
+  }
+
+  /** A planned object that wasn't requested by its own id was requested by an alias. */
+  private FieldSelection askedUnderAnyId(String id) {
+    return row.compositeId() != null && asked(id).isEmpty() ? FieldSelection.ALL : asked(id);
   }
 }

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.Family.Trait;
+import pivm.engine.kinds.datacenter.access.AccessRows;
+import pivm.engine.kinds.datacenter.access.PermissionRows;
 import pivm.engine.kinds.datacenter.acme.AcmeRows;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.kinds.datacenter.ceph.CephRows;
@@ -39,7 +41,9 @@ public final class ClusterCollections {
           NodeRows.FAMILY,
           AcmeRows.FAMILY,
           NotificationRows.FAMILY,
-          SdnRows.FAMILY);
+          SdnRows.FAMILY,
+          AccessRows.FAMILY,
+          PermissionRows.FAMILY);
 
   /** Selects all collections on the command line. No guest can have this name. */
   public static final String EVERY = "cluster/";

@@ -12,6 +12,7 @@ import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.EntryAliases;
 import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.FoundObjects;
@@ -95,6 +96,9 @@ public record ObjectAdoption(
       }
       DesiredObjects declared =
           manager.declared().of(ResourceKinds.of(row)).besides(manager.declared().elsewhere(row));
+      seen =
+          new EntryAliases(row, declared, manager.declared()::guests, reading.inventory())
+              .written(seen);
       seen.keySet().removeIf(id -> declared.isElsewhere(row, id));
       seen.keySet()
           .removeIf(id -> {

@@ -4,6 +4,7 @@ import java.util.TreeMap;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.EntryAliases;
 import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.Inventory;
@@ -23,12 +24,23 @@ public record CollectionListing(DesiredObjects declared, FoundObjects found) {
 
   public static CollectionListing read(
       ClusterManager manager, Inventory inventory, ClusterCollection row) {
-    DesiredObjects declared =
-        manager.declared().of(ResourceKinds.of(row)).onNodes(row, inventory.nodes().keySet());
+    EntryAliases aliases = aliases(manager, inventory, row);
+    DesiredObjects declared = aliases.resolved().onNodes(row, inventory.nodes().keySet());
     FoundObjects found =
         new CollectionReading(manager.connection().proxmox(), inventory).objects(row);
-    var objects = new TreeMap<>(found.objects());
+    var objects = aliases.written(found.objects());
     objects.keySet().removeIf(row.rules()::isOwn);
-    return new CollectionListing(declared, new FoundObjects(objects, found.unread()));
+    return new CollectionListing(
+        new DesiredObjects(aliases.written(declared.objects()), declared.others()),
+        new FoundObjects(objects, found.unread()));
+  }
+
+  public static EntryAliases aliases(
+      ClusterManager manager, Inventory inventory, ClusterCollection row) {
+    return new EntryAliases(
+        row,
+        manager.declared().of(ResourceKinds.of(row)),
+        () -> manager.declared().ifValid(ResourceKinds.GUESTS),
+        inventory);
   }
 }

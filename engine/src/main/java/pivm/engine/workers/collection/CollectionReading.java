@@ -2,6 +2,7 @@ package pivm.engine.workers.collection;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,6 +36,7 @@ public final class CollectionReading implements ObjectReader {
   private final Map<ClusterCollection, FoundObjects> found = new ConcurrentHashMap<>();
   private volatile Map<String, Json> observed = Map.of();
   private volatile Set<String> trusted = Set.of();
+  private volatile String identity = "";
 
   public CollectionReading(Proxmox proxmox, Inventory inventory) {
     this.proxmox = proxmox;
@@ -137,5 +139,15 @@ public final class CollectionReading implements ObjectReader {
   @Override
   public Set<String> trusted() {
     return trusted;
+  }
+
+  public CollectionReading as(@Nullable String connected) {
+    identity = Objects.requireNonNullElse(connected, "");
+    return this;
+  }
+
+  @Override
+  public String identity() {
+    return identity;
   }
 }

@@ -13,6 +13,7 @@ import pivm.engine.kinds.collection.CollectionPlanner;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.DueSecrets;
+import pivm.engine.kinds.collection.EntryAliases;
 import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.MembershipUndo;
@@ -89,6 +90,8 @@ public record CollectionsUndo(
       List<ManifestChange.SetObject> ownEdits = new ArrayList<>();
       var members = new MembershipUndo(row, naming);
       List<ObjectUndo> undos = new ArrayList<>();
+      var aliases = new EntryAliases(row, declared.apply(row), () -> entries, inventory);
+      DesiredObjects resolved = aliases.resolved();
       for (ObjectRunChanges one : own) {
         UnreadPart unread = found.unread().get(row.owner(one.id()));
         if (unread != null) {
@@ -103,14 +106,14 @@ public record CollectionsUndo(
               new DesiredObject(new Place(row.manifest(), 1, 1), one.id(), false, new TreeMap<>()));
           continue;
         }
-        var undo =
-            new ObjectUndo(
-                one, found.objects().get(one.id()), declared.apply(row), naming, members);
+        var undo = new ObjectUndo(one, found.objects().get(one.id()), resolved, naming, members);
         remains.addAll(undo.remains());
         Optional.ofNullable(undo.wanted()).ifPresent(object -> wanted.put(object.id(), object));
         undos.add(undo);
       }
       undos.forEach(undo -> Optional.ofNullable(undo.edit()).ifPresent(ownEdits::add));
+      ownEdits.replaceAll(edit ->
+          new ManifestChange.SetObject(row.word(), aliases.written(edit.id()), edit.fields()));
       memberEdits.addAll(members.edits());
       memberEdits.addAll(row.rules().reverting(wanted, found.values(row), naming));
       edits.addAll(

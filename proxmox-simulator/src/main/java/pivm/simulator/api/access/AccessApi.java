@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
 import pivm.simulator.json.Doc;
-import pivm.simulator.state.Access;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.User;
 
@@ -39,8 +38,7 @@ public final class AccessApi {
     router.get("/access/roles/{roleid}", AccessApi::role);
     router.put("/access/roles/{roleid}", AccessApi::updateRole);
     router.delete("/access/roles/{roleid}", AccessApi::deleteRole);
-    router.get("/access/acl", AccessApi::acl);
-    router.put("/access/acl", AccessApi::updateAcl);
+    AclApi.register(router);
     router.post("/access/domains/{realm}/sync", RealmSync::start);
     OpenIdApi.register(router);
     UserApi.register(router);
@@ -125,7 +123,7 @@ public final class AccessApi {
     for (String path : paths) {
       var held = new Doc();
       access.permissions(authId, path).forEach((privilege, on) -> held.put(privilege, on ? 1 : 0));
-      if (!held.isEmpty()) {
+      if (!held.isEmpty() || call.has("path")) {
         doc.put(path, held);
       }
     }
@@ -166,17 +164,17 @@ public final class AccessApi {
     return null;
   }
 
-  private static Set<String> existingRole(Call call) {
+  private static Set<String> existingRole(Call call, String failed) {
     var role = call.cluster().access().roles().get(call.need("roleid"));
     if (role == null) {
-      throw ApiError.die("role '" + call.need("roleid") + "' does not exist");
+      throw ApiError.die(failed + "role '" + call.need("roleid") + "' does not exist");
     }
     return role;
   }
 
   private static Doc role(Call call) {
     var doc = new Doc();
-    existingRole(call).forEach(privilege -> doc.put(privilege, 1));
+    existingRole(call, "").forEach(privilege -> doc.put(privilege, 1));
     return doc;
   }
 
@@ -185,7 +183,8 @@ public final class AccessApi {
     if (isBuiltIn(name)) {
       throw ApiError.die("auto-generated role '" + name + "' cannot be modified");
     }
-    var role = existingRole(call);
+    call.cluster().checkWritable("update role failed: ", "user_cfg");
+    var role = existingRole(call, "update role failed: ");
     if (!call.flag("append")) {
       role.clear();
     }
@@ -199,68 +198,12 @@ public final class AccessApi {
     if (isBuiltIn(name)) {
       throw ApiError.die("auto-generated role '" + name + "' cannot be deleted");
     }
-    existingRole(call);
+    call.cluster().checkWritable("delete role failed: ", "user_cfg");
+    existingRole(call, "delete role failed: ");
+    var access = call.cluster().access();
+    access.entries().stream().filter(one -> one.role().equals(name)).forEach(access::revoke);
     call.cluster().access().roles().remove(name);
     call.cluster().changed();
     return null;
-  }
-
-  private static List<Doc> acl(Call call) {
-    boolean audits =
-        call.cluster().access().permissions(call.authId(), "/access").containsKey("Sys.Audit");
-    List<Doc> found = new ArrayList<>();
-    for (var entry : call.cluster().access().entries()) {
-      if (audits || call.permissions().mayModifyPermissions(entry.path())) {
-        found.add(
-            new Doc()
-                .put("path", entry.path())
-                .put("type", entry.type())
-                .put("ugid", entry.who())
-                .put("roleid", entry.role())
-                .put("propagate", entry.propagate() ? 1 : 0));
-      }
-    }
-    return found;
-  }
-
-  private static @Nullable Void updateAcl(Call call) {
-    var path = Access.normalize(call.need("path"));
-    if (path == null) {
-      throw ApiError.parameter("path", "invalid ACL path '" + call.need("path") + "'");
-    }
-    if (!call.has("users") && !call.has("groups") && !call.has("tokens")) {
-      String reason = "either 'users', 'groups' or 'tokens' is required.";
-      throw ApiError.parameters(Map.of("users", reason, "groups", reason, "tokens", reason));
-    }
-    call.cluster().checkWritable("ACL update failed: ", "user_cfg");
-    for (String role : Call.list(call.need("roles"))) {
-      if (!call.cluster().access().roles().containsKey(role)) {
-        throw ApiError.die("ACL update failed: role '" + role + "' does not exist");
-      }
-      Call.list(call.get("users")).forEach(authId -> change(call, path, "user", authId, role));
-      Call.list(call.get("groups")).forEach(authId -> change(call, path, "group", authId, role));
-      Call.list(call.get("tokens")).forEach(authId -> change(call, path, "token", authId, role));
-    }
-    call.cluster().changed();
-    return null;
-  }
-
-  private static void change(Call call, String path, String type, String authId, String role) {
-    var access = call.cluster().access();
-    boolean known =
-        switch (type) {
-          case "user" -> access.users().containsKey(authId);
-          case "group" -> access.groups().containsKey(authId);
-          default -> TokenApi.exists(access, authId);
-        };
-    if (!known) {
-      throw ApiError.die("ACL update failed: " + type + " '" + authId + "' does not exist");
-    }
-    var entry = new Access.Entry(path, type, authId, role, !"0".equals(call.get("propagate")));
-    if (call.flag("delete")) {
-      access.revoke(entry);
-    } else {
-      access.grant(entry);
-    }
   }
 }

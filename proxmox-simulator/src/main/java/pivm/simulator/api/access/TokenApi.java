@@ -69,7 +69,7 @@ final class TokenApi {
             call.cluster().random().uuid(),
             !"0".equals(call.get("privsep")),
             call.number("expire", 0),
-            call.get("comment"));
+            UserApi.stored(call.get("comment")));
     user.tokens().put(id, token);
     call.cluster().changed();
     var info = new Doc();
@@ -84,13 +84,22 @@ final class TokenApi {
   private static Doc update(Call call) {
     var old = existing(call);
     User user = UserApi.existing(call);
+    call.cluster().checkWritable("updating token info failed: ", "user_cfg");
+    var deleted = Call.list(call.get("delete"));
+    for (String name : deleted) {
+      if (!name.equals("comment")) {
+        throw ApiError.parameter("delete", "unknown option '" + name + "'");
+      }
+    }
     boolean fresh = call.flag("regenerate");
     var token =
         new Token(
             fresh ? call.cluster().random().uuid() : old.secret(),
             call.has("privsep") ? call.flag("privsep") : old.separated(),
             call.number("expire", old.expire()),
-            call.get("comment", old.comment() == null ? "" : old.comment()));
+            deleted.isEmpty()
+                ? UserApi.stored(call.get("comment", old.comment() == null ? "" : old.comment()))
+                : null);
     user.tokens().put(call.need("tokenid"), token);
     call.cluster().changed();
     var doc = shown(token);
@@ -103,6 +112,7 @@ final class TokenApi {
   private static @Nullable Void delete(Call call) {
     existing(call);
     var user = UserApi.existing(call);
+    call.cluster().checkWritable("deleting token failed: ", "user_cfg");
     user.tokens().remove(call.need("tokenid"));
     call.cluster().access().forget("token", user.id() + "!" + call.need("tokenid"));
     call.cluster().changed();

@@ -47,12 +47,22 @@ final class UserApi {
     List<Doc> found = new ArrayList<>();
     boolean all = call.permissions().mayAny("/access/groups", "User.Modify", "Sys.Audit");
     for (var user : call.cluster().access().users().values()) {
-      if (!all && !user.id().equals(call.authId())) {
+      boolean visible =
+          all
+              || user.id().equals(call.authId())
+              || user.groups().stream()
+                  .anyMatch(group ->
+                      call.permissions()
+                          .mayAny("/access/groups/" + group, "User.Modify", "Sys.Audit"));
+      if (!visible || (call.has("enabled") && call.flag("enabled") != user.isEnabled())) {
         continue;
       }
       var doc = shown(user).put("userid", user.id());
       if (user.realm().equals("pam") || user.realm().equals("pve")) {
         doc.put("realm-type", user.realm());
+      } else {
+        var realm = call.cluster().settings().rows("/access/domains").get(user.realm());
+        doc.putIfPresent("realm-type", realm == null ? null : realm.text("type"));
       }
       if (!user.factors().isEmpty()) {
         doc.put("keys", "x");
@@ -92,6 +102,7 @@ final class UserApi {
     if (call.cluster().access().users().containsKey(id)) {
       throw ApiError.die("create user failed: user '" + id + "' already exists");
     }
+    checkGroups(call, "create user failed: ");
     settings(call, call.cluster().access().addUser(id));
     return null;
   }
@@ -99,6 +110,7 @@ final class UserApi {
   private static @Nullable Void update(Call call) {
     var user = existing(call);
     call.cluster().checkWritable("update user failed: ", "user_cfg");
+    checkGroups(call, "update user failed: ");
     if (call.has("groups") && !call.flag("append")) {
       user.groups().clear();
     }
@@ -110,7 +122,7 @@ final class UserApi {
     for (String name : SETTINGS) {
       var value = call.get(name);
       if (value != null) {
-        user.settings().put(name, value);
+        user.settings().compute(name, (_, _) -> stored(value));
       }
     }
     user.enabled(!"0".equals(call.get("enable", user.isEnabled() ? "1" : "0")));
@@ -127,6 +139,9 @@ final class UserApi {
     call.cluster().checkWritable("delete user failed: ", "user_cfg");
     call.cluster().access().users().remove(user.id());
     call.cluster().access().forget("user", user.id());
+    if (user.id().equals("root@pam")) {
+      call.cluster().access().addUser(user.id());
+    }
     call.cluster().changed();
     return null;
   }
@@ -149,6 +164,13 @@ final class UserApi {
                     .put("groupid", name)
                     .putIfPresent("comment", comment)
                     .put("users", String.join(",", members(call, name)))));
+    found.removeIf(group ->
+        !call.permissions()
+            .mayAny(
+                "/access/groups/" + group.text("groupid"),
+                "User.Modify",
+                "Sys.Audit",
+                "Group.Allocate"));
     return found;
   }
 
@@ -158,19 +180,19 @@ final class UserApi {
       throw ApiError.die("create group failed: group '" + name + "' already exists");
     }
     call.cluster().checkWritable("create group failed: ", "user_cfg");
-    call.cluster().access().groups().put(name, call.get("comment"));
+    call.cluster().access().groups().put(name, stored(call.get("comment")));
     call.cluster().changed();
     return null;
   }
 
-  private static void checkGroup(Call call) {
+  private static void checkGroup(Call call, String failed) {
     if (!call.cluster().access().groups().containsKey(call.need("groupid"))) {
-      throw ApiError.die("group '" + call.need("groupid") + "' does not exist");
+      throw ApiError.die(failed + "group '" + call.need("groupid") + "' does not exist");
     }
   }
 
   private static Doc group(Call call) {
-    checkGroup(call);
+    checkGroup(call, "");
     String name = call.need("groupid");
     return new Doc()
         .putIfPresent("comment", call.cluster().access().groups().get(name))
@@ -178,21 +200,36 @@ final class UserApi {
   }
 
   private static @Nullable Void updateGroup(Call call) {
-    checkGroup(call);
+    call.cluster().checkWritable("update group failed: ", "user_cfg");
+    checkGroup(call, "update group failed: ");
     if (call.has("comment")) {
-      call.cluster().access().groups().put(call.need("groupid"), call.get("comment"));
+      call.cluster().access().groups().put(call.need("groupid"), stored(call.get("comment")));
       call.cluster().changed();
     }
     return null;
   }
 
   private static @Nullable Void deleteGroup(Call call) {
-    checkGroup(call);
+    call.cluster().checkWritable("delete group failed: ", "user_cfg");
+    checkGroup(call, "delete group failed: ");
     String name = call.need("groupid");
     call.cluster().access().groups().remove(name);
     call.cluster().access().forget("group", name);
     call.cluster().access().users().values().forEach(u -> u.groups().remove(name));
     call.cluster().changed();
     return null;
+  }
+
+  private static void checkGroups(Call call, String failed) {
+    for (String group : Call.list(call.get("groups"))) {
+      if (!call.cluster().access().groups().containsKey(group)) {
+        throw ApiError.die(failed + "no such group '" + group + "'");
+      }
+    }
+  }
+
+  /** Returns a text as it comes back from user.cfg. */
+  static @Nullable String stored(@Nullable String text) {
+    return text == null || text.isBlank() || text.equals("0") ? null : text.strip();
   }
 }

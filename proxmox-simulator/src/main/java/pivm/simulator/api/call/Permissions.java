@@ -142,10 +142,7 @@ public final class Permissions {
   }
 
   private void permModify(List<?> rule, Map<String, Object> parameters) {
-    var path = Access.normalize(fill(String.valueOf(rule.get(1)), parameters));
-    if (path == null) {
-      return;
-    }
+    var path = Access.clean(fill(String.valueOf(rule.get(1)), parameters));
     if (!mayModifyPermissions(path)) {
       throw ApiError.denied(path + ", Permissions.Modify");
     }
@@ -156,7 +153,7 @@ public final class Permissions {
     var also = new TreeMap<>(Map.of("/storage", "Datastore.Allocate"));
     also.put("/vms", "VM.Allocate");
     also.put("/pool", "Pool.Allocate");
-    also.put("/sdn", "SDN.Allocate");
+
     return may(path, "Permissions.Modify")
         || also.entrySet().stream()
             .anyMatch(e -> path.startsWith(e.getKey() + "/") && may(path, e.getValue()));

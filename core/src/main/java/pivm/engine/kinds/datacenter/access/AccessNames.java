@@ -1,0 +1,50 @@
+package pivm.engine.kinds.datacenter.access;
+
+import pivm.engine.kinds.collection.ObjectReader;
+
+/**
+ * The names of users, tokens, groups and realms (pve-access-control, {@code PVE/Auth/Plugin.pm}).
+ */
+public final class AccessNames {
+  /** Begins the comment of the user that {@code pivm setup} creates. */
+  public static final String SETUP_COMMENT = "made by pivm setup";
+
+  static final String ROOT = "root@pam";
+  static final String NAME = "[A-Za-z0-9._-]+";
+  static final String REALM = "[A-Za-z][A-Za-z0-9._-]+";
+  static final String USER = "[^\\x00-\\x20:/]+@" + REALM;
+  static final String TOKEN = USER + "!" + REALM;
+
+  /** The member with which the shapes mark an object of PIVM or of a directory. */
+  static final String PROVIDED = "provided";
+
+  private AccessNames() {}
+
+  /** A user's name may contain both {@code @} and {@code !}. */
+  static boolean isToken(String id) {
+    return id.lastIndexOf('!') > id.lastIndexOf('@');
+  }
+
+  /** Returns a token's user; any other id as it is. */
+  public static String user(String id) {
+    return isToken(id) ? id.substring(0, id.lastIndexOf('!')) : id;
+  }
+
+  static String realm(String user) {
+    return user.substring(user.lastIndexOf('@') + 1);
+  }
+
+  static boolean isBuiltInRealm(String realm) {
+    return realm.equals("pam") || realm.equals("pve");
+  }
+
+  /** True if a sync or an OpenID login of the realm would give a group this name. */
+  static boolean isSyncedGroup(String group, String realm) {
+    return !isBuiltInRealm(realm) && group.endsWith("-" + realm);
+  }
+
+  /** True for the user or token that PIVM is connected as, and for that token's user. */
+  static boolean isConnected(String id, ObjectReader reader) {
+    return id.equals(reader.identity()) || id.equals(user(reader.identity()));
+  }
+}

@@ -1,0 +1,42 @@
+package pivm.engine.kinds.datacenter.access;
+
+import java.util.List;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.UndoRemainder;
+
+/** A run discards a new token's secret, so that only {@code pivm token issue} ever sees one. */
+final class TokenRules extends HolderRules {
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    if (change.removes()) {
+      review.risk("delete {}", "its secret");
+    } else {
+      require(AccessRows.USERS, AccessNames.user(change.id()), facts, review);
+    }
+    super.review(change, facts, review);
+  }
+
+  @Override
+  public List<String> warnings(ObjectDifference change, ObjectFacts then) {
+    return change.action() == ChangeAction.CREATE
+        ? List.of("to get its secret afterwards, " + issue(change.id()))
+        : List.of();
+  }
+
+  @Override
+  public List<UndoRemainder> lasting(ObjectRunChanges done) {
+    return done.removed()
+        ? done.lost(
+            "its secret, and any permissions that Proxmox deleted with it, aren't restored",
+            issue(done.id()))
+        : List.of();
+  }
+
+  private static String issue(String id) {
+    return "run: pivm token issue '" + id.replace("'", "'\\''") + "'";
+  }
+}

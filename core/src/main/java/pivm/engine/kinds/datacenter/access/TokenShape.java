@@ -1,0 +1,44 @@
+package pivm.engine.kinds.datacenter.access;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.collection.ObjectShape;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
+
+/** Tokens are read from the list of users, because their own list requires User.Modify. */
+final class TokenShape extends ObjectShape {
+  @Override
+  public SortedMap<String, Json.Obj> list(String path, ObjectReader reader) {
+    var tokens = new TreeMap<String, Json.Obj>();
+    UserShape.users(reader)
+        .forEach((id, user) -> {
+          for (Json.Obj token : user.get("tokens").objects()) {
+            tokens.put(
+                id + "!" + token.text("tokenid", ""),
+                Expiry.read(token)
+                    .without("tokenid")
+                    .with(AccessNames.PROVIDED, user.get(AccessNames.PROVIDED)));
+          }
+        });
+    return tokens;
+  }
+
+  @Override
+  public ApiCall call(ApiCall.Method method, String path, String key) {
+    return new ApiCall(
+        method,
+        path + "/" + AccessNames.user(key) + "/token/" + key.substring(key.lastIndexOf('!') + 1),
+        new TreeMap<>());
+  }
+
+  @Override
+  public List<ApiCall> calls(ClusterCollection row, ObjectDifference change, ObjectFacts facts) {
+    return super.calls(row, Expiry.written(change), facts);
+  }
+}

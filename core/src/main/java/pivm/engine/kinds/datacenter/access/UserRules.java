@@ -1,0 +1,142 @@
+package pivm.engine.kinds.datacenter.access;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.json.Json;
+
+/** Protects root@pam, and leaves to a directory what its sync or login rewrites. */
+final class UserRules extends HolderRules {
+  private static final String GROUPS = "groups";
+
+  private static boolean isSynced(String id) {
+    return !AccessNames.isBuiltInRealm(AccessNames.realm(id));
+  }
+
+  private static List<String> groups(String id, @Nullable String all, boolean synced) {
+    return CollectionField.words(all).stream()
+        .filter(group -> AccessNames.isSyncedGroup(group, AccessNames.realm(id)) == synced)
+        .toList();
+  }
+
+  @Override
+  public boolean isBuiltIn(String id, Json.Obj seen) {
+    return super.isBuiltIn(id, seen)
+        || id.equals(AccessNames.ROOT)
+        || (isSynced(id) && groups(id, seen.text(GROUPS), false).isEmpty());
+  }
+
+  @Override
+  public boolean isSpared(String id, ObjectReader reader) {
+    return super.isSpared(id, reader) || isSynced(id);
+  }
+
+  @Override
+  public List<String> faults(DesiredObject entry) {
+    if (entry.absent() && entry.id().equals(AccessNames.ROOT)) {
+      return List.of(
+          "it can't be removed: Proxmox would only delete its tokens and second factors");
+    }
+    return entry.settings().containsKey("password") && !entry.id().endsWith("@pve")
+        ? List.of("only the realm pve stores passwords; leave password out")
+        : List.of();
+  }
+
+  @Override
+  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
+    values.remove("enable", "1");
+    values.compute(GROUPS, (_, all) -> String.join(",", groups(id, all, false)));
+    values.remove(GROUPS, "");
+  }
+
+  /** Even no groups are declared, so that joining one by hand shows as drift. */
+  @Override
+  public Json.Obj imported(Json.Obj entry) {
+    Json.Obj own = isSynced(entry.text("id", "")) ? entry.only(List.of("id", GROUPS)) : entry;
+    return own.has(GROUPS) ? own : own.with(GROUPS, Json.array(List.of()));
+  }
+
+  /** Proxmox replaces all of a user's groups, so those from its directory have to be sent too. */
+  @Override
+  public SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    var all = new TreeMap<>(declared);
+    all.replaceAll((id, entry) -> {
+      SortedSet<String> groups = CollectionField.words(entry.value(GROUPS));
+      Map<String, String> seen = facts.objects().get(id);
+      return seen != null
+              && entry.settings().containsKey(GROUPS)
+              && groups.addAll(groups(id, seen.get(GROUPS), true))
+          ? entry.with(GROUPS, Setting.of(CollectionField.set(groups)))
+          : entry;
+    });
+    return all;
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    if (change.removes()) {
+      review.risk("delete {}", "its password and second factors");
+    } else if (change.action() == ChangeAction.CREATE && isSynced(change.id())) {
+      require(AccessRows.REALMS, AccessNames.realm(change.id()), facts, review);
+    }
+    super.review(change, facts, review);
+  }
+
+  @Override
+  public List<RequiredPrivileges> privileges(ObjectDifference change) {
+    return change.action() == ChangeAction.CHANGE
+        ? List.of()
+        : List.of(
+            RequiredPrivileges.on(
+                "/access/realm/" + AccessNames.realm(change.id()),
+                "add and remove users",
+                "Realm.AllocateUser"));
+  }
+
+  @Override
+  public List<String> warnings(ObjectDifference change, ObjectFacts then) {
+    String id = change.id();
+    if (change.removes()) {
+      return List.of(
+          "an undo can't restore its password, second factors and tokens; to disable it instead, declare \"enable\": false");
+    }
+    if (change.action() == ChangeAction.CREATE
+        && id.endsWith("@pve")
+        && !change.written().containsKey("password")) {
+      return List.of(
+          "it can't log in until it gets a password under Datacenter > Permissions > Users");
+    }
+    return groups(id, change.after().get(GROUPS), true).stream()
+        .filter(group -> !CollectionField.words(change.before().get(GROUPS)).contains(group))
+        .map(group ->
+            "group "
+                + group
+                + " belongs to its directory: a sync may take it out again, but PIVM never does")
+        .toList();
+  }
+
+  @Override
+  public List<UndoRemainder> lasting(ObjectRunChanges done) {
+    return done.removed()
+        ? done.lost(
+            "its password, its second factors, and any tokens and permissions that Proxmox deleted with it aren't restored",
+            "set them up again under Datacenter > Permissions")
+        : List.of();
+  }
+}
