@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.WorkDescription;
 import pivm.engine.model.plan.Step;
 
 /**
@@ -34,6 +35,7 @@ final class StepSchedule {
   private final int perNode;
   private final int total;
   private int running;
+  private int loaded;
 
   /**
    * @param steps the steps, in an order in which each follows its dependencies; dependencies
@@ -77,7 +79,7 @@ final class StepSchedule {
    * @param wanted selects the steps to consider
    */
   @Nullable Step next(Predicate<Step> wanted) {
-    if (running >= total) {
+    if (loaded >= total) {
       return null;
     }
     for (Step step : ready.values()) {
@@ -94,12 +96,17 @@ final class StepSchedule {
         && lanes(step).stream().allMatch(lane -> busyLanes.getOrDefault(lane, 0) < room(lane));
   }
 
+  private static int load(Step step) {
+    return step.has(WorkDescription.Trait.MOSTLY_WAITS) ? 0 : 1;
+  }
+
   private void start(Step step) {
     waiting.remove(place(step));
     ready.remove(place(step));
     running++;
+    loaded += load(step);
     lanes(step).forEach(lane -> busyLanes.merge(lane, 1, Integer::sum));
-    busyNodes.merge(step.node(), 1, Integer::sum);
+    busyNodes.merge(step.node(), load(step), Integer::sum);
   }
 
   /**
@@ -131,9 +138,10 @@ final class StepSchedule {
    */
   List<Step> ended(Step step, boolean success) {
     running--;
+    loaded -= load(step);
     stages.computeIfPresent(step.stage(), (_, count) -> count == 1 ? null : count - 1);
     lanes(step).forEach(lane -> busyLanes.merge(lane, -1, Integer::sum));
-    busyNodes.merge(step.node(), -1, Integer::sum);
+    busyNodes.merge(step.node(), -load(step), Integer::sum);
     SortedMap<Integer, Step> lost = new TreeMap<>();
     release(step.id(), success, lost);
     return List.copyOf(lost.values());

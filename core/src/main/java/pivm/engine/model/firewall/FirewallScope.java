@@ -1,6 +1,7 @@
 package pivm.engine.model.firewall;
 
 import java.util.Locale;
+import pivm.proxmox.GuestType;
 
 /**
  * The owner of a firewall configuration. Proxmox keeps one file for each.
@@ -41,5 +42,26 @@ public record FirewallScope(Level level, String id) {
     return level == Level.CLUSTER
         ? "the cluster"
         : level.name().toLowerCase(Locale.ROOT) + " " + id;
+  }
+
+  /** Returns the firewall's path in the API. The type and node only count for a guest. */
+  public String path(GuestType type, String node) {
+    return switch (level) {
+          case CLUSTER -> "/cluster";
+          case NODE -> "/nodes/" + id;
+          case GUEST -> type.path(node, vmid());
+          case VNET -> "/cluster/sdn/vnets/" + id;
+        }
+        + "/firewall";
+  }
+
+  /** Returns the file's path in the cluster file system. */
+  public String file() {
+    return switch (level) {
+      case CLUSTER -> "firewall/cluster.fw";
+      case NODE -> "nodes/" + id + "/host.fw";
+      case GUEST -> "firewall/" + id + ".fw";
+      case VNET -> "sdn/firewall/" + id + ".fw";
+    };
   }
 }

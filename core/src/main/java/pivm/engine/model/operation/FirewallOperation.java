@@ -5,22 +5,37 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallDraft;
+import pivm.engine.model.firewall.FirewallEdit;
 import pivm.engine.model.firewall.FirewallFile;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.command.NodeCommand;
 
 /**
  * Takes the firewall of one owner from one configuration to another. A plan can have several for
  * the same owner, if other owners have to change in between.
  *
  * @param type only counts for a guest
- * @param from the lines of a {@link FirewallFile}, like {@code to}
+ * @param from the lines of a {@link FirewallFile}
+ * @param edits the calls, in their safe order
+ * @param fresh true for a guest that hasn't started yet: whatever firewall it has is replaced
+ * @param awaited true if later steps rely on the nodes having put the change into effect
+ * @param guests the guests whose connections it may close
  */
 public record FirewallOperation(
-    FirewallScope scope, GuestType type, List<String> from, List<String> to, WayBack wayBack)
+    FirewallScope scope,
+    GuestType type,
+    List<String> from,
+    List<FirewallEdit> edits,
+    boolean fresh,
+    WayBack wayBack,
+    @Fingerprint.Omitted boolean awaited,
+    @Fingerprint.Omitted List<Integer> guests)
     implements Work {
   public static final ObjectKind KIND =
       new ObjectKind("firewall", "firewall", "firewall", ObjectKind.CreationVerb.CREATED, false);
@@ -37,22 +52,25 @@ public record FirewallOperation(
     TRIAL_MINUTE,
     /** A timer on each node restores the file. */
     TIMER,
-    NONE
+    NONE;
+
+    /** Returns the plan's note; empty if there is nothing to say. */
+    public String promise() {
+      return switch (this) {
+        case NOT_NEEDED -> "";
+        case TRIAL_MINUTE ->
+            "unless new connections to the nodes work, the firewall turns itself off again after a minute";
+        case TIMER -> "unless new connections to the nodes work, a timer on each node reverts it";
+        case NONE ->
+            "if new connections to the nodes fail, PIVM tries to revert it; without root on a node, no timer does";
+      };
+    }
   }
 
   public FirewallOperation {
     from = List.copyOf(from);
-    to = List.copyOf(to);
-  }
-
-  public static FirewallOperation of(
-      FirewallScope scope,
-      GuestType type,
-      FirewallConfig before,
-      FirewallConfig after,
-      WayBack wayBack) {
-    return new FirewallOperation(
-        scope, type, FirewallFile.lines(before), FirewallFile.lines(after), wayBack);
+    edits = List.copyOf(edits);
+    guests = List.copyOf(guests);
   }
 
   public FirewallConfig before() {
@@ -60,7 +78,7 @@ public record FirewallOperation(
   }
 
   public FirewallConfig after() {
-    return FirewallFile.parse(to);
+    return FirewallDraft.after(before(), edits);
   }
 
   @Override
@@ -98,7 +116,7 @@ public record FirewallOperation(
         guest ? "firewall changed" : "changed",
         List.of(),
         null,
-        Set.of());
+        guest ? Set.of(WorkDescription.Trait.MOSTLY_WAITS) : Set.of());
   }
 
   @Override
@@ -129,6 +147,8 @@ public record FirewallOperation(
 
   @Override
   public List<String> commands(String node) {
-    return List.of();
+    return edits.stream()
+        .map(edit -> NodeCommand.of(edit.call(scope.path(type, node))).printable())
+        .toList();
   }
 }

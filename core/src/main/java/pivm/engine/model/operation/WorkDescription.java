@@ -45,6 +45,8 @@ public record WorkDescription(
     UNPROTECTED,
     /** The work only tests something, so its failure doesn't stop the rest of the run. */
     ONLY_TESTS,
+    /** The work puts no load on its node, so only its lanes limit how much runs beside it. */
+    MOSTLY_WAITS,
     /**
      * The work continues what an earlier step has begun, whose approval covers it. It runs however
      * many steps have failed.

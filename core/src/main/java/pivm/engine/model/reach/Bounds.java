@@ -13,7 +13,7 @@ public record Bounds<T>(T certain, T possible) {
     return new Bounds<>(value, value);
   }
 
-  Bounds<T> with(Bounds<T> other, BinaryOperator<T> combine) {
+  public Bounds<T> with(Bounds<T> other, BinaryOperator<T> combine) {
     return new Bounds<>(
         combine.apply(certain, other.certain), combine.apply(possible, other.possible));
   }

@@ -102,20 +102,30 @@ public final class ClusterNetwork {
     if (unread != null && (card == null || card.firewall())) {
       return List.of(Chain.unknown("the cluster's firewall is unknown: " + unread));
     }
-    NodeChains node =
-        nodes.computeIfAbsent(
-            endpoint.node(),
-            name -> {
-              Host host = Host.of(name, state.nodes().get(name));
-              return new NodeChains(
-                  state,
-                  host,
-                  lists.computeIfAbsent(
-                      NodeChains.subnet(state, host), subnet -> new RuleLists(state, subnet)));
-            });
+    NodeChains node = node(endpoint.node());
     return endpoint.vmid() == 0
         ? List.of(node.of(inbound ? FirewallRule.Type.IN : FirewallRule.Type.OUT, inbound))
         : new GuestChains(node, endpoint, inbound).all();
+  }
+
+  private NodeChains node(String name) {
+    return nodes.computeIfAbsent(
+        name,
+        _ -> {
+          Host host = Host.of(name, state.nodes().get(name));
+          return new NodeChains(
+              state,
+              host,
+              lists.computeIfAbsent(
+                  NodeChains.subnet(state, host), subnet -> new RuleLists(state, subnet)));
+        });
+  }
+
+  /** Returns the chains for what a node routes, with the destination as the own address. */
+  public List<Chain> forwarding(String node) {
+    return state.isOff() || !state.usesNftables(node)
+        ? List.of()
+        : List.of(node(node).of(FirewallRule.Type.FORWARD, true));
   }
 
   /** True unless one of the switches that an endpoint's rules depend on is known to be off. */

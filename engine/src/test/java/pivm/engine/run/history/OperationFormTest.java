@@ -21,8 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
 import pivm.engine.kinds.datacenter.sdn.SdnCommit;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
-import pivm.engine.model.firewall.FirewallConfig;
-import pivm.engine.model.firewall.FirewallFile;
+import pivm.engine.model.firewall.FirewallEdit;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.HighAvailability;
@@ -193,12 +192,15 @@ class OperationFormTest {
             List.of("zfs:vm-1-disk-0"),
             ReattachOperation.RenewReplica.Means.NEW_JOB),
         new ReplicationRun(GuestType.LXC, 1, List.of("1-0")),
-        FirewallOperation.of(
+        new FirewallOperation(
             FirewallScope.guest(1),
             GuestType.QEMU,
-            FirewallConfig.EMPTY,
-            FirewallFile.parse(List.of("[RULES]", "IN DROP")),
-            FirewallOperation.WayBack.NONE),
+            List.of("[RULES]", "IN DROP", "IN ACCEPT"),
+            List.of(new FirewallEdit(FirewallEdit.Action.MOVE_RULE, "", "", 0, 1, true)),
+            true,
+            FirewallOperation.WayBack.NONE,
+            true,
+            List.of(1)),
         new ObjectOperation(
             PoolRows.POOLS.kind(),
             "a/b",

@@ -1,16 +1,16 @@
 package pivm.engine.kinds.firewall.order;
 
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
 import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallDraft;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.operation.FirewallOperation;
-import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.GuestType;
 
@@ -33,45 +33,32 @@ public record FirewallSteps(List<Step> steps, Map<FirewallScope, List<String>> n
   public record Target(
       FirewallScope scope, FirewallConfig config, GuestType type, String node, boolean fresh) {}
 
-  /**
-   * @param inventory its firewall must have been read
-   */
+  /** Variant for a connection without a root shell. */
   public static FirewallSteps plan(Inventory inventory, List<Target> targets) {
-    FirewallState state = Objects.requireNonNull(inventory.firewall());
-    List<Step> steps = new ArrayList<>();
-    for (Target one : targets) {
-      FirewallScope scope = one.scope();
-      if (one.fresh() || !state.config(scope).equals(one.config())) {
-        var work =
-            FirewallOperation.of(
-                scope,
-                one.type(),
-                state.config(scope),
-                one.config(),
-                scope.vmid() == 0
-                    ? FirewallOperation.WayBack.NONE
-                    : FirewallOperation.WayBack.NOT_NEEDED);
-        var step =
-            new Step(
-                id(scope),
-                new TreeSet<>(),
-                work,
-                one.node(),
-                ChangeEffect.LIVE,
-                0,
-                new TreeSet<>());
-        steps.add(step.onGuest() ? step : step.inTransaction("firewall"));
-      }
-    }
-    return new FirewallSteps(steps, Map.of());
+    return plan(inventory, targets, false);
   }
 
-  private static String id(FirewallScope scope) {
-    return switch (scope.level()) {
-      case CLUSTER -> "firewall/cluster";
-      case NODE -> "firewall/node/" + scope.id();
-      case GUEST -> scope.id() + "/firewall-rules";
-      case VNET -> "firewall/vnet/" + scope.id();
-    };
+  /**
+   * @param inventory its firewall must have been read
+   * @param root true if PIVM has a root shell on the nodes
+   */
+  public static FirewallSteps plan(Inventory inventory, List<Target> targets, boolean root) {
+    FirewallState state = Objects.requireNonNull(inventory.firewall());
+    var changing = new HashMap<FirewallScope, Target>();
+    var configs = new LinkedHashMap<FirewallScope, FirewallConfig>();
+    var fresh = new LinkedHashSet<FirewallScope>();
+    for (Target one : targets) {
+      if (one.fresh() || !one.config().equals(state.config(one.scope()))) {
+        changing.put(one.scope(), one);
+        configs.put(one.scope(), FirewallDraft.rewritten(one.config()));
+      }
+      if (one.fresh()) {
+        fresh.add(one.scope());
+      }
+    }
+    return changing.isEmpty()
+        ? new FirewallSteps(List.of(), Map.of())
+        : new StepWriter(inventory, changing, root)
+            .write(MoveBatch.of(SafeOrder.of(inventory, configs, fresh)));
   }
 }
