@@ -21,6 +21,7 @@ import pivm.engine.manager.pipeline.PreflightSource;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.FileSystemGrowth;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
@@ -63,6 +64,8 @@ import pivm.engine.secret.SecretSource;
 import pivm.engine.store.Store;
 import pivm.engine.store.UrgentStore;
 import pivm.engine.workers.filesystem.FileSystemWorker;
+import pivm.engine.workers.firewall.ClusterProbes;
+import pivm.engine.workers.firewall.FirewallWorker;
 import pivm.engine.workers.firstboot.DueSetups;
 import pivm.engine.workers.firstboot.SetupWorker;
 import pivm.engine.workers.health.HealthWorker;
@@ -185,6 +188,16 @@ final class ClusterParts {
                 : new NodeMaintenance.OwnNode(
                     node.node(),
                     UpdateParts.continuation(workspace, List.of("node", "reboot", node.node())))));
+    workers.put(
+        FirewallOperation.KIND,
+        new FirewallWorker(
+            shell,
+            new ClusterProbes(
+                networks.reach(),
+                () -> connection.sharesNetwork(workspace),
+                shell,
+                declared::guests,
+                new GuestRoles(null, machine)::runsPivm)));
     workers.putAll(collections.workers());
     workers.put(
         SdnCommit.KIND,

@@ -38,6 +38,35 @@ final class FirewallLists {
     return Map.copyOf(digests);
   }
 
+  /** Reads one list. Those of IP sets and groups only have their names and comments. */
+  FirewallConfig only(String list) {
+    FirewallConfig none = FirewallConfig.EMPTY;
+    String name = list.substring(list.indexOf('/') + 1);
+    return switch (list) {
+      case "options" -> options();
+      case "rules" -> none.withRules(rules(list));
+      case "aliases" -> none.withAliases(aliases());
+      case "ipset" ->
+          none.withIpsets(
+              named(
+                  list,
+                  "name",
+                  _ -> true,
+                  (_, comment) -> new FirewallConfig.IpSet(comment, List.of())));
+      case "groups" ->
+          none.withGroups(
+              named(
+                  list,
+                  "group",
+                  _ -> true,
+                  (_, comment) -> new FirewallConfig.Group(comment, List.of())));
+      default ->
+          list.startsWith("ipset/")
+              ? none.withIpsets(Map.of(name, ipset(list, "")))
+              : none.withGroups(Map.of(name, new FirewallConfig.Group("", rules(list))));
+    };
+  }
+
   FirewallConfig whole() {
     return rest(options(), true);
   }

@@ -20,6 +20,7 @@ import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.files.ClusterFilesystem;
@@ -78,6 +79,12 @@ public final class FirewallReader {
   public static Read config(Proxmox proxmox, FirewallScope scope, String apiPath) {
     var lists = new FirewallLists(proxmox, scope, apiPath);
     return new Read(lists.whole(), lists.digests());
+  }
+
+  /** Variant of {@link #config} for one of the lists that have a digest. */
+  public static Read list(Proxmox proxmox, FirewallScope scope, String apiPath, String list) {
+    var lists = new FirewallLists(proxmox, scope, apiPath);
+    return new Read(lists.only(list), lists.digests());
   }
 
   /**
@@ -226,22 +233,15 @@ public final class FirewallReader {
   }
 
   private String path(FirewallScope scope) {
-    return switch (scope.level()) {
-          case CLUSTER -> "/cluster";
-          case NODE -> "/nodes/" + scope.id();
-          case VNET -> "/cluster/sdn/vnets/" + scope.id();
-          case GUEST -> guestPath(scope.vmid());
-        }
-        + "/firewall";
-  }
-
-  private String guestPath(int vmid) {
-    ObservedGuest guest = inventory.guest(vmid);
+    if (scope.vmid() == 0) {
+      return scope.path(GuestType.LXC, "");
+    }
+    ObservedGuest guest = inventory.guest(scope.vmid());
     if (guest == null || !inventory.online(guest.node())) {
       throw new IllegalArgumentException(
           guest == null ? "it no longer exists" : guest.node() + " is offline");
     }
-    return guest.path();
+    return scope.path(guest.type(), guest.node());
   }
 
   /** On a node, a call takes most of a second. Returns null if only the API can tell. */
@@ -250,14 +250,7 @@ public final class FirewallReader {
     if (files == null) {
       return null;
     }
-    String text =
-        files.text(
-            switch (scope.level()) {
-              case CLUSTER -> "firewall/cluster.fw";
-              case NODE -> "nodes/" + scope.id() + "/host.fw";
-              case GUEST -> "firewall/" + scope.id() + ".fw";
-              case VNET -> "sdn/firewall/" + scope.id() + ".fw";
-            });
+    String text = files.text(scope.file());
     return text == null
         ? FirewallConfig.EMPTY
         : text.contains("\r") ? null : FirewallFile.parseIfRegular(text.lines().toList());

@@ -51,6 +51,7 @@ final class NodeScripts {
                 terminal);
         case "pivm-host" -> host(cluster, node, verb, terminal);
         case "pivm-network" -> network(cluster, node, verb, terminal);
+        case "pivm-firewall" -> firewall(cluster, verb, terminal);
         case "pivm-try-upgrade" -> upgrade(cluster, verb, terminal);
         case "pivm-bridge" -> bridge(cluster, node, verb, terminal);
         case "pivm-snippet" -> snippet(cluster, node, verb, terminal);
@@ -163,6 +164,16 @@ final class NodeScripts {
     }
     terminal.out(back.status(cluster.time()));
     return 0;
+  }
+
+  private static int firewall(Cluster cluster, List<String> words, Terminal terminal) {
+    try {
+      terminal.out(cluster.firewall().back().run(cluster.time(), words));
+      return 0;
+    } catch (ApiError refused) {
+      terminal.err(refused.text() + "\n");
+      return 1;
+    }
   }
 
   private static int host(Cluster cluster, Node node, List<String> words, Terminal terminal) {

@@ -9,6 +9,11 @@ public final class FirewallFiles {
   public static final String CLUSTER = "firewall/cluster.fw";
   private final Map<String, String> files = new TreeMap<>();
   private final Map<String, String> backups = new HashMap<>();
+  private final FirewallRollbackTimer back = new FirewallRollbackTimer(this);
+
+  public FirewallRollbackTimer back() {
+    return back;
+  }
 
   public static String node(String node) {
     return "nodes/" + node + "/host.fw";

@@ -1,11 +1,6 @@
 package pivm.engine.kinds.network;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,55 +23,7 @@ public final class NetworkRollback {
    */
   public static final int MOST_WITH_HA = 40;
 
-  private static final String FOLDER = "/var/lib/pivm/network-back";
-
   private NetworkRollback() {}
-
-  /** The text of the script. */
-  public static String script() {
-    try (InputStream in = NetworkRollback.class.getResourceAsStream("back.sh")) {
-      if (in == null) {
-        throw new IllegalStateException("the rollback script is missing from the package");
-      }
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
-  }
-
-  /**
-   * The command that installs the script (from standard input), saves the interfaces and starts the
-   * timer.
-   */
-  public static List<String> arm(int seconds, String id) {
-    return List.of(
-        "sh", "-c", installing(""), "pivm-network", "arm", Integer.toString(seconds), id);
-  }
-
-  static String installing(String root) {
-    String folder = root + FOLDER;
-    return "umask 077; mkdir -p "
-        + folder
-        + " && cat >"
-        + folder
-        + "/back.sh.part && mv -f "
-        + folder
-        + "/back.sh.part "
-        + folder
-        + "/back.sh && exec sh "
-        + folder
-        + "/back.sh \"$@\"";
-  }
-
-  /**
-   * Returns the command that runs any subcommand other than {@code arm}. The command reads the
-   * script from standard input.
-   */
-  public static List<String> command(String... words) {
-    var command = new java.util.ArrayList<>(List.of("sh", "-s", "--"));
-    command.addAll(List.of(words));
-    return List.copyOf(command);
-  }
 
   /** The state of the automatic rollback. */
   public enum State {

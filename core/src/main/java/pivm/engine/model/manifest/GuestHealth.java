@@ -1,6 +1,8 @@
 package pivm.engine.model.manifest;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,5 +38,18 @@ public record GuestHealth(
       return "'" + command + "' succeeds in it";
     }
     return agent ? "its guest agent answers" : "the guest is running";
+  }
+
+  /** Returns the TCP ports that it connects to. */
+  public List<Integer> ports() {
+    return Stream.concat(
+            Stream.ofNullable(tcp),
+            Stream.ofNullable(http)
+                .map(page ->
+                    page.startsWith("/")
+                        ? 80
+                        : Integer.parseInt(page.substring(1, page.indexOf('/')))))
+        .distinct()
+        .toList();
   }
 }

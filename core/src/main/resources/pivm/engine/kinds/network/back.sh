@@ -4,6 +4,7 @@
 # removes itself when it is done. It needs a shell and systemd; nothing of PIVM has to run.
 #
 #   arm SECONDS ID   saves the file and starts the time
+#   extend SECONDS ID  starts the time again
 #   check ID         whether everything is in place
 #   run              what systemd calls: at boot, and when the time is over
 #   now              goes back at once
@@ -16,17 +17,19 @@
 # Who is first to rename "armed" decides: "confirmed" keeps the change, "reverting" takes it back.
 set -u
 umask 077
+what=network
+retry=20
 root=${PIVM_ROOT-}
 uptime=${PIVM_UPTIME:-/proc/uptime}
-dir=$root/var/lib/pivm/network-back
+dir=$root/var/lib/pivm/$what-back
 net=$root/etc/network
 units=$root/etc/systemd/system
-stamps=$root/run/pivm-network-back
-unit=pivm-network-back
+stamps=$root/run/pivm-$what-back
+unit=pivm-$what-back
 
 say() {
   echo "$*"
-  logger -t pivm-network-back -- "$*" 2>/dev/null || true
+  logger -t "$unit" -- "$*" 2>/dev/null || true
 }
 
 fail() {
@@ -51,20 +54,42 @@ write() {
   cat >"$1.part" && sync "$1.part" && mv -f "$1.part" "$1"
 }
 
-write_units() {
-  write "$units/$unit.service" <<END
-[Unit]
-Description=Take a network change back unless it is confirmed
+ordering() {
+  cat <<END
 DefaultDependencies=no
-RequiresMountsFor=/var/lib/pivm/network-back /etc/network
+RequiresMountsFor=/var/lib/pivm/$what-back /etc/network
 After=local-fs.target pvenetcommit.service
 Before=network-pre.target ifupdown2-pre.service networking.service shutdown.target
 Conflicts=shutdown.target
-ConditionPathExists=/var/lib/pivm/network-back/back.sh
+END
+}
+
+is_waiting() {
+  [ -e "$dir/armed" ] || [ -e "$dir/reverting" ]
+}
+
+save() {
+  copy "$net/interfaces" "$dir/saved" || give_up "$net/interfaces can't be saved"
+}
+
+is_saved() {
+  cmp -s "$dir/saved" "$net/interfaces"
+}
+
+keep() {
+  cp -p saved previous.part && mv -f previous.part previous
+}
+
+write_units() {
+  write "$units/$unit.service" <<END
+[Unit]
+Description=Take a $what change back unless it is confirmed
+$(ordering)
+ConditionPathExists=/var/lib/pivm/$what-back/back.sh
 
 [Service]
 Type=oneshot
-ExecStart=/bin/sh /var/lib/pivm/network-back/back.sh run
+ExecStart=/bin/sh /var/lib/pivm/$what-back/back.sh run
 TimeoutStartSec=180
 Restart=on-failure
 RestartSec=5
@@ -74,11 +99,11 @@ WantedBy=multi-user.target
 END
   write "$units/$unit.timer" <<END
 [Unit]
-Description=Time to confirm a network change
+Description=Time to confirm a $what change
 
 [Timer]
 OnActiveSec=${1}s
-OnUnitInactiveSec=20s
+OnUnitInactiveSec=${retry}s
 AccuracySec=500ms
 
 [Install]
@@ -99,26 +124,35 @@ arm() {
   seconds=$1
   id=$2
   mkdir -p "$dir" "$stamps" "$units" || fail "$dir can't be made"
-  if [ -e "$dir/armed" ] || [ -e "$dir/reverting" ]; then
-    fail "another network change waits here to be confirmed"
+  if is_waiting; then
+    fail "another $what change waits here to be confirmed"
   fi
   rm -f "$dir/confirmed" "$dir/reverted" "$dir/touched" "$dir/failed"
-  copy "$net/interfaces" "$dir/saved" || give_up "$net/interfaces can't be saved"
+  save "$@"
   write_units "$seconds" || give_up "the units can't be written to $units"
   systemctl daemon-reload || give_up "systemd does not read its units"
   systemctl --quiet enable "$unit.service" "$unit.timer" || give_up "the units can't be enabled"
   rm -f "$stamps"/*
-  echo "$(($(ticks) + seconds * 100 - 50))" | write "$stamps/$id" || give_up "no place in $stamps"
+  start_time "$seconds" "$id" || give_up "no place in $stamps"
   # The timer runs before anything is armed, so nothing is ever armed without it.
   systemctl restart "$unit.timer" || give_up "the timer does not start"
   echo "$id" | write "$dir/armed" || give_up "no place in $dir"
   sync "$dir"
-  (check "$id") || give_up "the network is left alone"
+  (check "$id") || give_up "the $what is left alone"
+}
+
+start_time() {
+  echo "$(($(ticks) + $1 * 100 - 50))" | write "$stamps/$2"
+}
+
+extend() {
+  [ "$(cat "$dir/armed" 2>/dev/null)" = "$2" ] || fail "$(outcome)"
+  start_time "$1" "$2"
 }
 
 check() {
   [ "$(cat "$dir/armed" 2>/dev/null)" = "$1" ] || fail "the way back is not armed"
-  cmp -s "$dir/saved" "$net/interfaces" || fail "the saved file is not the one in use"
+  is_saved || fail "the saved file is not the one in use"
   [ -s "$dir/back.sh" ] || fail "$dir/back.sh is not there"
   [ -e "$stamps/$1" ] || fail "the time is not kept"
   for one in "$unit.service" "$unit.timer"; do
@@ -174,11 +208,11 @@ reload() {
 }
 
 confirm() {
-  cd "$dir" 2>/dev/null || fail "no network change waits to be confirmed"
+  cd "$dir" 2>/dev/null || fail "no $what change waits to be confirmed"
   [ "$(cat armed 2>/dev/null)" = "$1" ] || fail "$(outcome)"
   mv armed confirmed 2>/dev/null || fail "$(outcome)"
-  cp -p saved previous.part && mv -f previous.part previous
-  say "the network change was confirmed"
+  keep
+  say "the $what change was confirmed"
   clean
 }
 
@@ -206,13 +240,13 @@ unstage() {
 
 outcome() {
   if [ -e "$dir/reverted" ] || [ -e "$dir/reverting" ]; then
-    echo "the time is over: the network configuration was put back"
+    echo "the time is over: the $what configuration was put back"
   elif [ -e "$dir/confirmed" ]; then
-    echo "the network change was confirmed already"
+    echo "the $what change was confirmed already"
   elif [ -e "$dir/armed" ]; then
-    echo "another network change waits to be confirmed"
+    echo "another $what change waits to be confirmed"
   else
-    echo "no network change waits to be confirmed"
+    echo "no $what change waits to be confirmed"
   fi
 }
 
@@ -245,8 +279,10 @@ status() {
   echo "state=none"
 }
 
+# A variant's own functions go here.
+
 case ${1-} in
-  arm | check | confirm | earlier | restage | unstage | status) verb=$1 && shift && "$verb" "$@" ;;
+  arm | extend | check | confirm | earlier | restage | unstage | status) verb=$1 && shift && "$verb" "$@" ;;
   run | now) run "$1" ;;
-  *) fail "use arm, check, run, now, confirm, earlier, restage, unstage or status" ;;
+  *) fail "use arm, extend, check, run, now, confirm, earlier, restage, unstage or status" ;;
 esac

@@ -179,18 +179,18 @@ final class NodeInNamespace implements AutoCloseable {
 
   /** Runs the script like PIVM, with its text on standard input. */
   Result back(String... words) throws IOException, InterruptedException {
-    return run(node, Map.of(), NetworkRollback.script(), shell(words));
+    return run(node, Map.of(), RollbackScript.NETWORK.text(), shell(words));
   }
 
   Result back(Map<String, String> variables, String... words)
       throws IOException, InterruptedException {
-    return run(node, variables, NetworkRollback.script(), shell(words));
+    return run(node, variables, RollbackScript.NETWORK.text(), shell(words));
   }
 
   private String[] shell(String... words) {
     List<String> command = new ArrayList<>();
     if (words[0].equals("arm")) {
-      command.addAll(List.of("sh", "-c", NetworkRollback.installing(root.toString()), "sh"));
+      command.addAll(List.of("sh", "-c", RollbackScript.NETWORK.installing(root.toString()), "sh"));
     } else {
       command.addAll(List.of("sh", "-s", "--"));
     }

@@ -231,6 +231,14 @@ public record ClusterConnection(
     return node != null ? node.nodes() : simulated != null ? simulated.shell() : NodeShell.none();
   }
 
+  /** False if the nodes' addresses mean nothing here: behind a tunnel, or with a simulator. */
+  public boolean sharesNetwork(Workspace workspace) {
+    return node != null
+        ? node.folder() == null
+        : ConfiguredEndpoints.named(workspace.settings()).stream()
+            .noneMatch(ConfiguredEndpoints::isTunnel);
+  }
+
   public GuestUnlocker unlocker() {
     return node != null
         ? node.unlocker()

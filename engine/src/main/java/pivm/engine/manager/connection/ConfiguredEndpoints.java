@@ -153,7 +153,7 @@ public final class ConfiguredEndpoints {
   }
 
   /** The nodes' own addresses can't be used through a tunnel or in a simulation. */
-  private static boolean isTunnel(Endpoint endpoint) {
+  static boolean isTunnel(Endpoint endpoint) {
     try {
       return InetAddress.getByName(endpoint.address().getHost()).isLoopbackAddress();
     } catch (UnknownHostException unknown) {

@@ -1,6 +1,8 @@
 package pivm.engine.run.work;
 
+import java.util.List;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.run.progress.CallSettlement;
 
 /**
  * The result of work.
@@ -31,5 +33,15 @@ public record WorkEnd(StepStatus status, String message) {
   /** The work may have had an effect; the next run tries to find out whether it did. */
   public static WorkEnd unsettled(String message) {
     return new WorkEnd(StepStatus.UNSETTLED, message);
+  }
+
+  /** Converts the end of work that finished what an interrupted step had left. */
+  public CallSettlement asSettlement(List<String> log) {
+    return switch (status) {
+      case DONE -> new CallSettlement.Done(message, log);
+      case UNSETTLED -> new CallSettlement.OutOfReach(message);
+      case REFUSED -> new CallSettlement.NotDone(message);
+      default -> new CallSettlement.Failed(message, message, log);
+    };
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.network.NetworkRollback;
 import pivm.engine.kinds.network.NodeNetwork;
+import pivm.engine.kinds.network.RollbackScript;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.JsonText;
 
@@ -21,7 +22,14 @@ public final class NodeRollback {
 
   private final NodeShell shell;
 
+  private final RollbackScript script;
+
   public NodeRollback(NodeShell shell) {
+    this(shell, RollbackScript.NETWORK);
+  }
+
+  public NodeRollback(NodeShell shell, RollbackScript script) {
+    this.script = script;
     this.shell = shell;
   }
 
@@ -33,14 +41,14 @@ public final class NodeRollback {
   }
 
   /**
-   * Saves the interfaces and starts the timer.
+   * Saves the interfaces, or a firewall's file below {@code /etc/pve}, and starts the timer.
    *
    * @throws CommandFailedException if the rollback could not be armed; in that case, nothing is
    *     left behind on the node
    */
-  public NetworkRollback.Status arm(String node, int seconds, String id)
+  public NetworkRollback.Status arm(String node, int seconds, String id, String... file)
       throws CommandFailedException, InterruptedException {
-    return NetworkRollback.status(run(node, NetworkRollback.arm(seconds, id), SHORT));
+    return NetworkRollback.status(run(node, script.arm(seconds, id, file), SHORT));
   }
 
   /**
@@ -48,7 +56,7 @@ public final class NodeRollback {
    */
   public NetworkRollback.Status status(String node)
       throws CommandFailedException, InterruptedException {
-    return NetworkRollback.status(run(node, NetworkRollback.command("status"), SHORT));
+    return NetworkRollback.status(run(node, script.command("status"), SHORT));
   }
 
   /**
@@ -57,7 +65,7 @@ public final class NodeRollback {
    * @throws CommandFailedException if it was already reverted, or another change is waiting
    */
   public void confirm(String node, String id) throws CommandFailedException, InterruptedException {
-    run(node, NetworkRollback.command("confirm", id), SHORT);
+    run(node, script.command("confirm", id), SHORT);
   }
 
   /**
@@ -66,7 +74,7 @@ public final class NodeRollback {
    * @throws CommandFailedException if that fails
    */
   public void back(String node) throws CommandFailedException, InterruptedException {
-    run(node, NetworkRollback.command("now"), RELOAD);
+    run(node, script.command("now"), RELOAD);
   }
 
   /**
@@ -76,7 +84,7 @@ public final class NodeRollback {
    *     earlier interfaces are already active
    */
   NodeNetwork earlier(String node) throws CommandFailedException, InterruptedException {
-    String listed = run(node, NetworkRollback.command("earlier"), SHORT);
+    String listed = run(node, script.command("earlier"), SHORT);
     try {
       return NodeNetwork.of(JsonText.read(listed), null);
     } catch (JsonText.Malformed unreadable) {
@@ -91,7 +99,7 @@ public final class NodeRollback {
    * @throws CommandFailedException if no earlier interfaces are stored, or changes are pending
    */
   void restage(String node) throws CommandFailedException, InterruptedException {
-    run(node, NetworkRollback.command("restage"), SHORT);
+    run(node, script.command("restage"), SHORT);
   }
 
   /**
@@ -100,14 +108,23 @@ public final class NodeRollback {
    * @throws CommandFailedException if that fails
    */
   void unstage(String node) throws CommandFailedException, InterruptedException {
-    run(node, NetworkRollback.command("unstage"), SHORT);
+    run(node, script.command("unstage"), SHORT);
+  }
+
+  /**
+   * Starts the time again.
+   *
+   * @throws CommandFailedException if it is already over
+   */
+  public void extend(String node, int seconds, String id)
+      throws CommandFailedException, InterruptedException {
+    run(node, script.command("extend", Integer.toString(seconds), id), SHORT);
   }
 
   private String run(String node, List<String> command, Duration limit)
       throws CommandFailedException, InterruptedException {
     try {
-      NodeShell.Result result =
-          shell.run(node, new NodeShell.Task(command, NetworkRollback.script(), limit));
+      NodeShell.Result result = shell.run(node, new NodeShell.Task(command, script.text(), limit));
       if (!result.ok()) {
         String output = result.errors().isBlank() ? result.output() : result.errors();
         throw new CommandFailedException(output.strip().replace("\n", "; "), null);

@@ -32,11 +32,6 @@ public record SdnWorker(
     WorkEnd end =
         new SdnTransaction(this, (CommitOperation) cutOff.work(), context, cutOff.marks())
             .finish(WorkEnd.refused("the run was interrupted"));
-    return switch (end.status()) {
-      case DONE -> new CallSettlement.Done(end.message(), context.logged());
-      case UNSETTLED -> new CallSettlement.OutOfReach(end.message());
-      case REFUSED -> new CallSettlement.NotDone(end.message());
-      default -> new CallSettlement.Failed(end.message(), end.message(), context.logged());
-    };
+    return end.asSettlement(context.logged());
   }
 }

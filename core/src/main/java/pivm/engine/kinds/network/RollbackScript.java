@@ -1,0 +1,69 @@
+package pivm.engine.kinds.network;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** The variants of the script behind {@link NetworkRollback}, by what they restore. */
+public enum RollbackScript {
+  NETWORK,
+  FIREWALL;
+
+  private String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  public String text() {
+    String common = read("back.sh");
+    return this == NETWORK
+        ? common
+        : common
+            .replace("\nwhat=network\n", "\nwhat=" + word() + "\n")
+            .replace("# A variant's own functions go here.\n", read("back-" + word() + ".sh"));
+  }
+
+  private static String read(String name) {
+    try (InputStream in = RollbackScript.class.getResourceAsStream(name)) {
+      if (in == null) {
+        throw new IllegalStateException("the rollback script is missing from the package");
+      }
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  /**
+   * The command that installs the script (from standard input), saves the file and starts the
+   * timer.
+   */
+  public List<String> arm(int seconds, String id, String... more) {
+    return Stream.concat(
+            Stream.of(
+                "sh", "-c", installing(""), "pivm-" + word(), "arm", Integer.toString(seconds), id),
+            Stream.of(more))
+        .toList();
+  }
+
+  String installing(String root) {
+    return "umask 077; mkdir -p DIR && cat >DIR/back.sh.part && mv -f DIR/back.sh.part DIR/back.sh && exec sh DIR/back.sh \"$@\""
+        .replace("DIR", root + "/var/lib/pivm/" + word() + "-back");
+  }
+
+  /**
+   * Returns the command that runs any subcommand other than {@code arm}. The command reads the
+   * script from standard input.
+   */
+  public List<String> command(String... words) {
+    return Stream.concat(
+            this == NETWORK
+                ? Stream.of("sh", "-s", "--")
+                : Stream.of("sh", "-c", "exec sh -s -- \"$@\"", "pivm-" + word()),
+            Stream.of(words))
+        .toList();
+  }
+}

@@ -1,0 +1,110 @@
+package pivm.engine.workers.firewall;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.network.NetworkRollback;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.run.work.WorkContext;
+import pivm.engine.workers.network.NodeRollback;
+import pivm.proxmox.json.Json;
+
+/**
+ * The timers that restore a firewall's file, one on each node. The nodes share a mark, so the first
+ * one that confirms or reverts decides for all.
+ */
+final class NodeTimers {
+  private static final String ARMED = "timer ";
+  private static final int SECONDS = NetworkRollback.MOST_WITH_HA;
+  private static final Duration RENEWAL = Duration.ofSeconds(10);
+
+  private final NodeRollback back;
+  private final WorkContext context;
+  private final List<String> nodes = new ArrayList<>();
+  private String id = "";
+  private Instant renewed = Instant.EPOCH;
+
+  /**
+   * @param marks those of an interrupted step
+   */
+  NodeTimers(NodeRollback back, WorkContext context, List<String> marks) {
+    this.back = back;
+    this.context = context;
+    marks.stream()
+        .filter(mark -> mark.startsWith(ARMED))
+        .map(mark -> mark.split(" "))
+        .forEach(words -> {
+          id = words[1];
+          nodes.add(words[2]);
+        });
+  }
+
+  /** Begins with the node that PIVM talks to, since that one stays within reach. */
+  void arm(FirewallScope scope) throws EditSender.Stopped, InterruptedException {
+    id = Long.toString(context.now().toEpochMilli());
+    renewed = context.now();
+    for (Json.Obj member :
+        ClusterProbes.members(context).stream()
+            .sorted(Comparator.comparing(row -> !row.flag("local")))
+            .toList()) {
+      String node = member.text("name", "");
+      context.mark(ARMED + id + " " + node);
+      try {
+        back.arm(node, SECONDS, id, scope.file());
+        nodes.add(node);
+      } catch (NodeRollback.CommandFailedException failed) {
+        throw new EditSender.Stopped(
+            "the timer that would revert it can't be started on "
+                + node
+                + ": "
+                + failed.getMessage());
+      }
+      renewIfDue();
+    }
+  }
+
+  void renewIfDue() throws EditSender.Stopped, InterruptedException {
+    if (context.now().isAfter(renewed.plus(RENEWAL))) {
+      renewed = context.now();
+      for (String node : nodes) {
+        try {
+          back.extend(node, SECONDS, id);
+        } catch (NodeRollback.CommandFailedException failed) {
+          throw new EditSender.Stopped(
+              "the timer on " + node + " can't be extended: " + failed.getMessage());
+        }
+      }
+    }
+  }
+
+  /** Returns why the change doesn't stay; null if it does, or if there are no timers. */
+  @Nullable String confirm() throws InterruptedException {
+    for (String node : nodes) {
+      try {
+        back.confirm(node, id);
+      } catch (NodeRollback.CommandFailedException failed) {
+        if (node.equals(nodes.getFirst())) {
+          return failed.getMessage();
+        }
+        context.log("the timer on " + node + " will end without effect: " + failed.getMessage());
+      }
+    }
+    return null;
+  }
+
+  /** Makes the first node restore the file. The other timers then end without effect. */
+  boolean revert() throws InterruptedException {
+    try {
+      if (!nodes.isEmpty() && id.equals(back.status(nodes.getFirst()).id())) {
+        back.back(nodes.getFirst());
+      }
+      return true;
+    } catch (NodeRollback.CommandFailedException failed) {
+      context.log(String.valueOf(failed.getMessage()));
+      return false;
+    }
+  }
+}
