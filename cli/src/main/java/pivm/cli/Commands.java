@@ -19,6 +19,7 @@ import pivm.cli.install.ConfigCommand;
 import pivm.cli.install.DoctorCommand;
 import pivm.cli.install.NotifyCommand;
 import pivm.cli.install.SetupCommand;
+import pivm.cli.install.TokenIssueCommand;
 import pivm.cli.install.UninstallCommand;
 import pivm.cli.install.VersionCommand;
 import pivm.cli.manifests.ManifestCommands;
@@ -44,7 +45,9 @@ final class Commands {
         new CommandCatalogue.Section(
             "Guests", () -> withActions(GuestCommands.entries(followed), false)),
         new CommandCatalogue.Section("Updates", () -> withActions(UpdateCommands.entries(), true)),
-        new CommandCatalogue.Section("Datacenter", () -> ObjectCommands.collections(followed)),
+        new CommandCatalogue.Section(
+            "Datacenter",
+            () -> both(ObjectCommands.collections(followed), List.of(TokenIssueCommand.entry()))),
         new CommandCatalogue.Section(
             "Node networks",
             () -> both(ObjectCommands.networks(followed), NetworkCommands.entries())),

@@ -82,6 +82,9 @@ class SecretMarkerTest extends CollectionsFixture {
       notification-target hook type=webhook url=https://a.example method=post secret.one=env:TEXT secret.two=env:LINES
       sdn-ipam ipam type=phpipam url=https://a.example section=1 token=env:TEXT
       sdn-dns-server names type=powerdns url=https://a.example key=env:TEXT
+      realm corp type=ad domain=a.example server1=a bind_dn=cn=r password=env:TEXT
+      realm sso type=openid issuer-url=https://a.example client-id=c client-key=env:TEXT
+      user eva@pve password=env:TEXT
       acme-account ca contact=a@b.org directory=https://a.example eab-kid=k eab-hmac-key=env:TEXT
       acme-plugin dns type=dns api=cf data=env:LINES
       """

@@ -8,6 +8,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.access.AccessRows;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.model.plan.CountedNouns;
 
@@ -25,7 +26,7 @@ public final class ObjectCommands {
             all(
                     ResourceKinds.of(row),
                     CountedNouns.withArticle(row.kind().noun()),
-                    row.example(),
+                    row.example().replaceFirst("^\\S+!\\S+", "'$0'"),
                     followed)
                 .stream()
                 .filter(entry ->
@@ -73,7 +74,7 @@ public final class ObjectCommands {
 
   private static List<CommandEntry> edits(
       ResourceKind<?> kind, String word, String noun, String example, FollowedCluster followed) {
-    String next = "then: pivm apply " + kind.word();
+    String next = "then: pivm apply " + applied(kind);
     return List.of(
         CommandEntry.of(
             word + " add",
@@ -112,5 +113,10 @@ public final class ObjectCommands {
 
   private static String id(ResourceKind<?> kind, String example) {
     return isOnly(kind) ? "" : " " + example.substring(0, example.indexOf(' '));
+  }
+
+  /** Returns what to apply after an edit. Users, roles and permissions need each other. */
+  static String applied(ResourceKind<?> kind) {
+    return AccessRows.includes(kind.word()) ? "access permissions" : kind.word();
   }
 }

@@ -21,6 +21,7 @@ import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.GuestMembership;
 import pivm.engine.kinds.collection.SecretField;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.access.AccessRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.FoundImage;
@@ -99,7 +100,7 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
       change =
           kind.equals(ResourceKinds.IMAGES)
               ? image(call, manager, asked)
-              : change(checked(call, ObjectListing.read(manager, kind), asked));
+              : object(call, manager, asked);
       leaving = leaving(manager.workspace(), asked);
       warnOfOverrides(manager, asked);
     }
@@ -107,7 +108,7 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
     return flow.save(
         Stream.of(leaving, List.of(change), secrets).flatMap(List::stream).toList(),
         call.parsed().command() + " " + String.join(" ", words),
-        "Next: pivm apply " + kind.word());
+        "Next: pivm apply " + ObjectCommands.applied(kind));
   }
 
   /** An entry that names a removed HA rule or backup job would make the manifests invalid. */
@@ -193,6 +194,14 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
                 "In " + kind.path() + ", " + removal + "."),
             null);
       }
+      if (verb == Edit.Verb.CHANGE && kind.word().equals(AccessRows.USERS.word())) {
+        throw new PivmException(
+            ExitCode.FAILED,
+            List.of(
+                "PIVM only sets the first password of a new user. Nothing was changed.",
+                "To change it, use Datacenter > Permissions > Users, or pveum passwd on a node."),
+            null);
+      }
       SecretReference reference = SecretReference.parse(word[1]);
       if (reference == null) {
         throw new PivmException(
@@ -213,6 +222,15 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
               kind.word(), asked.id(), word[0], reference, verb == Edit.Verb.CHANGE));
     }
     return secrets;
+  }
+
+  private ManifestChange object(CommandCall call, ClusterManager manager, Edit asked) {
+    ObjectListing listing = ObjectListing.read(manager, kind);
+    return change(
+        checked(
+            call,
+            listing,
+            new Edit(verb, kind.entry(), listing.listed(manager, kind, asked.id()), asked.set())));
   }
 
   private static ManifestChange change(Edit edit) {

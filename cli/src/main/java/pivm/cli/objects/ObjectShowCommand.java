@@ -35,6 +35,7 @@ record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
         ObjectCommands.isOnly(kind) ? ObjectKind.ONLY : call.parsed().parameters().getFirst();
     try (ClusterManager manager = followed.acting(call)) {
       ObjectListing listing = ObjectListing.read(manager, kind);
+      id = listing.listed(manager, kind, id);
       requireKnown(call, kind, listing, id);
       call.output().fields(fields(kind, listing, id));
       if (kind.word().equals(StorageRows.STORAGES.word()) && listing.existing().containsKey(id)) {

@@ -5,9 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.operation.RequiredPrivileges;
 
 /**
  * The Proxmox role for PIVM's user. The role has the minimum privileges that PIVM needs, plus
@@ -58,7 +60,8 @@ public final class PivmRole {
   private static SequencedMap<String, String> optional() {
     var uses = new LinkedHashMap<String, String>();
     uses.put("Sys.Console", "HA resources and rules, cluster shutdown from another machine");
-    uses.put("Sys.Modify", "start order of VMs, backup jobs, host network, package lists");
+    uses.put(
+        "Sys.Modify", "start order of VMs, backup jobs, host network, package lists, firewall");
     uses.put("Sys.PowerMgmt", "rebooting a host, or powering it off");
     uses.put("Sys.AccessNetwork", "images that the node downloads");
     uses.put("Datastore.Allocate", "listing other users' leftover volumes, deleting images");
@@ -97,5 +100,13 @@ public final class PivmRole {
     return privilege.equals(EDITS_ROLES)
         || privilege.equals(EDITS_PERMISSIONS)
         || EDIT_USERS.contains(privilege);
+  }
+
+  /** True if whoever meets a requirement can give access to others, or gain more. */
+  public static boolean changesAccess(RequiredPrivileges needed) {
+    String privilege = needed.privileges().getFirst();
+    return privilege.equals(EDITS_PERMISSIONS)
+        || (needed.paths().getFirst().startsWith("/access")
+            && !AccessRights.isReadPrivilege(privilege));
   }
 }

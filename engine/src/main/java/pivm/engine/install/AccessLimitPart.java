@@ -8,7 +8,6 @@ import java.util.Set;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.PivmRole;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 
 /**
@@ -109,16 +108,13 @@ public final class AccessLimitPart implements InstallPart {
         : new Inspection(State.MISSING, "so that Sys.Modify can't be used to edit roles");
   }
 
-  ApiCall call() {
-    return ApiCall.put("/access/acl")
-        .with("path", PrivilegeEscalation.ACCESS)
-        .with(principal.contains("!") ? "tokens" : "users", principal)
-        .with("roles", role);
+  void grant() {
+    access.grant(principal, PrivilegeEscalation.ACCESS, role);
   }
 
   @Override
   public void make() throws IOException {
-    ProxmoxAccess.attempt(principal + " can't be limited on /access", () -> access.call(call()));
+    ProxmoxAccess.attempt(principal + " can't be limited on /access", this::grant);
   }
 
   @Override
@@ -137,7 +133,7 @@ public final class AccessLimitPart implements InstallPart {
     }
     ProxmoxAccess.attempt(
         "the limit of " + principal + " can't be removed",
-        () -> access.call(call().with("delete", true)));
+        () -> access.revoke(principal, PrivilegeEscalation.ACCESS, role));
     return "";
   }
 }

@@ -2,7 +2,6 @@ package pivm.engine.install;
 
 import java.io.IOException;
 import java.util.List;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 
 /** Grants a user a role on the path {@code /}. */
@@ -46,13 +45,10 @@ public final class GrantPart implements InstallPart {
             : State.MISSING);
   }
 
-  private ApiCall call() {
-    return ApiCall.put("/access/acl").with("path", "/").with("users", user).with("roles", role);
-  }
-
   @Override
   public void make() throws IOException {
-    ProxmoxAccess.attempt(user + " can't be given the role " + role, () -> access.call(call()));
+    ProxmoxAccess.attempt(
+        user + " can't be given the role " + role, () -> access.grant(user, "/", role));
   }
 
   @Override
@@ -66,7 +62,7 @@ public final class GrantPart implements InstallPart {
     }
     ProxmoxAccess.attempt(
         "the role " + role + " can't be removed from " + user,
-        () -> access.call(call().with("delete", true)));
+        () -> access.revoke(user, "/", role));
     return "";
   }
 }

@@ -2,17 +2,22 @@ package pivm.engine.install;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.datacenter.access.AccessNames;
+import pivm.engine.kinds.datacenter.access.AccessRows;
+import pivm.engine.kinds.datacenter.access.PermissionId;
+import pivm.engine.kinds.datacenter.access.PermissionRows;
+import pivm.engine.workers.collection.CollectionReading;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads and changes users, roles, tokens and access control lists, as root. Proxmox returns only a
- * generic error for a missing object, so this class checks whether an object exists by listing all
- * objects of its type.
+ * Reads and changes single users, roles, tokens and permissions through their rows, without a plan.
  */
 public final class ProxmoxAccess {
 
@@ -27,56 +32,104 @@ public final class ProxmoxAccess {
 
   /** Returns the privileges of a role; null if it doesn't exist. */
   public @Nullable List<String> role(String name) {
-    for (Json role : list("/access/roles")) {
-      if (name.equals(role.asObject().text("roleid"))) {
-        String text = role.asObject().text("privs", "");
-        return text.isEmpty() ? List.of() : List.copyOf(new TreeSet<>(List.of(text.split(","))));
-      }
-    }
-    return null;
+    Json.Obj role = reader().object(AccessRows.ROLES, name);
+    return role == null ? null : List.copyOf(CollectionField.words(role.text("privs")));
   }
 
   /** Returns the comment of a user; null if the user doesn't exist. */
   @Nullable String user(String id) {
-    for (Json user : list("/access/users")) {
-      if (id.equals(user.asObject().text("userid"))) {
-        return user.asObject().text("comment", "");
-      }
-    }
-    return null;
+    Json.Obj user = reader().object(AccessRows.USERS, id);
+    return user == null ? null : user.text("comment", "");
   }
 
   /** Returns the names of a user's tokens; empty if the user doesn't exist. */
   List<String> tokens(String user) {
-    if (user(user) == null) {
-      return List.of();
-    }
-    List<String> names = new ArrayList<>();
-    list("/access/users/" + user + "/token")
-        .forEach(token -> names.add(token.asObject().text("tokenid", "")));
-    return names;
+    return reader().objects(AccessRows.TOKENS, "").keySet().stream()
+        .filter(id -> AccessNames.user(id).equals(user))
+        .map(id -> id.substring(user.length() + 1))
+        .toList();
   }
 
   public List<Grant> grants() {
     List<Grant> grants = new ArrayList<>();
-    for (Json entry : list("/access/acl")) {
-      Json.Obj grant = entry.asObject();
-      grants.add(
-          new Grant(
-              grant.text("path", ""),
-              grant.text("type", ""),
-              grant.text("ugid", ""),
-              grant.text("roleid", "")));
-    }
+    reader()
+        .objects(PermissionRows.PERMISSIONS, "")
+        .forEach((key, entry) -> {
+          PermissionId id = PermissionId.of(key);
+          CollectionField.words(entry.text("roles"))
+              .forEach(role ->
+                  grants.add(
+                      new Grant(id.target(), id.holders().kind().noun(), id.holder(), role)));
+        });
     return grants;
   }
 
-  private List<Json> list(String path) {
-    return proxmox.call(ApiCall.get(path)).elements();
+  /** Returns Proxmox's answer, which for a token has the secret. */
+  Json create(ClusterCollection row, String id, String field, String value) {
+    return proxmox.call(row.call(ApiCall.Method.POST, id).with(field, value));
   }
 
-  Json call(ApiCall call) {
-    return proxmox.call(call);
+  void remove(ClusterCollection row, String id) {
+    proxmox.call(row.call(ApiCall.Method.DELETE, id));
+  }
+
+  /** Creates a role, or adds privileges to it. */
+  void extendRole(String name, List<String> privileges) {
+    String all = String.join(",", privileges);
+    if (role(name) == null) {
+      create(AccessRows.ROLES, name, "privs", all);
+    } else {
+      proxmox.call(
+          AccessRows.ROLES.call(ApiCall.Method.PUT, name).with("privs", all).with("append", true));
+    }
+  }
+
+  /** Adds roles to those that a holder has on a path. */
+  void grant(String holder, String path, String roles) {
+    create(PermissionRows.PERMISSIONS, new PermissionId(holder, path).toString(), "roles", roles);
+  }
+
+  void revoke(String holder, String path, String role) {
+    proxmox.call(
+        PermissionRows.PERMISSIONS
+            .call(ApiCall.Method.DELETE, new PermissionId(holder, path).toString())
+            .with("roles", role));
+  }
+
+  public boolean hasToken(String id) {
+    return reader().object(AccessRows.TOKENS, id) != null;
+  }
+
+  /**
+   * Replaces a token with one that has no permissions of its own, and returns {@code ID=SECRET}.
+   */
+  String newToken(String id, boolean separated) {
+    removeToken(id);
+    return credentials(id, create(AccessRows.TOKENS, id, "privsep", separated ? "1" : "0"));
+  }
+
+  /** Replaces only a token's secret, and returns {@code ID=SECRET}. */
+  public String newSecret(String id) {
+    return credentials(
+        id, proxmox.call(AccessRows.TOKENS.call(ApiCall.Method.PUT, id).with("regenerate", true)));
+  }
+
+  void removeToken(String id) {
+    if (hasToken(id)) {
+      remove(AccessRows.TOKENS, id);
+    }
+  }
+
+  private static String credentials(String id, Json answer) {
+    String secret = answer.asObject().text("value");
+    if (secret == null) {
+      throw new IllegalStateException("Proxmox returned no secret for the token " + id);
+    }
+    return id + "=" + secret;
+  }
+
+  private ObjectReader reader() {
+    return new CollectionReading(proxmox);
   }
 
   /** Runs a call and converts a refusal to an IOException. */

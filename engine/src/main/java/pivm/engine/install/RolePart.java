@@ -3,8 +3,7 @@ package pivm.engine.install;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import pivm.proxmox.ApiCall;
+import pivm.engine.kinds.datacenter.access.AccessRows;
 import pivm.proxmox.Proxmox;
 
 /** A role with at least the given privileges. */
@@ -71,17 +70,8 @@ public final class RolePart implements InstallPart {
 
   @Override
   public void make() throws IOException {
-    @Nullable List<String> now = access.role(name);
-    String list = String.join(",", privileges);
     ProxmoxAccess.attempt(
-        "the role " + name + " can't be created",
-        () ->
-            access.call(
-                now == null
-                    ? ApiCall.post("/access/roles").with("roleid", name).with("privs", list)
-                    : ApiCall.put("/access/roles/" + name)
-                        .with("privs", list)
-                        .with("append", true)));
+        "the role " + name + " can't be created", () -> access.extendRole(name, privileges));
   }
 
   @Override
@@ -95,8 +85,7 @@ public final class RolePart implements InstallPart {
       }
     }
     ProxmoxAccess.attempt(
-        "the role " + name + " can't be removed",
-        () -> access.call(ApiCall.delete("/access/roles/" + name)));
+        "the role " + name + " can't be removed", () -> access.remove(AccessRows.ROLES, name));
     return "";
   }
 }

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.PivmRole;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.json.Json;
 
 /**
  * An API token whose secret is shown to the user and not stored. The token has privilege separation
@@ -86,37 +84,25 @@ public final class ShownTokenPart implements InstallPart {
 
   @Override
   public void make() throws IOException {
-    String at = "/access/users/" + user + "/token/" + token;
-    boolean exists = access.tokens(user).contains(token);
     List<String> privileges = access.role(role);
     boolean modifies = privileges != null && privileges.contains(PivmRole.EDITS_ROLES);
     ProxmoxAccess.attempt(
         "the token " + name() + " can't be created",
         () -> {
-          if (exists) {
-            access.call(ApiCall.delete(at));
-          }
-          Json answer = access.call(ApiCall.post(at).with("privsep", true));
+          String created = access.newToken(name(), true);
           if (modifies) {
             // The user may be an administrator, who has no limit of its own.
-            access.call(limit.call());
+            limit.grant();
           }
-          access.call(
-              ApiCall.put("/access/acl")
-                  .with("path", "/")
-                  .with("tokens", name())
-                  .with("roles", role + "," + other));
-          secret = name() + "=" + answer.asObject().text("value", "");
+          access.grant(name(), "/", role + "," + other);
+          secret = created;
         });
   }
 
   @Override
   public String remove() throws IOException {
-    if (access.tokens(user).contains(token)) {
-      ProxmoxAccess.attempt(
-          "the token " + name() + " can't be removed",
-          () -> access.call(ApiCall.delete("/access/users/" + user + "/token/" + token)));
-    }
+    ProxmoxAccess.attempt(
+        "the token " + name() + " can't be removed", () -> access.removeToken(name()));
     return "";
   }
 }

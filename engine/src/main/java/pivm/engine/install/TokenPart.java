@@ -3,10 +3,7 @@ package pivm.engine.install;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.json.Json;
 
 /**
  * An API token and the file with its secret. Proxmox shows the secret only once, so the secret
@@ -91,24 +88,12 @@ public final class TokenPart implements InstallPart {
 
   @Override
   public void make() throws IOException {
-    String at = "/access/users/" + user + "/token/" + token;
-    boolean exists = access.tokens(user).contains(token);
     ProxmoxAccess.attempt(
         "the token " + name() + " can't be created",
-        () -> {
-          if (exists) {
-            access.call(ApiCall.delete(at));
-          }
-          Json answer = access.call(ApiCall.post(at).with("privsep", false));
-          keep(answer.asObject().text("value"));
-        });
+        () -> keep(access.newToken(name(), false) + "\n"));
   }
 
-  private void keep(@Nullable String secret) {
-    if (secret == null) {
-      throw new IllegalStateException("Proxmox returned no secret for the token " + name());
-    }
-    String text = name() + "=" + secret + "\n";
+  private void keep(String text) {
     try {
       new FilePart(place, path, text, "rw-------", "", true).make();
     } catch (IOException unwritable) {
@@ -118,11 +103,8 @@ public final class TokenPart implements InstallPart {
 
   @Override
   public String remove() throws IOException {
-    if (access.tokens(user).contains(token)) {
-      ProxmoxAccess.attempt(
-          "the token " + name() + " can't be removed",
-          () -> access.call(ApiCall.delete("/access/users/" + user + "/token/" + token)));
-    }
+    ProxmoxAccess.attempt(
+        "the token " + name() + " can't be removed", () -> access.removeToken(name()));
     Files.deleteIfExists(place);
     return "";
   }

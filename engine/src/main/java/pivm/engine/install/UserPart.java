@@ -3,7 +3,8 @@ package pivm.engine.install;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.proxmox.ApiCall;
+import pivm.engine.kinds.datacenter.access.AccessNames;
+import pivm.engine.kinds.datacenter.access.AccessRows;
 import pivm.proxmox.Proxmox;
 
 /**
@@ -12,8 +13,8 @@ import pivm.proxmox.Proxmox;
  * out which objects already exist.
  */
 public final class UserPart implements InstallPart {
-  static final String WITHOUT_ROLE = "made by pivm setup";
-  static final String WITH_ROLE = "made by pivm setup, with its role";
+  static final String WITHOUT_ROLE = AccessNames.SETUP_COMMENT;
+  static final String WITH_ROLE = WITHOUT_ROLE + ", with its role";
 
   private final ProxmoxAccess access;
   private final String id;
@@ -51,11 +52,7 @@ public final class UserPart implements InstallPart {
     boolean role = setupRecord.entries().stream().anyMatch(entry -> entry.what().equals("role"));
     ProxmoxAccess.attempt(
         "the user " + id + " can't be created",
-        () ->
-            access.call(
-                ApiCall.post("/access/users")
-                    .with("userid", id)
-                    .with("comment", role ? WITH_ROLE : WITHOUT_ROLE)));
+        () -> access.create(AccessRows.USERS, id, "comment", role ? WITH_ROLE : WITHOUT_ROLE));
   }
 
   @Override
@@ -73,8 +70,7 @@ public final class UserPart implements InstallPart {
       }
     }
     ProxmoxAccess.attempt(
-        "the user " + id + " can't be removed",
-        () -> access.call(ApiCall.delete("/access/users/" + id)));
+        "the user " + id + " can't be removed", () -> access.remove(AccessRows.USERS, id));
     return "";
   }
 }

@@ -132,7 +132,8 @@ final class ClusterParts {
             new GuestRoles(null, machine)::runsPivm,
             workspace.settings().integer(SettingKeys.PARALLEL));
     this.collections =
-        new CollectionParts(workspace, connection.proxmox(), secrets(workspace, store));
+        new CollectionParts(
+            workspace, connection.proxmox(), secrets(workspace, store), connection.user());
     this.kinds =
         List.of(
             new PlannedKind(ResourceKinds.IMAGES, images::observer, images.worker()),

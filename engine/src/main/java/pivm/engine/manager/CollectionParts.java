@@ -38,7 +38,8 @@ import pivm.proxmox.Proxmox;
  * Creates the components that compare and change objects in collections, such as storages and
  * pools.
  */
-record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secrets) {
+record CollectionParts(
+    Workspace workspace, Proxmox proxmox, SecretReader secrets, @Nullable String identity) {
   private static final DesiredState NO_GUESTS = new DesiredState(List.of());
 
   Map<ObjectKind, OperationWorker> workers() {
@@ -62,6 +63,7 @@ record CollectionParts(Workspace workspace, Proxmox proxmox, SecretReader secret
             shared.compareAndSet(
                 null,
                 new CollectionReading(proxmox, inventory)
+                    .as(identity)
                     .trusting(ConfiguredEndpoints.trusted(workspace)));
           }
           return Objects.requireNonNull(shared.get()).seeing(inventory);

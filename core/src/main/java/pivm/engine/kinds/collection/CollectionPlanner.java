@@ -73,7 +73,8 @@ public final class CollectionPlanner implements KindPlanner {
       DueSecrets secrets) {
     this.secrets = secrets;
     this.row = row;
-    var aliases = new EntryAliases(row, declared, () -> guests, reader.inventory());
+    var aliases =
+        new EntryAliases(row, declared, () -> guests, reader.inventory().guests().values());
     this.declared = aliases.resolved().onNodes(row, reader.inventory().nodes().keySet());
     this.guests = guests;
     this.reader = reader;

@@ -54,6 +54,11 @@ public interface CollectionRules {
     return Map.of();
   }
 
+  /** Returns the collections that {@link #takesAlong} can be true for. */
+  default List<ClusterCollection> dependents() {
+    return List.of();
+  }
+
   /** True if Proxmox deletes an object of another kind together with this one. */
   default boolean takesAlong(String id, ObjectKind kind, String other) {
     return false;

@@ -1,9 +1,10 @@
 package pivm.engine.kinds.collection;
 
+import java.util.Collection;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.UnaryOperator;
-import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.proxmox.json.Json;
 
@@ -26,5 +27,5 @@ public interface CompositeId {
   boolean isAlias(String id);
 
   /** Returns a function from aliases to Proxmox's ids. It keeps an id that it can't resolve. */
-  UnaryOperator<String> resolver(DesiredState guests, Inventory inventory);
+  UnaryOperator<String> resolver(DesiredState guests, Collection<ObservedGuest> existing);
 }

@@ -1,13 +1,15 @@
 package pivm.engine.kinds.collection;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
@@ -22,11 +24,11 @@ public final class EntryAliases {
       ClusterCollection row,
       DesiredObjects declared,
       Supplier<DesiredState> guests,
-      Inventory inventory) {
+      Collection<ObservedGuest> existing) {
     this.declared = declared;
     CompositeId composite = row.compositeId();
     this.resolver =
-        composite == null ? UnaryOperator.identity() : composite.resolver(guests.get(), inventory);
+        composite == null ? UnaryOperator.identity() : composite.resolver(guests.get(), existing);
     for (String id : declared.objects().keySet()) {
       // A second entry for the same object stays unresolved, and is then blocked.
       if (row.isAlias(id) && !declared.objects().containsKey(resolver.apply(id))) {
@@ -77,5 +79,10 @@ public final class EntryAliases {
     var all = new TreeMap<String, T>();
     objects.forEach((id, object) -> all.put(written(id), object));
     return all;
+  }
+
+  /** Returns the id under which a typed one is known; the typed one if it is new. */
+  public String among(Set<String> known, String typed) {
+    return known.contains(written(typed)) ? written(typed) : typed;
   }
 }

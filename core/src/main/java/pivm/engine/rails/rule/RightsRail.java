@@ -21,6 +21,7 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.PivmRole;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
@@ -101,6 +102,10 @@ public final class RightsRail implements RailRule {
             .add(one));
     for (List<RequiredPrivileges> onPath : byPath.values()) {
       Verdict verdict = blocked(rail(onPath.getFirst(), step), step.id(), onPath, before);
+      if (onPath.stream().anyMatch(PivmRole::changesAccess)) {
+        verdicts.add(verdict);
+        continue;
+      }
       verdicts.add(verdict);
       lacking.put(verdict, onPath);
     }
@@ -178,9 +183,12 @@ public final class RightsRail implements RailRule {
         missing.stream().map(one -> one.privileges().getFirst()).distinct().toList();
     return Verdict.blocked(rail, step, String.join(", ", uses))
         .advising(
-            Advice.grant(
-                privileges.size() == 1 ? "grant it" : "grant them",
-                before.request().grant().command(path, privileges)));
+            missing.stream().anyMatch(PivmRole::changesAccess)
+                ? Advice.of(
+                    "a person who may change access has to apply this; don't grant that to a token")
+                : Advice.grant(
+                    privileges.size() == 1 ? "grant it" : "grant them",
+                    before.request().grant().command(path, privileges)));
   }
 
   /** True if the verdict is about a missing root shell, which no privilege can replace. */

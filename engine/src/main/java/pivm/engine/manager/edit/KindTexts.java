@@ -8,6 +8,11 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionEditor;
+import pivm.engine.kinds.collection.CollectionImport;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.UpdateEditor;
 import pivm.engine.model.settings.SettingKeys;
@@ -28,6 +33,24 @@ final class KindTexts {
 
   void image(UnaryOperator<String> edit) throws IOException {
     edit(ResourceKinds.IMAGES, EditedTexts.EMPTY_LIST, edit);
+  }
+
+  /** Sets an object's fields. A removal extends to the entries of what Proxmox deletes with it. */
+  void object(ClusterCollection row, String id, List<String> fields) throws IOException {
+    edit(
+        ResourceKinds.of(row),
+        CollectionImport.empty(row),
+        text -> CollectionEditor.set(row, text, id, fields));
+    List<String> removal = List.of("state=absent");
+    for (ClusterCollection other :
+        fields.containsAll(removal) ? row.rules().dependents() : List.<ClusterCollection>of()) {
+      for (DesiredObject entry :
+          current(ResourceKinds.of(other)).orElse(DesiredObjects.NONE).objects().values()) {
+        if (!entry.absent() && row.rules().takesAlong(id, other.kind(), entry.id())) {
+          object(other, entry.id(), removal);
+        }
+      }
+    }
   }
 
   Path folder() {

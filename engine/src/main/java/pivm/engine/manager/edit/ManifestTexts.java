@@ -21,6 +21,8 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionImport;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.EntryAliases;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.ha.AffinityMembers;
 import pivm.engine.kinds.datacenter.ha.HaRows;
@@ -153,10 +155,7 @@ public final class ManifestTexts {
         case ManifestChange.SetObject(String word, String id, var fields) -> {
           ClusterCollection row = ClusterCollections.get(word);
           requireOwnEntry(row, id);
-          kinds.edit(
-              ResourceKinds.of(row),
-              CollectionImport.empty(row),
-              text -> CollectionEditor.set(row, text, id, fields));
+          kinds.object(row, entryId(row, id), fields);
         }
         case ManifestChange.SetSecret secret -> {
           ClusterCollection row = ClusterCollections.get(secret.collection());
@@ -184,6 +183,17 @@ public final class ManifestTexts {
     } catch (IllegalArgumentException wrong) {
       throw refused(ExitCode.WRONG_USAGE, wrong.getMessage() + ".", "");
     }
+  }
+
+  /** An entry may name a declared guest where the edit has its path, or the other way round. */
+  private String entryId(ClusterCollection row, String id) throws IOException {
+    if (row.compositeId() == null) {
+      return id;
+    }
+    DesiredObjects declared = kinds.current(ResourceKinds.of(row)).orElse(DesiredObjects.NONE);
+    DesiredState guests = entries.desired();
+    return new EntryAliases(row, declared, () -> guests, List.of())
+        .among(declared.objects().keySet(), row.rules().normalId(id));
   }
 
   /** A second declaration of an object would make the manifests invalid. */

@@ -97,7 +97,8 @@ public record ObjectAdoption(
       DesiredObjects declared =
           manager.declared().of(ResourceKinds.of(row)).besides(manager.declared().elsewhere(row));
       seen =
-          new EntryAliases(row, declared, manager.declared()::guests, reading.inventory())
+          new EntryAliases(
+                  row, declared, manager.declared()::guests, reading.inventory().guests().values())
               .written(seen);
       seen.keySet().removeIf(id -> declared.isElsewhere(row, id));
       seen.keySet()

@@ -41,6 +41,6 @@ public record CollectionListing(DesiredObjects declared, FoundObjects found) {
         row,
         manager.declared().of(ResourceKinds.of(row)),
         () -> manager.declared().ifValid(ResourceKinds.GUESTS),
-        inventory);
+        inventory.guests().values());
   }
 }

@@ -128,4 +128,17 @@ public record ObjectListing(
         ? "to be removed"
         : existing.containsKey(id) || !unread.isEmpty() ? "declared" : "to be created";
   }
+
+  /** Returns the id under which a typed one is listed; the typed one if it isn't. */
+  public String listed(ClusterManager manager, ResourceKind<?> kind, String typed) {
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    if (row == null || row.compositeId() == null) {
+      return typed;
+    }
+    var known = ids();
+    known.addAll(declared.keySet());
+    Inventory seen =
+        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    return CollectionListing.aliases(manager, seen, row).among(known, row.rules().normalId(typed));
+  }
 }

@@ -43,6 +43,15 @@ public final class CollectionReading implements ObjectReader {
     this.observation = () -> inventory;
   }
 
+  /** Variant for listing collections that don't depend on nodes or guests. */
+  public CollectionReading(Proxmox proxmox) {
+    this.proxmox = proxmox;
+    this.observation =
+        () -> {
+          throw new IllegalStateException("this reader has no inventory");
+        };
+  }
+
   /** Variant that only observes the cluster if a collection depends on it. */
   public CollectionReading(Proxmox proxmox, Observer observer) {
     this.proxmox = proxmox;

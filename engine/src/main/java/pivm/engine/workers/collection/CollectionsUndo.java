@@ -90,7 +90,8 @@ public record CollectionsUndo(
       List<ManifestChange.SetObject> ownEdits = new ArrayList<>();
       var members = new MembershipUndo(row, naming);
       List<ObjectUndo> undos = new ArrayList<>();
-      var aliases = new EntryAliases(row, declared.apply(row), () -> entries, inventory);
+      var aliases =
+          new EntryAliases(row, declared.apply(row), () -> entries, inventory.guests().values());
       DesiredObjects resolved = aliases.resolved();
       for (ObjectRunChanges one : own) {
         UnreadPart unread = found.unread().get(row.owner(one.id()));

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.datacenter.access;
 
 import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.model.access.AccessHolder;
 
 /**
  * The names of users, tokens, groups and realms (pve-access-control, {@code PVE/Auth/Plugin.pm}).
@@ -9,7 +10,6 @@ public final class AccessNames {
   /** Begins the comment of the user that {@code pivm setup} creates. */
   public static final String SETUP_COMMENT = "made by pivm setup";
 
-  static final String ROOT = "root@pam";
   static final String NAME = "[A-Za-z0-9._-]+";
   static final String REALM = "[A-Za-z][A-Za-z0-9._-]+";
   static final String USER = "[^\\x00-\\x20:/]+@" + REALM;
@@ -22,16 +22,16 @@ public final class AccessNames {
 
   /** A user's name may contain both {@code @} and {@code !}. */
   static boolean isToken(String id) {
-    return id.lastIndexOf('!') > id.lastIndexOf('@');
+    return AccessHolder.account(id).type() == AccessHolder.Type.TOKEN;
   }
 
   /** Returns a token's user; any other id as it is. */
   public static String user(String id) {
-    return isToken(id) ? id.substring(0, id.lastIndexOf('!')) : id;
+    return AccessHolder.account(id).user();
   }
 
   static String realm(String user) {
-    return user.substring(user.lastIndexOf('@') + 1);
+    return AccessHolder.account(user).realm();
   }
 
   static boolean isBuiltInRealm(String realm) {

@@ -138,5 +138,10 @@ public final class AccessRows {
       Family.of("access", "Users and roles", "docs/users.md", ROLES, REALMS, GROUPS, USERS, TOKENS)
           .checkedBy(declared -> RealmRules.furtherDefaults(declared.apply(REALMS)));
 
+  /** True for the name of one of these collections, or of the permissions. */
+  public static boolean includes(String word) {
+    return FAMILY.lists().contains(word) || PermissionRows.PERMISSIONS.word().equals(word);
+  }
+
   private AccessRows() {}
 }

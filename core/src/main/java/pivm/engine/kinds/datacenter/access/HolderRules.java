@@ -33,7 +33,7 @@ class HolderRules implements CollectionRules {
       return;
     }
     review.after().addAll(facts.steps(one -> isNeededBy(change.id(), one)));
-    for (ClusterCollection row : List.of(AccessRows.TOKENS, PermissionRows.PERMISSIONS)) {
+    for (ClusterCollection row : dependents()) {
       if (!row.toSee().holds(facts.inventory().rights())) {
         review.risk("delete {}", "any " + row.kind().plural() + " that it has");
         continue;
@@ -42,6 +42,11 @@ class HolderRules implements CollectionRules {
           .filter(id -> takesAlong(change.id(), row.kind(), id))
           .forEach(id -> review.risk("delete {}", row.subject(id)));
     }
+  }
+
+  @Override
+  public List<ClusterCollection> dependents() {
+    return List.of(PermissionRows.PERMISSIONS);
   }
 
   @Override

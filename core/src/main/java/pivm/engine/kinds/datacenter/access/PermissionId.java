@@ -1,8 +1,7 @@
 package pivm.engine.kinds.datacenter.access;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.model.access.AccessPaths;
 import pivm.proxmox.config.CachedPatterns;
 
 /**
@@ -22,19 +21,15 @@ public record PermissionId(String holder, String target) {
           + ")?";
 
   static final String TARGET = "[A-Za-z0-9._/-]+";
-  private static final String GUESTS = "/vms/";
 
   /** Splits an id, and spells its path as Proxmox does. */
   public static PermissionId of(String id) {
     int colon = id.indexOf(':');
     String target = id.substring(colon + 1);
     if (target.contains("/")) {
-      target =
-          Stream.of(target.split("/"))
-              .filter(part -> !part.isEmpty())
-              .collect(Collectors.joining("/", "/", ""));
+      target = AccessPaths.normalize(target);
     } else if (CachedPatterns.matches("\\d+", target)) {
-      target = GUESTS + target;
+      target = "/vms/" + target;
     }
     return new PermissionId(id.substring(0, Math.max(0, colon)), target);
   }
@@ -52,13 +47,11 @@ public record PermissionId(String holder, String target) {
 
   /** Returns the VMID in its path; 0 if there is none. */
   int vmid() {
-    return CachedPatterns.matches(GUESTS + "\\d{1,9}", target)
-        ? Integer.parseInt(target.substring(GUESTS.length()))
-        : 0;
+    return AccessPaths.vmid(target);
   }
 
   PermissionId on(int vmid) {
-    return new PermissionId(holder, GUESTS + vmid);
+    return new PermissionId(holder, AccessPaths.guest(vmid));
   }
 
   @Override

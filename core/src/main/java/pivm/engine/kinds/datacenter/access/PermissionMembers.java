@@ -1,6 +1,7 @@
 package pivm.engine.kinds.datacenter.access;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import pivm.engine.kinds.collection.CompositeId;
-import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.proxmox.config.CachedPatterns;
@@ -79,8 +80,8 @@ final class PermissionMembers implements CompositeId {
   }
 
   @Override
-  public UnaryOperator<String> resolver(DesiredState guests, Inventory inventory) {
-    Map<String, List<Integer>> named = byName(guests, inventory);
+  public UnaryOperator<String> resolver(DesiredState guests, Collection<ObservedGuest> existing) {
+    Map<String, List<Integer>> named = byName(guests, existing);
     return id -> {
       PermissionId parts = PermissionId.of(id);
       List<Integer> vmids = named.getOrDefault(parts.target(), List.of());
@@ -89,9 +90,10 @@ final class PermissionMembers implements CompositeId {
   }
 
   /** A declared name goes first, so that renaming a guest by hand doesn't move its permissions. */
-  static Map<String, List<Integer>> byName(DesiredState guests, Inventory inventory) {
+  static Map<String, List<Integer>> byName(
+      DesiredState guests, Collection<ObservedGuest> existing) {
     var names = new TreeMap<Integer, String>();
-    inventory.guests().values().stream()
+    existing.stream()
         .filter(guest -> !guest.rehearsalCopy())
         .forEach(guest -> names.put(guest.vmid(), guest.name()));
     for (DesiredGuest guest : guests.guests()) {

@@ -16,6 +16,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
@@ -65,7 +66,7 @@ final class PermissionRules implements CollectionRules {
     if (entry.absent()) {
       return List.of();
     }
-    if (PermissionId.of(entry.id()).holder().equals(AccessNames.ROOT)) {
+    if (PermissionId.of(entry.id()).holder().equals(AccessState.ROOT)) {
       return List.of(
           "root@pam may always do everything, and Proxmox drops its entries; delete this one");
     }
@@ -90,7 +91,8 @@ final class PermissionRules implements CollectionRules {
   @Override
   public SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
-    Set<String> names = PermissionMembers.byName(guests, facts.inventory()).keySet();
+    Set<String> names =
+        PermissionMembers.byName(guests, facts.inventory().guests().values()).keySet();
     boolean hidden = !seesAllGuests(facts);
     var all = new TreeMap<>(declared);
     all.replaceAll((id, entry) ->
@@ -133,7 +135,7 @@ final class PermissionRules implements CollectionRules {
 
   private static String unresolved(PermissionId id, ObjectFacts facts) {
     Map<String, List<Integer>> named =
-        PermissionMembers.byName(new DesiredState(List.of()), facts.inventory());
+        PermissionMembers.byName(new DesiredState(List.of()), facts.inventory().guests().values());
     List<Integer> vmids = named.getOrDefault(id.target(), List.of());
     if (vmids.isEmpty()) {
       return "no "

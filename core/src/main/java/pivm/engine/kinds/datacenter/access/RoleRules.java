@@ -9,6 +9,7 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.json.Json;
 
 /** Protects Proxmox's and PIVM's own roles, and checks privileges against those of the cluster. */
@@ -17,7 +18,7 @@ final class RoleRules implements CollectionRules {
 
   @Override
   public boolean isBuiltIn(String id, Json.Obj seen) {
-    return seen.flag("special") || id.equals("PIVM") || id.startsWith("PIVM-");
+    return seen.flag("special") || CachedPatterns.matches("PIVM(Log|-[0-9a-f]{6})?", id);
   }
 
   @Override

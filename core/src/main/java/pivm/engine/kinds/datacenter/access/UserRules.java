@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
@@ -13,6 +14,7 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.model.access.AccessState;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.RequiredPrivileges;
@@ -37,7 +39,7 @@ final class UserRules extends HolderRules {
   @Override
   public boolean isBuiltIn(String id, Json.Obj seen) {
     return super.isBuiltIn(id, seen)
-        || id.equals(AccessNames.ROOT)
+        || id.equals(AccessState.ROOT)
         || (isSynced(id) && groups(id, seen.text(GROUPS), false).isEmpty());
   }
 
@@ -48,7 +50,7 @@ final class UserRules extends HolderRules {
 
   @Override
   public List<String> faults(DesiredObject entry) {
-    if (entry.absent() && entry.id().equals(AccessNames.ROOT)) {
+    if (entry.absent() && entry.id().equals(AccessState.ROOT)) {
       return List.of(
           "it can't be removed: Proxmox would only delete its tokens and second factors");
     }
@@ -138,5 +140,10 @@ final class UserRules extends HolderRules {
             "its password, its second factors, and any tokens and permissions that Proxmox deleted with it aren't restored",
             "set them up again under Datacenter > Permissions")
         : List.of();
+  }
+
+  @Override
+  public List<ClusterCollection> dependents() {
+    return List.of(AccessRows.TOKENS, PermissionRows.PERMISSIONS);
   }
 }
