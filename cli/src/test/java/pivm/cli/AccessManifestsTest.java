@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +21,6 @@ import pivm.engine.ExitCode;
 import pivm.engine.rails.PivmRole;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
-import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.state.Access;
 
@@ -116,7 +116,8 @@ class AccessManifestsTest extends CollectionsFixture {
     grant("/vms", "maria@pve", "Power", true);
     declare("users", "'others': 'remove', 'tokens': [], 'roles': [],", "");
     declare("permissions", "'others': 'remove',", "");
-    apply();
+    here().confirmed("apply", "--yes");
+    assertThat(done("plan")).contains("left alone", "anna@corp");
     assertThat(users())
         .contains("root@pam", "pivm@pve", "anna@corp", "ben@corp")
         .doesNotContain("maria@pve");
@@ -189,8 +190,8 @@ class AccessManifestsTest extends CollectionsFixture {
             "maria@pve:/vms/101 uses it",
             "no privilege VM.Monitor",
             "no realm nowhere",
-            "no guest is named gone",
-            "another entry declares ops:/vms/102");
+            "No guest is named gone",
+            "Another entry declares ops:/vms/102");
   }
 
   @Test
@@ -199,7 +200,7 @@ class AccessManifestsTest extends CollectionsFixture {
         "users", "{'id': 'root@pam', 'state': 'absent'}, {'id': 'a@pve', 'expire': '31.1.2030'}");
     declare(
         "permissions",
-        "'promises': [\n'be nice'],",
+        "'promises': [\n7],",
         "\n{'path': '/', 'user': 'maria', 'roles': 'Power'},\n{'group': 'ops'}");
     assertThat(pivm("validate"))
         .contains(
@@ -223,7 +224,7 @@ class AccessManifestsTest extends CollectionsFixture {
   private InProcess asMaria() {
     done("token add " + CI + " privsep=false");
     apply();
-    return here().with(Map.of("PIVM_TOKEN", done("token issue " + CI + " --yes").strip()));
+    return with(here(), "PIVM_TOKEN", done("token issue " + CI + " --yes").strip());
   }
 
   @Test
@@ -239,7 +240,7 @@ class AccessManifestsTest extends CollectionsFixture {
 
   @Test
   void aTimerThatMayNotChangeAccessDoesTheRestAndIsAdvisedNoGrant() {
-    InProcess timer = asMaria().with(Map.of("PIVM_ACTOR", "timer:apply"));
+    InProcess timer = with(asMaria(), "PIVM_ACTOR", "timer:apply");
     access(all -> all.roles().put("PIVM", new TreeSet<>(PivmRole.PRIVILEGES)));
     grant("/", "maria@pve", "PIVM", true);
     Stream.of(
@@ -260,7 +261,7 @@ class AccessManifestsTest extends CollectionsFixture {
     apply();
     String first = secret();
     for (String actor : List.of("assistant:x", "timer:x")) {
-      assertThat(here().with(Map.of("PIVM_ACTOR", actor)).run("token", "issue", CI, "--yes").exit())
+      assertThat(with(here(), "PIVM_ACTOR", actor).run("token", "issue", CI, "--yes").exit())
           .isEqualTo(ExitCode.UNCONFIRMED);
     }
     assertThat(pivm("token", "issue", CI)).contains("--yes");
@@ -307,10 +308,13 @@ class AccessManifestsTest extends CollectionsFixture {
                           """)
                       .asObject())
               .text();
-      System.out.println(plan);
-      System.out.println(
-          tools.call("test", "read_docs", Json.object().put("topic", "permission").build()).text());
       assertThat(plan).contains("role Operator", "maria@pve:/vms/101", "needs: person");
     }
+  }
+
+  private static InProcess with(InProcess shell, String name, String value) {
+    var environment = new HashMap<>(shell.environment());
+    environment.put(name, value);
+    return shell.with(environment);
   }
 }

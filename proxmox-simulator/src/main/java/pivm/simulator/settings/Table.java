@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.config.Digests;
 import pivm.simulator.json.Doc;
@@ -202,13 +203,24 @@ public final class Table {
       return;
     }
     var plugin = Plugin.of(rules.getOrDefault("required-" + type, ""), "", listed);
-    String failed =
-        rules.containsKey("failed")
-            ? (create ? "add " : "update ") + rules.get("failed") + " "
-            : "";
+    String failed = failed(create ? "add" : "update");
     Map<String, String> given = new LinkedHashMap<>();
     valuesToStore(request).names().forEach(name -> given.put(name, request.text(name)));
     given.remove("type");
+    if (request.wants("check-connection")) {
+      throw ApiError.die(failed + "Connection refused");
+    }
+    for (String name : request.names("delete")) {
+      if (plugin.required().contains(name)) {
+        throw ApiError.die(
+            failed
+                + "section '"
+                + id(request)
+                + "' - missing value for required option '"
+                + name
+                + "'");
+      }
+    }
     if (create && isPermanent(type)) {
       throw ApiError.die(failed + "unable to create builtin type '" + type + "'");
     }
@@ -284,6 +296,10 @@ public final class Table {
     if (text != null && row.text(text) != null) {
       row.put(text, String.valueOf(row.text(text)).stripTrailing() + "\n");
     }
+    var sorted = rules.get("sorted");
+    if (sorted != null && row.text(sorted) != null) {
+      row.put(sorted, String.join(",", new TreeSet<>(List.of(request.text(sorted).split(",")))));
+    }
     var packed = rules.get("packed");
     if (packed != null && row.text(packed) != null) {
       row.put(packed, unpacked(String.valueOf(row.text(packed))));
@@ -326,7 +342,11 @@ public final class Table {
           } else if (name.equals("digest")) {
             shown.put(name, digest);
           } else if (row.has(name)) {
-            shown.put(name, row.get(name));
+            shown.put(
+                name,
+                name.equals(rules.get("typed"))
+                    ? String.valueOf(row.text(name)).replaceFirst(".*type=([^,]*).*", "$1")
+                    : row.get(name));
           } else if (!standard.equals(name)) {
             shown.put(name, number(standard));
           }
@@ -343,10 +363,11 @@ public final class Table {
     return Digests.sha1(rows.isEmpty() ? "" : rows.toString());
   }
 
-  private static void checkDigest(TableRequest request, Map<String, Doc> rows) {
+  private void checkDigest(TableRequest request, Map<String, Doc> rows) {
     if (request.has("digest") && !request.text("digest").equals(digest(rows))) {
       throw ApiError.die(
-          "detected modified configuration - file changed by other user? Try again.");
+          failed("update")
+              + "detected modified configuration - file changed by other user? Try again.");
     }
   }
 
@@ -359,5 +380,9 @@ public final class Table {
     if (flag != null && request.wants(flag)) {
       rows.values().forEach(row -> row.remove(flag));
     }
+  }
+
+  private String failed(String verb) {
+    return rules.containsKey("failed") ? verb + " " + rules.get("failed") + " " : "";
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
+import pivm.simulator.json.Doc;
 import pivm.simulator.json.JsonIn;
 import pivm.simulator.testing.SharedRecords;
 
@@ -69,6 +71,9 @@ class RecordsTest {
 
   private static Replay play(Replay replay, Path shared, String name) throws IOException {
     var recording = JsonIn.readDoc(Files.readString(shared.resolve("recorded/" + name + ".json")));
+    if (name.equals("17-access")) {
+      dropSetup(recording);
+    }
     replay.run((List<?>) Objects.requireNonNull(recording.get("calls")));
     return replay;
   }
@@ -96,6 +101,24 @@ class RecordsTest {
         Files.writeString(file, cases);
       } catch (IOException e) {
         throw new java.io.UncheckedIOException(e);
+      }
+    }
+  }
+
+  /** PIVM was set up on the recorded cluster, and Proxmox lists groups in any order. */
+  private static void dropSetup(Doc recording) {
+    for (Object call : (List<?>) Objects.requireNonNull(recording.get("calls"))) {
+      if (call instanceof Doc one
+          && one.get("response") instanceof Doc response
+          && response.get("body") instanceof Doc body
+          && body.get("data") instanceof List<?> list) {
+        body.put(
+            "data",
+            list.stream()
+                .map(Doc.class::cast)
+                .filter(entry -> !entry.toString().matches(".*(pivm@pve|PIVM).*"))
+                .sorted(Comparator.comparing(entry -> String.valueOf(entry.text("groupid"))))
+                .toList());
       }
     }
   }

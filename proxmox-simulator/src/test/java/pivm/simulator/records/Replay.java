@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -167,6 +168,7 @@ final class Replay {
       case "nobody" -> real.token("nobody@pve!t1", RecordedCluster.SECRET);
       case "alice" -> real.token("alice@pve!t1", RecordedCluster.SECRET);
       case "custom" -> real.header("Authorization", custom(label));
+      case "root-ticket" -> withRootTicket(real);
       default -> real;
     };
   }
@@ -321,5 +323,14 @@ final class Replay {
   @Override
   public String toString() {
     return alike + " of " + compared + " alike, last task " + lastUpid + ", digests " + DIGEST;
+  }
+
+  private SimRequest withRootTicket(SimRequest request) {
+    return cluster.with(state -> {
+      var root = Objects.requireNonNull(state.access().users().get("root@pam"));
+      return request
+          .header("Cookie", "PVEAuthCookie=" + state.access().newTicket(root))
+          .header("CSRFPreventionToken", state.access().newCsrfToken(root));
+    });
   }
 }

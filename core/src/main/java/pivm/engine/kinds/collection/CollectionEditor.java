@@ -145,6 +145,10 @@ public final class CollectionEditor {
       throw new IllegalArgumentException(
           name + " is a secret; a person has to edit it in " + row.manifest());
     }
+    if (row.compositeId() != null && row.compositeId().members().containsKey(name)) {
+      throw new IllegalArgumentException(
+          name + " can't be set; it is part of the id: " + row.idsInWords());
+    }
     CollectionField field = row.fields().get(name);
     if (field == null) {
       throw new IllegalArgumentException(

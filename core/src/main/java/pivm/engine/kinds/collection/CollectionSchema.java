@@ -42,7 +42,8 @@ public final class CollectionSchema {
           new FieldShape.Pattern(row.ids(), row.idsInWords()),
           false,
           row.compositeId() != null
-              ? "In commands and tools: " + row.idsInWords()
+              ? "In commands and tools, it replaces "
+                  + String.join(", ", row.compositeId().members().keySet())
               : row.scope() instanceof ObjectScope.WholeCluster
                   ? "Name of the " + row.kind().noun()
                   : row.idsInWords().replaceFirst("the name", "Name"));

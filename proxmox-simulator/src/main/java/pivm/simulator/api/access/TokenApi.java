@@ -73,7 +73,8 @@ final class TokenApi {
     user.tokens().put(id, token);
     call.cluster().changed();
     var info = new Doc();
-    info.put("privsep", call.get("privsep", "1")).putIfPresent("comment", token.comment());
+    info.put("privsep", call.has("privsep") ? call.need("privsep") : (Object) 1)
+        .putIfPresent("comment", token.comment());
     info.putIfPresent("expire", call.get("expire"));
     return new Doc()
         .put("full-tokenid", user.id() + "!" + id)
@@ -102,7 +103,7 @@ final class TokenApi {
                 : null);
     user.tokens().put(call.need("tokenid"), token);
     call.cluster().changed();
-    var doc = shown(token);
+    var doc = shown(token).putIfPresent("privsep", call.get("privsep"));
     if (fresh) {
       doc.put("full-tokenid", user.id() + "!" + call.need("tokenid")).put("value", token.secret());
     }
