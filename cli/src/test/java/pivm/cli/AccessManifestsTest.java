@@ -234,7 +234,7 @@ class AccessManifestsTest extends CollectionsFixture {
     grant("/", "maria@pve", "PVEAuditor", true);
     grant("/access", "maria@pve", "NoAccess", true);
     assertThat(maria.run("plan").toString().replaceAll("\\s+", " "))
-        .contains("can't be read without Sys.Audit on /access");
+        .contains("Can't be read without Sys.Audit on /access");
     assertThat(maria.run("import", "--all").exit()).isEqualTo(ExitCode.DONE);
   }
 

@@ -17,7 +17,8 @@ import pivm.proxmox.json.Json;
 
 /** Converts API answers to the cluster-wide part of the inventory. */
 final class ClusterReading {
-  private static final List<String> TOP_PATHS = List.of("/nodes", "/sdn", "/storage", "/vms");
+  private static final List<String> TOP_PATHS =
+      List.of("/access", "/access/groups", "/nodes", "/sdn", "/storage", "/vms");
 
   private final ClusterAnswers answers;
 

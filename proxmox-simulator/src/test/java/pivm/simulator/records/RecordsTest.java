@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -105,7 +104,7 @@ class RecordsTest {
     }
   }
 
-  /** PIVM was set up on the recorded cluster, and Proxmox lists groups in any order. */
+  /** The recorded cluster had PIVM set up, and other tokens for root. */
   private static void dropSetup(Doc recording) {
     for (Object call : (List<?>) Objects.requireNonNull(recording.get("calls"))) {
       if (call instanceof Doc one
@@ -116,8 +115,7 @@ class RecordsTest {
             "data",
             list.stream()
                 .map(Doc.class::cast)
-                .filter(entry -> !entry.toString().matches(".*(pivm@pve|PIVM).*"))
-                .sorted(Comparator.comparing(entry -> String.valueOf(entry.text("groupid"))))
+                .filter(entry -> !entry.toString().matches(".*(pivm@pve|PIVM|root@pam).*"))
                 .toList());
       }
     }
