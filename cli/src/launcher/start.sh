@@ -96,7 +96,7 @@ call=("$java" "${flags[@]}" -cp "$classes" pivm.cli.Main "$@")
 # A running process answers read-only commands, which saves the start of Java: see manager.pl. Timers
 # don't use it, because their units confine what they run. It needs Linux's /proc.
 case "${1-status} ${2-}" in
-  status\ * | plan\ * | drift\ * | nodes\ * | storages\ * | health\ * | history\ * | changes\ * | why\ * | \
+  status\ * | plan\ * | drift\ * | nodes\ * | storages\ * | health\ * | history\ * | changes\ * | why\ * | reach\ * | \
     backups\ * | guest\ list | guest\ show | gitops\ status)
     state=/var/lib/pivm
     ((EUID == 0)) || state=${XDG_STATE_HOME:-${HOME-}/.local/state}/pivm

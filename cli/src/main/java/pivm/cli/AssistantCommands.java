@@ -33,6 +33,7 @@ final class AssistantCommands {
           "storages",
           "backups",
           "health",
+          "reach",
           "metrics",
           "preflight",
           "approvals",

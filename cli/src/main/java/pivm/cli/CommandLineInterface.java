@@ -44,6 +44,7 @@ public final class CommandLineInterface {
           "history",
           "changes",
           "why",
+          "reach",
           "backups",
           "guest list",
           "guest show",

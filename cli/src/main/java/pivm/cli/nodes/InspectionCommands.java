@@ -52,6 +52,19 @@ public final class InspectionCommands {
             "pivm why web-1",
             "show the most recently changed fields"),
         CommandEntry.of(
+            "reach",
+            "what the firewall lets through, and by which rule",
+            "Each end is a guest, tag:NAME, pool:NAME, a node, guests, nodes, an address or network, an alias, a +set, or internet. Evaluates Proxmox's rules, and sends no packets. Exits with 0 if the connection is open, with 2 if any part of it is closed, or with 5 if that is unknown.",
+            ReachCommand::new,
+            "pivm reach web-1 db-1 5432",
+            "open or closed, with the deciding rule at each end",
+            "pivm reach tag:web db-1",
+            "everything that is open",
+            "pivm reach db-1",
+            "who reaches the guest, and what it reaches",
+            "pivm reach internet tag:db --expect closed",
+            "for a script: exit with 2 if anything is open"),
+        CommandEntry.of(
             "nodes",
             "free memory and CPU on each node",
             "Free memory is the amount available for new guests. It excludes the memory"

@@ -3,14 +3,21 @@ package pivm.engine.observe;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
 /**
@@ -50,6 +57,39 @@ public final class AddressReader {
     }
   }
 
+  /** Returns a guest's addresses by MAC address in lower case; none if it doesn't answer. */
+  public Map<String, List<Subnet>> byCard(ObservedGuest guest) {
+    var byMac = new HashMap<String, List<Subnet>>();
+    Json answer =
+        ClusterAnswers.tolerate(
+            guest.subject(), new ArrayList<>(), () -> proxmox.call(question(guest)));
+    for (Json.Obj card : answer == null ? List.<Json.Obj>of() : cards(guest.type(), answer)) {
+      byMac
+          .computeIfAbsent(
+              card.text("hardware-address", card.text("hwaddr", "")).toLowerCase(Locale.ROOT),
+              _ -> new ArrayList<>())
+          .addAll(
+              card.get("ip-addresses").objects().stream()
+                  .flatMap(one ->
+                      Stream.ofNullable(
+                          Subnet.parse(one.text("ip-address") + "/" + one.text("prefix"))))
+                  .filter(one -> !one.address().startsWith("fe80:"))
+                  .toList());
+    }
+    // A guest doesn't speak for the cards of others.
+    byMac
+        .keySet()
+        .retainAll(
+            NetworkCard.of(guest.config()).stream()
+                .map(card -> Objects.toString(card.mac()))
+                .toList());
+    return byMac;
+  }
+
+  private static List<Json.Obj> cards(GuestType type, Json answer) {
+    return (type == GuestType.QEMU ? answer.asObject().get("result") : answer).objects();
+  }
+
   public static ApiCall question(ObservedGuest guest) {
     boolean vm = guest.type() == GuestType.QEMU;
     return ApiCall.get(guest.path() + (vm ? "/agent/network-get-interfaces" : "/interfaces"));
@@ -57,9 +97,9 @@ public final class AddressReader {
 
   /** Returns the addresses at which the guest is reachable. */
   public static List<String> addresses(GuestType type, Json answer) {
-    Json all = type == GuestType.QEMU ? answer.asObject().get("result") : answer;
+
     var addresses = new ArrayList<String>();
-    for (Json.Obj card : all.objects()) {
+    for (Json.Obj card : cards(type, answer)) {
       for (Json.Obj one : card.get("ip-addresses").objects()) {
         String address = one.text("ip-address", "");
         if (!address.isEmpty() && !"lo".equals(card.text("name")) && !address.startsWith("fe80:")) {

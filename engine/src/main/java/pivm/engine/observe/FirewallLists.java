@@ -27,6 +27,7 @@ final class FirewallLists {
   private final String path;
   private final Map<String, String> digests = new ConcurrentHashMap<>();
   private final Map<FirewallRule, Json.Obj> errors = new ConcurrentHashMap<>();
+  private final Map<String, Set<FirewallConfig.Entry>> unresolved = new ConcurrentHashMap<>();
 
   FirewallLists(Proxmox proxmox, FirewallScope scope, String path) {
     this.proxmox = proxmox;
@@ -71,11 +72,15 @@ final class FirewallLists {
     return rest(options(), true);
   }
 
-  /** Leaves out what has no effect. Any rule may use the cluster's names, so all of those count. */
-  FirewallConfig effective() {
+  /**
+   * Leaves out what has no effect.
+   *
+   * @param allNames true to read even the aliases and IP sets that the owner's rules don't name
+   */
+  FirewallConfig effective(boolean allNames) {
     FirewallConfig options = options();
     return options.isOn("enable", scope.level() == FirewallScope.Level.NODE)
-        ? rest(options, scope.vmid() == 0)
+        ? rest(options, allNames)
         : options;
   }
 
@@ -135,7 +140,7 @@ final class FirewallLists {
         .collect(Collectors.toSet());
   }
 
-  /** A rule is dormant if Proxmox misses a name that the same file defines. */
+  /** A rule or entry is dormant if Proxmox misses a name that the same file defines. */
   private FirewallConfig withDormant(FirewallConfig config) {
     var dormant = new HashSet<FirewallRule>();
     errors.forEach((rule, its) -> {
@@ -149,7 +154,14 @@ final class FirewallLists {
         dormant.add(rule);
       }
     });
-    return config.withDormant(dormant);
+    unresolved
+        .values()
+        .forEach(entries ->
+            entries.removeIf(one ->
+                ownNames(List.of(one.cidr()), false).stream()
+                    .noneMatch(config.aliases()::containsKey)));
+    unresolved.values().removeIf(Set::isEmpty);
+    return config.withDormant(dormant).withDormantEntries(unresolved);
   }
 
   private <T> Map<String, T> named(
@@ -165,13 +177,18 @@ final class FirewallLists {
   }
 
   private FirewallConfig.IpSet ipset(String list, String comment) {
-    return new FirewallConfig.IpSet(
-        comment,
-        rows(list).stream()
-            .map(row ->
-                new FirewallConfig.Entry(
-                    row.text("cidr", ""), row.flag("nomatch"), row.text("comment", "")))
-            .toList());
+    List<FirewallConfig.Entry> entries = new ArrayList<>();
+    for (Json.Obj row : rows(list)) {
+      entries.add(
+          new FirewallConfig.Entry(
+              row.text("cidr", ""), row.flag("nomatch"), row.text("comment", "")));
+      if (row.get("errors").asObject().text("cidr", "").contains("no such")) {
+        unresolved
+            .computeIfAbsent(list.substring(list.indexOf('/') + 1), _ -> new HashSet<>())
+            .add(entries.getLast());
+      }
+    }
+    return new FirewallConfig.IpSet(comment, entries);
   }
 
   /** A line that is no alias is listed without a name. */

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallConfig;
@@ -142,8 +143,14 @@ public final class FirewallReader {
 
   private void readAddresses(Predicate<ObservedGuest> wanted) {
     if (nodes.isEmpty() && sdn.equals(UNREAD_SDN)) {
-      nodes = new NodeAddressReading(proxmox, inventory).read();
-      sdn = new SdnAddressReading(proxmox).read(inventory.rights());
+      ClusterFilesystem files = observer.files();
+      nodes = new NodeAddressReading(proxmox, files, inventory).read();
+      sdn =
+          files != null
+                  && files.text("sdn/.running-config") == null
+                  && files.text("sdn/vnets.cfg") == null
+              ? FirewallState.Sdn.NONE
+              : new SdnAddressReading(proxmox).read(inventory.rights());
     }
     var missing = new TreeMap<>(inventory.guests());
     missing
@@ -158,8 +165,9 @@ public final class FirewallReader {
 
   private void readRules(Predicate<ObservedGuest> wanted) {
     read(inventory.nodes().keySet().stream().map(FirewallScope::node).toList(), false);
+    readNeighbours(wanted);
     List<FirewallScope> owners = new ArrayList<>();
-    boolean nftables = configs.values().stream().anyMatch(one -> one.isOn("nftables", false));
+    boolean nftables = usesNftables();
     for (ObservedGuest guest : inventory.guests().values()) {
       if (!guest.template() && wanted.test(guest)) {
         List<NetworkCard> cards = NetworkCard.of(guest.config());
@@ -173,6 +181,30 @@ public final class FirewallReader {
       }
     }
     read(owners, false);
+  }
+
+  /** With nftables, an error in any guest's rules stops the update of its whole node. */
+  private void readNeighbours(Predicate<ObservedGuest> wanted) {
+    Set<String> shared =
+        inventory.guests().values().stream()
+            .filter(wanted)
+            .map(ObservedGuest::node)
+            .filter(state()::usesNftables)
+            .collect(Collectors.toSet());
+    read(
+        inventory.guests().values().stream()
+            .filter(guest -> shared.contains(guest.node()))
+            .map(guest -> FirewallScope.guest(guest.vmid()))
+            .toList(),
+        false);
+  }
+
+  private boolean usesNftables() {
+    return inventory.nodes().keySet().stream()
+        .anyMatch(node ->
+            configs
+                .getOrDefault(FirewallScope.node(node), FirewallConfig.EMPTY)
+                .isOn("nftables", false));
   }
 
   private boolean mayBeVnet(String bridge) {
@@ -215,7 +247,8 @@ public final class FirewallReader {
   private void fromApi(FirewallScope scope, boolean whole) {
     try {
       var lists = new FirewallLists(proxmox, scope, path(scope));
-      FirewallConfig config = whole ? lists.whole() : lists.effective();
+      FirewallConfig config =
+          whole ? lists.whole() : lists.effective(scope.vmid() == 0 || usesNftables());
       configs.put(scope, config);
       if (!whole
           && (scope.vmid() != 0

@@ -7,27 +7,26 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.inventory.Inventory;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.Subnet;
+import pivm.proxmox.files.ClusterFilesystem;
 import pivm.proxmox.json.Json;
 
 /** Reads the addresses of the nodes, and their corosync links. */
-record NodeAddressReading(Proxmox proxmox, Inventory inventory) {
+record NodeAddressReading(Proxmox proxmox, @Nullable ClusterFilesystem files, Inventory inventory) {
   private static final int LINKS = 8;
 
   /** Leaves out the nodes whose address can't be read. */
   Map<String, FirewallState.NodeAddresses> read() {
     List<Json.Obj> members =
-        get("/cluster/status").objects().stream()
-            .filter(row -> Subnet.address(row.text("ip", "")) != null)
-            .toList();
-    boolean cluster = members.size() > 1;
-    List<Json.Obj> corosync = cluster ? get("/cluster/config/nodes").objects() : List.of();
-    boolean multicast =
-        cluster && "udp".equals(get("/cluster/config/totem").asObject().text("transport"));
+        members().stream().filter(row -> Subnet.address(row.text("ip", "")) != null).toList();
+    List<Json.Obj> corosync = members.size() > 1 ? corosync() : List.of();
+    boolean multicast = corosync.stream().anyMatch(row -> "udp".equals(row.text("transport")));
     return ParallelReads.mapSlow(
             members,
             row -> {
@@ -42,6 +41,39 @@ record NodeAddressReading(Proxmox proxmox, Inventory inventory) {
             })
         .stream()
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  /** The file lists no node unless there is a cluster. */
+  private List<Json.Obj> members() {
+    Map<String, Json> listed =
+        files == null ? Map.of() : files.members().get("nodelist").asObject().members();
+    return listed.isEmpty()
+        ? get("/cluster/status").objects()
+        : listed.entrySet().stream()
+            .map(one -> one.getValue().asObject().with("name", Json.of(one.getKey())))
+            .toList();
+  }
+
+  /** Returns the settings of each node, and those of the transport. */
+  private List<Json.Obj> corosync() {
+    String text = files == null ? null : files.text("corosync.conf");
+    if (text == null) {
+      return Stream.concat(
+              get("/cluster/config/nodes").objects().stream(),
+              Stream.of(get("/cluster/config/totem").asObject()))
+          .toList();
+    }
+    return Stream.of(text.replaceAll("#.*", "").split("[{}]"))
+        .map(block -> {
+          Json.Builder row = Json.object();
+          block
+              .lines()
+              .map(line -> line.split(":", 2))
+              .filter(words -> words.length == 2)
+              .forEach(words -> row.put(words[0].strip(), words[1].strip()));
+          return row.build();
+        })
+        .toList();
   }
 
   private static Map<Integer, String> links(List<Json.Obj> corosync, String node) {

@@ -3,11 +3,13 @@ package pivm.engine.model.firewall;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ public final class AddressNames {
   private final @Nullable AddressNames cluster;
   private final @Nullable Map<String, List<String>> sdn;
   private final NumberSet localNetwork;
+  private final boolean nftables;
   private final Map<String, NumberSet> sets = new HashMap<>();
 
   /**
@@ -59,6 +62,18 @@ public final class AddressNames {
    */
   public AddressNames(
       FirewallConfig config, @Nullable Map<String, List<String>> sdn, NumberSet subnet) {
+    this(config, sdn, subnet, false);
+  }
+
+  /**
+   * @param nftables true for a node that uses that backend
+   */
+  public AddressNames(
+      FirewallConfig config,
+      @Nullable Map<String, List<String>> sdn,
+      NumberSet subnet,
+      boolean nftables) {
+    this.nftables = nftables;
     own = config;
     cluster = null;
     this.sdn = sdn;
@@ -69,6 +84,7 @@ public final class AddressNames {
     own = guest;
     this.cluster = cluster;
     sdn = cluster.sdn;
+    nftables = cluster.nftables;
     localNetwork = NumberSet.NONE;
   }
 
@@ -147,22 +163,38 @@ public final class AddressNames {
     return sets.computeIfAbsent(name, this::members);
   }
 
-  /** The narrowest entry that has an address decides whether it is a member. */
+  /**
+   * With iptables, the narrowest entry that has an address decides whether it is a member. With
+   * nftables, any exception does.
+   */
   private NumberSet members(String name) {
     FirewallConfig.IpSet set = own.ipsets().get(name);
     var nomatch = new HashMap<NumberSet, Boolean>();
+    var written = new HashSet<String>();
+    BinaryOperator<Boolean> twice = (first, second) -> second || (nftables && first);
     for (FirewallConfig.Entry entry :
         set == null ? List.<FirewallConfig.Entry>of() : set.entries()) {
-      nomatch.putIfAbsent(
-          entry.cidr().endsWith("/0") ? NumberSet.NONE : member(entry.cidr()), entry.nomatch());
+      if (nftables
+          || (written.add(entry.cidr())
+              && !entry.cidr().endsWith("/0")
+              && !own.isDormant(name, entry))) {
+        nomatch.merge(member(entry.cidr()), entry.nomatch(), twice);
+      }
     }
     if (name.equals(MANAGEMENT)) {
-      nomatch.put(localNetwork, false);
+      nomatch.merge(localNetwork, false, twice);
     }
+    return layered(nomatch);
+  }
+
+  private NumberSet layered(Map<NumberSet, Boolean> nomatch) {
     var bySize = new TreeMap<BigInteger, List<NumberSet>>();
     nomatch
         .keySet()
-        .forEach(one -> bySize.computeIfAbsent(one.size(), _ -> new ArrayList<>()).add(one));
+        .forEach(one ->
+            bySize
+                .computeIfAbsent(nftables ? BigInteger.ONE : one.size(), _ -> new ArrayList<>())
+                .add(one));
     NumberSet members = NumberSet.NONE;
     for (List<NumberSet> alike : bySize.reversed().values()) {
       members =
@@ -175,8 +207,8 @@ public final class AddressNames {
     return members;
   }
 
-  /** Proxmox skips an entry with an error. */
-  private NumberSet member(String cidr) {
+  /** Returns the addresses of an IP set's entry; none if it has an error. */
+  public NumberSet member(String cidr) {
     try {
       return cidr.isEmpty() || cidr.startsWith("+")
           ? NumberSet.NONE

@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param dormant the rules that Proxmox skips although they are valid, because a file that was
  *     edited by hand defines their alias or IP set further down. Any write reorders the file, and
  *     so puts them into effect
+ * @param dormantEntries the entries that Proxmox skips for the same reason, by IP set
  */
 public record FirewallConfig(
     Map<String, String> options,
@@ -22,7 +23,8 @@ public record FirewallConfig(
     Map<String, IpSet> ipsets,
     Map<String, Group> groups,
     List<FirewallRule> rules,
-    Set<FirewallRule> dormant) {
+    Set<FirewallRule> dormant,
+    Map<String, Set<Entry>> dormantEntries) {
   public static final FirewallConfig EMPTY =
       new FirewallConfig(Map.of(), Map.of(), Map.of(), Map.of(), List.of());
 
@@ -73,6 +75,7 @@ public record FirewallConfig(
     groups = Collections.unmodifiableMap(new TreeMap<>(groups));
     rules = List.copyOf(rules);
     dormant = Set.copyOf(dormant);
+    dormantEntries = Map.copyOf(dormantEntries);
   }
 
   /** Variant for a configuration that the API has written. */
@@ -82,7 +85,7 @@ public record FirewallConfig(
       Map<String, IpSet> ipsets,
       Map<String, Group> groups,
       List<FirewallRule> rules) {
-    this(options, aliases, ipsets, groups, rules, Set.of());
+    this(options, aliases, ipsets, groups, rules, Set.of(), Map.of());
   }
 
   /** The cluster's {@code enable} may also be the time at which a trial minute began. */
@@ -119,6 +122,14 @@ public record FirewallConfig(
   }
 
   public FirewallConfig withDormant(Set<FirewallRule> others) {
-    return new FirewallConfig(options, aliases, ipsets, groups, rules, others);
+    return new FirewallConfig(options, aliases, ipsets, groups, rules, others, dormantEntries);
+  }
+
+  public FirewallConfig withDormantEntries(Map<String, Set<Entry>> others) {
+    return new FirewallConfig(options, aliases, ipsets, groups, rules, dormant, others);
+  }
+
+  public boolean isDormant(String set, Entry entry) {
+    return dormantEntries.getOrDefault(set, Set.of()).contains(entry);
   }
 }

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.config.Subnet;
 
@@ -90,5 +91,15 @@ public record FirewallState(
     var still = new HashSet<>(partial);
     still.removeAll(known.keySet());
     return new FirewallState(all, missing, nodes, sdn, still);
+  }
+
+  /** Returns a copy in which some cards without a static address have one, by MAC address. */
+  public FirewallState withLeases(Map<String, List<Subnet>> more) {
+    var leases = new HashMap<>(sdn.leases());
+    more.forEach((mac, addresses) ->
+        leases.merge(
+            mac, addresses, (old, first) -> Stream.concat(first.stream(), old.stream()).toList()));
+    return new FirewallState(
+        configs, unread, nodes, new Sdn(sdn.sets(), leases, sdn.routed()), partial);
   }
 }

@@ -162,9 +162,13 @@ public final class Services {
       return NumberSet.NONE;
     }
     if (parts.length == 2) {
+      if (parts[1].isEmpty() || !hasPorts(protocol(parts[0]))) {
+        throw new IllegalArgumentException(
+            "'" + word + "' isn't a port with its protocol, such as 53/udp");
+      }
       return of(parts[0], parts[1]);
     }
-    if (word.equals("all") || word.equals("any")) {
+    if (word.equals("all") || word.equals("any") || word.equals("everything")) {
       return NumberSet.ALL;
     }
     if (RuleNames.of("macro").containsKey(word)) {
@@ -178,18 +182,27 @@ public final class Services {
 
   /** {@code tcp 22, 80; udp 53; ping}, or {@code everything but tcp 22}. */
   public static String text(NumberSet services) {
+    return text(services, MOST_SHOWN);
+  }
+
+  /**
+   * @param most how many ranges of a protocol are named; the rest is only counted
+   */
+  public static String text(NumberSet services, int most) {
     NumberSet some = services.and(CONNECTIONS);
     NumberSet rest = CONNECTIONS.minus(some);
     return rest.isEmpty()
         ? "everything"
-        : rest.size().compareTo(some.size()) < 0 ? "everything but " + listed(rest) : listed(some);
+        : rest.size().compareTo(some.size()) < 0
+            ? "everything but " + listed(rest, most)
+            : listed(some, most);
   }
 
-  private static String listed(NumberSet services) {
+  private static String listed(NumberSet services, int most) {
     List<String> parts = new ArrayList<>();
     for (NumberSet rest = services.minus(PING); !rest.isEmpty(); ) {
       int protocol = rest.first().intValue() / PORTS;
-      parts.add(name(protocol) + portsText(protocol, rest.and(whole(protocol))));
+      parts.add(name(protocol) + portsText(protocol, rest.and(whole(protocol)), most));
       rest = rest.minus(whole(protocol));
     }
     if (services.covers(PING)) {
@@ -198,7 +211,7 @@ public final class Services {
     return String.join("; ", parts);
   }
 
-  private static String portsText(int protocol, NumberSet services) {
+  private static String portsText(int protocol, NumberSet services, int most) {
     if (services.covers(whole(protocol).and(CONNECTIONS))) {
       return "";
     }
@@ -207,8 +220,8 @@ public final class Services {
             .map(one -> one.first() + (one.first().equals(one.last()) ? "" : "-" + one.last()))
             .toList();
     return " "
-        + String.join(", ", ranges.subList(0, Math.min(ranges.size(), MOST_SHOWN)))
-        + (ranges.size() > MOST_SHOWN ? " and " + (ranges.size() - MOST_SHOWN) + " more" : "");
+        + String.join(", ", ranges.subList(0, Math.min(ranges.size(), most)))
+        + (ranges.size() > most ? " and " + (ranges.size() - most) + " more" : "");
   }
 
   private static String name(int protocol) {

@@ -3,6 +3,7 @@ package pivm.engine.model.reach;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.firewall.Pieces;
 
 /**
@@ -57,6 +58,9 @@ public record Chain(List<Match> matches) {
 
   /** Returns the matches that may decide about any of some packets. */
   public List<Match> deciding(Packets packets) {
+    if (matches.size() == 1) {
+      return matches;
+    }
     List<Match> deciding = new ArrayList<>();
     PacketSet rest = PacketSet.of(packets);
     for (Match match : matches) {
@@ -75,5 +79,43 @@ public record Chain(List<Match> matches) {
       }
     }
     return deciding;
+  }
+
+  /** Shortens chains to the matches that each of some packets' services can meet. */
+  static Pieces<List<Chain>> byService(List<Chain> chains, Packets packets) {
+    return Pieces.merged(
+        chains.stream()
+            .map(chain -> chain.met(packets).map(met -> List.of(new Chain(met))))
+            .toList(),
+        Pieces.all(List.of()),
+        (one, two) -> one.with(two, Chain::joined));
+  }
+
+  private Pieces<List<Match>> met(Packets packets) {
+    Packets anyService = packets.withServices(NumberSet.NONE);
+    List<Pieces<List<Match>>> all = new ArrayList<>();
+    for (Match match : matches) {
+      if (match.packets().overlaps(packets)) {
+        all.add(match.packets().services().choose(List.of(match), List.of()));
+      }
+    }
+    return Pieces.merged(
+        all,
+        Pieces.all(List.of()),
+        (one, two) ->
+            one.with(
+                two,
+                (first, later) ->
+                    !first.isEmpty()
+                            && first.getLast().certain()
+                            && first.getLast().packets().covers(anyService)
+                        ? first
+                        : joined(first, later)));
+  }
+
+  static <T> List<T> joined(List<T> first, List<T> second) {
+    return first.isEmpty()
+        ? second
+        : second.isEmpty() ? first : Stream.concat(first.stream(), second.stream()).toList();
   }
 }

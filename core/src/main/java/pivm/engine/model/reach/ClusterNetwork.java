@@ -29,8 +29,9 @@ public final class ClusterNetwork {
   private final SequencedMap<Address, Host> hosts = new LinkedHashMap<>();
   private final NumberSet taken;
   private final List<NumberSet> free;
-  private final Map<NumberSet, RuleLists> lists = new HashMap<>();
+  private final Map<Map.Entry<NumberSet, Boolean>, RuleLists> lists = new HashMap<>();
   private final Map<String, NodeChains> nodes = new HashMap<>();
+  private final Map<String, String> failures = new HashMap<>();
   private final Map<End, List<Chain>> chains = new HashMap<>();
   private final Map<Chain, Bounds<PacketSet>> accepted = new HashMap<>();
 
@@ -102,6 +103,10 @@ public final class ClusterNetwork {
     if (unread != null && (card == null || card.firewall())) {
       return List.of(Chain.unknown("the cluster's firewall is unknown: " + unread));
     }
+    String failure = failures.computeIfAbsent(endpoint.node(), this::failedUpdate);
+    if (!failure.isEmpty() && (card == null || card.firewall())) {
+      return List.of(Chain.unknown(failure));
+    }
     NodeChains node = node(endpoint.node());
     return endpoint.vmid() == 0
         ? List.of(node.of(inbound ? FirewallRule.Type.IN : FirewallRule.Type.OUT, inbound))
@@ -117,7 +122,8 @@ public final class ClusterNetwork {
               state,
               host,
               lists.computeIfAbsent(
-                  NodeChains.subnet(state, host), subnet -> new RuleLists(state, subnet)));
+                  Map.entry(NodeChains.subnet(state, host), state.usesNftables(name)),
+                  key -> new RuleLists(state, key.getKey(), key.getValue())));
         });
   }
 
@@ -126,6 +132,23 @@ public final class ClusterNetwork {
     return state.isOff() || !state.usesNftables(node)
         ? List.of()
         : List.of(node(node).of(FirewallRule.Type.FORWARD, true));
+  }
+
+  /** Returns why a node can't load its rules; empty if it can. */
+  private String failedUpdate(String node) {
+    if (!state.usesNftables(node)) {
+      return "";
+    }
+    var faults = new RuleFaults(state);
+    return Stream.concat(
+                Stream.of(FirewallScope.CLUSTER, FirewallScope.node(node)),
+                inventory.guests().values().stream()
+                    .filter(guest -> guest.node().equals(node))
+                    .map(guest -> FirewallScope.guest(guest.vmid())))
+            .filter(scope -> state.config(scope).isOn("enable", scope.vmid() == 0))
+            .anyMatch(scope -> faults.of(scope).stream().anyMatch(RuleFaults.Fault::stopsNftables))
+        ? "an error in a rule or IP set keeps nftables on " + node + " from loading any rules"
+        : "";
   }
 
   /** True unless one of the switches that an endpoint's rules depend on is known to be off. */
@@ -191,6 +214,28 @@ public final class ClusterNetwork {
             to,
             chains(to, true),
             new Packets(services, sourcePorts, addresses(to), addresses(from))));
+  }
+
+  /** Variant of {@link #trace} that splits the services by the rules that decide about them. */
+  public SequencedMap<NumberSet, Trace> traces(
+      Endpoint from, Endpoint to, NumberSet services, NumberSet sourcePorts) {
+    var out = new Packets(services, sourcePorts, addresses(from), addresses(to));
+    var in = new Packets(services, sourcePorts, addresses(to), addresses(from));
+    var traces = new LinkedHashMap<NumberSet, Trace>();
+    Chain.byService(chains(from, false), out)
+        .with(Chain.byService(chains(to, true), in), Map::entry)
+        .byValue()
+        .forEach((both, all) -> {
+          NumberSet its = all.and(services);
+          if (!its.isEmpty()) {
+            traces.put(
+                its,
+                new Trace(
+                    Trace.Side.of(from, both.getKey(), out.withServices(its)),
+                    Trace.Side.of(to, both.getValue(), in.withServices(its))));
+          }
+        });
+    return traces;
   }
 
   /** Returns the services that one endpoint reaches at another. */

@@ -68,7 +68,7 @@ public final class ConnectionWords {
     return some(named.stream().map(Subject::name).toList());
   }
 
-  private static String some(List<String> names) {
+  static String some(List<String> names) {
     return names.size() <= MOST_NAMES + 1
         ? String.join(", ", names)
         : String.join(", ", names.subList(0, MOST_NAMES))

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.AddressNames;
 import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallRule;
@@ -77,6 +78,7 @@ record GuestChains(NodeChains node, Endpoint endpoint, boolean inbound) {
       }
     }
     all.addAll(addressFilter(config, card));
+    all.addAll(NodeChains.neighbourDiscovery(config));
     FirewallRule.Type type = inbound ? FirewallRule.Type.IN : FirewallRule.Type.OUT;
     all.addAll(
         node.lists()
@@ -90,32 +92,54 @@ record GuestChains(NodeChains node, Endpoint endpoint, boolean inbound) {
   }
 
   /**
-   * The filter drops what the guest sends from other addresses. That includes its answers to ARP,
-   * so nobody reaches such an address either; iptables only filters ARP if the set has IPv4
-   * addresses.
+   * The filter drops what the guest sends from other addresses, apart from replies. It also stops
+   * ARP and neighbour discovery, so that nobody finds the guest at such an address.
    */
   private List<Match> addressFilter(FirewallConfig config, NetworkCard card) {
     String name = "ipfilter-" + card.key();
     boolean nftables = state().usesNftables(endpoint.node());
-    boolean listed = config.ipsets().containsKey(name);
-    if (!config.isOn("ipfilter", false) && (nftables || !listed)) {
+    boolean on = config.isOn("ipfilter", false);
+    FirewallConfig.IpSet set = config.ipsets().get(name);
+    if (!on && (nftables || set == null)) {
       return List.of();
     }
-    NumberSet allowed = node.lists().names().in(config).set(name);
-    if (endpoint.host().type().equals(GuestType.LXC.manifestName()) && !(nftables && listed)) {
-      allowed =
-          allowed.or(
-              NumberSet.union(
-                  card.networks().stream().map(one -> Addresses.parse(one.address())).toList()));
-    }
-    boolean arp =
-        nftables || (allowed.overlaps(Addresses.V4) && state().cluster().isOn("ebtables", true));
-    return inbound && !arp
-        ? List.of()
-        : List.of(
-            Match.drop(
-                Packets.ALL.withOwn((inbound ? Addresses.V4 : NumberSet.ALL).minus(allowed)),
-                "IP filter: the guest's address isn't in the IP set " + name));
+    AddressNames names = node.lists().names().in(config);
+    NumberSet configured =
+        endpoint.host().type().equals(GuestType.LXC.manifestName()) && !(nftables && set != null)
+            ? NumberSet.union(
+                card.networks().stream().map(one -> Addresses.parse(one.address())).toList())
+            : NumberSet.NONE;
+    NumberSet refused = NumberSet.ALL.minus(names.set(name).or(configured));
+    NumberSet arp =
+        arpAddresses(
+            set == null ? List.of() : set.entries(), names, on ? configured : NumberSet.NONE);
+    String reason = "IP filter: the guest's address isn't in the IP set " + name;
+    return List.of(
+        Match.drop(Packets.ALL.withOwn(Addresses.V4.minus(arp)), reason),
+        Match.drop(Packets.ALL.withOwn(inbound ? refused.and(Addresses.V6) : refused), reason)
+            .unless(inbound));
+  }
+
+  /**
+   * ARP's filter has no exceptions. ebtables does without it if the set has an alias, or no IPv4
+   * address ({@code compile_ebtables_filter}).
+   */
+  private NumberSet arpAddresses(
+      List<FirewallConfig.Entry> entries, AddressNames names, NumberSet configured) {
+    boolean nftables = state().usesNftables(endpoint.node());
+    NumberSet listed =
+        NumberSet.union(
+                entries.stream()
+                    .filter(one -> !(nftables && one.nomatch()))
+                    .map(one -> names.member(one.cidr()))
+                    .toList())
+            .or(configured);
+    return nftables
+            || (listed.overlaps(Addresses.V4)
+                && state().cluster().isOn("ebtables", true)
+                && entries.stream().allMatch(one -> AddressNames.Reference.of(one.cidr()) == null))
+        ? listed
+        : NumberSet.ALL;
   }
 
   /**

@@ -40,7 +40,9 @@ public record Host(Subject subject, List<Endpoint> endpoints) {
                   card.key(),
                   v6,
                   address == null ? null : single(address.address()),
-                  address == null ? NumberSet.NONE : Addresses.of(address),
+                  address == null || (automatic && address.prefix() == (v6 ? 128 : 32))
+                      ? NumberSet.NONE
+                      : Addresses.of(address),
                   gateway,
                   card));
         }

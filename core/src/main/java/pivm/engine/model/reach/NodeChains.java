@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import pivm.engine.model.firewall.AddressNames;
 import pivm.engine.model.firewall.Addresses;
+import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
@@ -50,6 +51,7 @@ record NodeChains(FirewallState state, Host host, RuleLists lists) {
     }
     boolean nftables = state.usesNftables(node());
     List<Match> all = new ArrayList<>();
+    all.addAll(neighbourDiscovery(state.config(scope())));
     if (type == FirewallRule.Type.IN) {
       all.addAll(nftables ? firstOfNftables() : lists.blacklist(node()));
     }
@@ -67,6 +69,14 @@ record NodeChains(FirewallState state, Host host, RuleLists lists) {
     }
     all.add(RuleLists.policy(state.cluster(), type, "cluster "));
     return new Chain(all);
+  }
+
+  /** Without neighbour discovery, IPv6 depends on rules or static entries that replace it. */
+  static List<Match> neighbourDiscovery(FirewallConfig config) {
+    return config.isOn("ndp", true)
+        ? List.of()
+        : List.of(
+            Match.drop(Packets.ALL.withPeers(Addresses.V6), "the option ndp is off").unless(true));
   }
 
   private List<Match> firstOfNftables() {

@@ -20,6 +20,10 @@ public record Packets(NumberSet services, NumberSet sourcePorts, NumberSet own, 
     return new Packets(services, sourcePorts, own, peers.and(only));
   }
 
+  Packets withServices(NumberSet others) {
+    return new Packets(others, sourcePorts, own, peers);
+  }
+
   Packets withOwn(NumberSet only) {
     return new Packets(services, sourcePorts, own.and(only), peers);
   }

@@ -23,14 +23,20 @@ import pivm.engine.model.firewall.RuleService;
 public final class RuleLists {
   private final FirewallState state;
   private final AddressNames names;
+  private final boolean nftables;
   private final Map<String, List<Match>> groups = new HashMap<>();
 
   /**
    * @param subnet the node's own network
    */
   public RuleLists(FirewallState state, NumberSet subnet) {
+    this(state, subnet, false);
+  }
+
+  RuleLists(FirewallState state, NumberSet subnet, boolean nftables) {
     this.state = state;
-    names = new AddressNames(state.cluster(), state.sdn().sets(), subnet);
+    this.nftables = nftables;
+    names = new AddressNames(state.cluster(), state.sdn().sets(), subnet, nftables);
   }
 
   public AddressNames names() {
@@ -73,10 +79,10 @@ public final class RuleLists {
     return all;
   }
 
-  private static boolean counts(
+  private boolean counts(
       FirewallRule rule, FirewallConfig config, @Nullable Level level, AddressNames known) {
     return rule.enabled()
-        && !config.dormant().contains(rule)
+        && (nftables || !config.dormant().contains(rule))
         && RuleCheck.problem(rule, level, known) == null;
   }
 

@@ -11,10 +11,13 @@ import java.util.function.Predicate;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.reach.ReachAnswer;
+import pivm.engine.model.reach.ReachQuestion;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.AgentShell;
@@ -58,6 +61,18 @@ public record ClusterQueries(ClusterManager manager) {
     return content.items().stream().allMatch(item -> item.use() == StorageContent.Use.FILE)
         ? content
         : StorageContent.of(name, observer.withUses(listed));
+  }
+
+  /**
+   * Tells what the firewall lets through.
+   *
+   * @param seen needs no configurations; whatever it has isn't read again
+   * @throws PivmException if the question names something unknown or ambiguous
+   */
+  public static ReachAnswer reach(
+      ClusterConnection connection, Inventory seen, Visibility reader, ReachQuestion question) {
+    return new ReachQuery(connection.proxmox(), connection.observer(), seen, reader, question)
+        .answer();
   }
 
   /** Reads the facts that PIVM shows before it destroys a guest. */

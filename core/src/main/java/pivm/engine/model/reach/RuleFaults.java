@@ -1,0 +1,100 @@
+package pivm.engine.model.reach;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.AddressNames;
+import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallRule;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.firewall.NumberSet;
+import pivm.engine.model.firewall.RuleCheck;
+
+/**
+ * Finds the rules and IP set entries that Proxmox can't use. iptables skips each of them. nftables
+ * only skips a rule with an unknown alias, IP set or macro; other errors make its whole update fail
+ * (proxmox-firewall, src/rule.rs {@code from_config_rule}, src/object.rs).
+ */
+final class RuleFaults {
+  static final String DORMANT =
+      "the file defines the name further down, until the next change to that firewall reorders it";
+
+  private final FirewallState state;
+  private final AddressNames cluster;
+
+  /**
+   * @param list the security group's name, or {@code +} and the IP set's; empty for the owner's
+   *     rules
+   */
+  record Fault(String list, String place, String why, boolean stopsNftables) {}
+
+  RuleFaults(FirewallState state) {
+    this.state = state;
+    cluster = new AddressNames(state.cluster(), state.sdn().sets(), NumberSet.NONE);
+  }
+
+  List<Fault> of(FirewallScope scope) {
+    FirewallConfig config = state.config(scope);
+    AddressNames names = scope.vmid() == 0 ? cluster : cluster.in(config);
+    List<Fault> all = new ArrayList<>(rules(scope, "", config.rules(), names));
+    config.groups().forEach((name, group) -> all.addAll(rules(scope, name, group.rules(), names)));
+    config
+        .ipsets()
+        .forEach((name, set) -> {
+          for (FirewallConfig.Entry entry : set.entries()) {
+            boolean invalid = names.member(entry.cidr()).isEmpty();
+            if (invalid || config.isDormant(name, entry)) {
+              all.add(
+                  new Fault(
+                      "+" + name,
+                      entry.cidr() + " in the IP set " + name,
+                      invalid ? "it is neither an address nor an alias" : DORMANT,
+                      invalid));
+            }
+          }
+        });
+    return all;
+  }
+
+  private List<Fault> rules(
+      FirewallScope scope, String group, List<FirewallRule> rules, AddressNames names) {
+    List<Fault> all = new ArrayList<>();
+    for (int i = 0; i < rules.size(); i++) {
+      FirewallRule rule = rules.get(i);
+      FirewallScope.Level level = group.isEmpty() ? scope.level() : null;
+      String why = problem(rule, level, names);
+      if (rule.enabled() && (why != null || state.config(scope).dormant().contains(rule))) {
+        String place =
+            (group.isEmpty() ? "" : "group " + group + ", ")
+                + "rule "
+                + (i + 1)
+                + " ("
+                + rule.withComment("")
+                + ")";
+        all.add(
+            why == null
+                ? new Fault(group, place, DORMANT, false)
+                : new Fault(group, place, why, problem(withoutNames(rule), level, names) != null));
+      }
+    }
+    return all;
+  }
+
+  private @Nullable String problem(
+      FirewallRule rule, FirewallScope.@Nullable Level level, AddressNames names) {
+    return rule.type() == FirewallRule.Type.GROUP
+            && !state.cluster().groups().containsKey(rule.action())
+        ? "there is no security group " + rule.action()
+        : RuleCheck.problem(rule, level, names);
+  }
+
+  private static FirewallRule withoutNames(FirewallRule rule) {
+    var rest = new FirewallRule(true, rule.type(), rule.action(), "", rule.fields(), "");
+    for (FirewallRule.Field field :
+        List.of(FirewallRule.Field.SOURCE, FirewallRule.Field.DESTINATION)) {
+      rest = AddressNames.Reference.of(rule.get(field)) == null ? rest : rest.with(field, "");
+    }
+    return rest;
+  }
+}
