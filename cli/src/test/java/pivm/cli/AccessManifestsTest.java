@@ -18,10 +18,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import pivm.assistant.AssistantTools;
 import pivm.engine.ExitCode;
+import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.rails.PivmRole;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.JsonText;
+import pivm.server.manager.ClusterApi;
 import pivm.simulator.state.Access;
 
 /** Users, roles, tokens and permissions in manifests. */
@@ -219,6 +221,24 @@ class AccessManifestsTest extends CollectionsFixture {
         cluster.access().grant(new Access.Entry("/vms", "user", "maria@pve", "NoAccess", true)));
     assertThat(here().confirmed("apply", "--yes").exit()).isNotEqualTo(ExitCode.DONE);
     assertThat(held("maria@pve")).containsExactly("/vms NoAccess");
+  }
+
+  @Test
+  void thePageListsAnEntryThatNamesItsGuestOnce() throws Exception {
+    grant("/vms/101", "maria@pve", "Power", true);
+    declare("permissions", "{'guest': 'db-101', 'user': 'maria@pve', 'roles': 'PVEAuditor'}");
+    var site = new Workspace(folder, folder, folder, here().environment(), Map.of(), _ -> {});
+    try (var page =
+        new ClusterApi(
+            this::manager,
+            ConfiguredEndpoints.named(site.settings()),
+            "test",
+            TimeSource.system())) {
+      var visitor = Objects.requireNonNull(page.login("root@pam", "simulated", "").visitor());
+      assertThat(page.datacenter(visitor, "permissions").toString())
+          .contains("maria@pve:db-101, state=DIFFERS")
+          .doesNotContain("maria@pve:/vms/101");
+    }
   }
 
   private InProcess asMaria() {

@@ -2,6 +2,7 @@ package pivm.simulator.records;
 
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.Access;
@@ -127,5 +128,12 @@ final class RecordedCluster {
       c.access().grant(new Access.Entry("/vms", "user", "alice@pve", "PVEVMUser", true));
       c.access().grant(new Access.Entry("/vms", "token", "alice@pve!t1", "PVEVMUser", true));
     });
+  }
+
+  /** The two nodes, without further users. */
+  static SimulatedCluster withOnlyRoot() {
+    SimulatedCluster cluster = pair();
+    cluster.change(c -> c.access().users().keySet().retainAll(Set.of("root@pam")));
+    return cluster;
   }
 }

@@ -56,7 +56,7 @@ class RecordsTest {
         report,
         total,
         "17-access",
-        play(new Replay(RecordedCluster.pair(), new HashMap<>()), shared, "17-access"));
+        play(new Replay(RecordedCluster.withOnlyRoot(), new HashMap<>()), shared, "17-access"));
     double share = (double) total[0] / total[1];
     report.append(
         String.format(Locale.ROOT, "total %d of %d (%.1f %%)%n", total[0], total[1], 100 * share));
@@ -69,7 +69,10 @@ class RecordsTest {
   }
 
   private static Replay play(Replay replay, Path shared, String name) throws IOException {
-    var recording = JsonIn.readDoc(Files.readString(shared.resolve("recorded/" + name + ".json")));
+    var recording =
+        JsonIn.readDoc(
+            Files.readString(shared.resolve("recorded/" + name + ".json"))
+                .replaceAll("(\"tokenid\": *)\"rec\"", "$1\"pivm\""));
     if (name.equals("17-access")) {
       dropSetup(recording);
     }
@@ -104,7 +107,7 @@ class RecordsTest {
     }
   }
 
-  /** The recorded cluster had PIVM set up, and other tokens for root. */
+  /** The recorded cluster had PIVM set up. */
   private static void dropSetup(Doc recording) {
     for (Object call : (List<?>) Objects.requireNonNull(recording.get("calls"))) {
       if (call instanceof Doc one
@@ -114,8 +117,7 @@ class RecordsTest {
         body.put(
             "data",
             list.stream()
-                .map(Doc.class::cast)
-                .filter(entry -> !entry.toString().matches(".*(pivm@pve|PIVM|root@pam).*"))
+                .filter(entry -> !entry.toString().matches(".*(pivm@pve|PIVM).*"))
                 .toList());
       }
     }

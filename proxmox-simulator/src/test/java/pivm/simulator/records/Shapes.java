@@ -182,12 +182,16 @@ final class Shapes {
             "realm",
             "tokenid",
             "poolid",
+            "groupid",
             "n",
             "method");
     for (var item : was) {
       var doc = (Doc) Objects.requireNonNull(item);
       String id = ids.stream().filter(doc::has).findFirst().orElse("");
-      var other = id.equals("upid") ? null : find(is, id, doc.text(id));
+      var other =
+          id.equals("upid")
+              ? null
+              : find(id.equals("ugid") ? sameGrant(doc, is) : is, id, doc.text(id));
       if (id.equals("upid") || doc.has("upid")) {
         continue;
       }
@@ -227,5 +231,15 @@ final class Shapes {
       }
     }
     return null;
+  }
+
+  /** A holder has one entry for each path and role. */
+  private static List<?> sameGrant(Doc entry, List<?> all) {
+    return all.stream()
+        .filter(one ->
+            one instanceof Doc other
+                && Objects.equals(entry.text("path"), other.text("path"))
+                && Objects.equals(entry.text("roleid"), other.text("roleid")))
+        .toList();
   }
 }
