@@ -5,6 +5,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.lockout.ConnectionUses;
 
 /**
  * The connected user and its access to the cluster, beyond the privileges in the inventory.
@@ -13,9 +14,13 @@ import pivm.engine.model.inventory.AccessRights;
  *     if unknown
  * @param owner the privileges of the token's user; null if it isn't a token, or if unknown
  * @param shells nodes with a root shell
+ * @param uses who depends on which connections; null unless the plan can close any
  */
 public record ConnectionAccess(
-    @Nullable String identity, @Nullable AccessRights owner, SortedSet<String> shells) {
+    @Nullable String identity,
+    @Nullable AccessRights owner,
+    SortedSet<String> shells,
+    @Nullable ConnectionUses uses) {
   public ConnectionAccess {
     shells = Collections.unmodifiableSortedSet(new TreeSet<>(shells));
   }

@@ -16,6 +16,7 @@ import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.lockout.ConnectionUses;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.Operation;
@@ -65,7 +66,7 @@ public record ReviewRequest(
         List.of(),
         new GuestOverrides(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), List.of()),
         new GuestBackground(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>()),
-        new ConnectionAccess(null, null, new TreeSet<>()),
+        new ConnectionAccess(null, null, new TreeSet<>(), null),
         new ReviewTime(now, WindowState.NONE));
   }
 
@@ -132,14 +133,16 @@ public record ReviewRequest(
 
   /** Adds the connected user or token. */
   public ReviewRequest withIdentity(@Nullable String connectedAs) {
-    return with(
-        draft -> draft.access = new ConnectionAccess(connectedAs, access.owner(), access.shells()));
+    return with(draft ->
+        draft.access =
+            new ConnectionAccess(connectedAs, access.owner(), access.shells(), access.uses()));
   }
 
   /** Adds the rights of the user that owns the connected token. */
   public ReviewRequest withOwner(@Nullable AccessRights ofUser) {
-    return with(
-        draft -> draft.access = new ConnectionAccess(access.identity(), ofUser, access.shells()));
+    return with(draft ->
+        draft.access =
+            new ConnectionAccess(access.identity(), ofUser, access.shells(), access.uses()));
   }
 
   /** Returns the commands that grant missing privileges to the connected user or token. */
@@ -147,9 +150,16 @@ public record ReviewRequest(
     return new GrantCommands(access.identity(), inventory.rights(), access.owner());
   }
 
+  public ReviewRequest withUses(@Nullable ConnectionUses uses) {
+    return with(draft ->
+        draft.access =
+            new ConnectionAccess(access.identity(), access.owner(), access.shells(), uses));
+  }
+
   public ReviewRequest withShells(SortedSet<String> nodes) {
-    return with(
-        draft -> draft.access = new ConnectionAccess(access.identity(), access.owner(), nodes));
+    return with(draft ->
+        draft.access =
+            new ConnectionAccess(access.identity(), access.owner(), nodes, access.uses()));
   }
 
   /**

@@ -220,7 +220,8 @@ final class ClusterParts {
             store,
             PreflightSource.of(preflights),
             lock,
-            shell);
+            shell,
+            new LocalUses(workspace, node, machine, declared));
   }
 
   /**

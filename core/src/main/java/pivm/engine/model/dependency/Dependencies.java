@@ -1,6 +1,5 @@
 package pivm.engine.model.dependency;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -66,13 +65,17 @@ public record Dependencies(Inventory inventory, Map<Integer, Set<String>> hosts)
   public List<String> hostsOf(Storage storage) {
     Storage base = inventory.storage(storage.fields().getOrDefault("base", "").split(":", 2)[0]);
     Map<String, String> fields = (base == null ? storage : base).fields();
-    List<String> found = new ArrayList<>();
-    for (String field : List.of("server", "portal", "monhost")) {
-      for (String host : WordList.split(fields.get(field))) {
-        found.add(WITH_PORT.matcher(host).replaceFirst("$1").toLowerCase(Locale.ROOT));
-      }
-    }
-    return found;
+    return serversIn(fields).stream()
+        .map(host -> WITH_PORT.matcher(host).replaceFirst("$1"))
+        .toList();
+  }
+
+  /** Returns the servers in a storage's definition, with their ports if it names any. */
+  public static List<String> serversIn(Map<String, String> fields) {
+    return Stream.of("server", "portal", "monhost")
+        .flatMap(field -> WordList.split(fields.get(field)).stream())
+        .map(host -> host.toLowerCase(Locale.ROOT))
+        .toList();
   }
 
   /** True if the guest serves the storage, judging by names and addresses. */

@@ -40,16 +40,16 @@ public record GuestHealth(
     return agent ? "its guest agent answers" : "the guest is running";
   }
 
-  /** Returns the TCP ports that it connects to. */
+  /** Returns the TCP ports that the check connects to. */
   public List<Integer> ports() {
-    return Stream.concat(
-            Stream.ofNullable(tcp),
-            Stream.ofNullable(http)
-                .map(page ->
-                    page.startsWith("/")
-                        ? 80
-                        : Integer.parseInt(page.substring(1, page.indexOf('/')))))
+    return Stream.concat(Stream.ofNullable(tcp), Stream.ofNullable(http).map(GuestHealth::port))
         .distinct()
         .toList();
+  }
+
+  /** Returns the port of a page such as {@code :8080/status}. */
+  public static int port(String page) {
+    int slash = page.indexOf('/');
+    return slash == 0 ? 80 : Integer.parseInt(page.substring(1, slash));
   }
 }

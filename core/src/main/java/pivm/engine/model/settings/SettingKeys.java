@@ -24,6 +24,13 @@ public final class SettingKeys {
           new SettingType.Fingerprint(),
           null,
           "the certificate to accept");
+  public static final SettingKey CLIENT_ADDRESSES =
+      key(
+          "proxmox",
+          "clientAddresses",
+          new SettingType.Networks(),
+          null,
+          "addresses that PIVM and administrators connect from, as the nodes see them; no firewall change may cut them off");
   public static final SettingKey PMXCFS =
       key(
           "proxmox",
@@ -310,6 +317,7 @@ public final class SettingKeys {
                   TOKEN,
                   READ_ONLY_TOKEN,
                   FINGERPRINT,
+                  CLIENT_ADDRESSES,
                   PMXCFS,
                   VIA,
                   FIRST_VMID,

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.text.calendar.CalendarExpression;
+import pivm.proxmox.config.Subnet;
+import pivm.proxmox.config.WordList;
 
 /** The type of a setting's value. */
 public sealed interface SettingType {
@@ -35,6 +37,18 @@ public sealed interface SettingType {
         // This case is handled below, with the same message.
       }
       return "it must be a whole number from " + least + " to " + most;
+    }
+  }
+
+  /** IP addresses and networks. */
+  record Networks() implements SettingType {
+    @Override
+    public @Nullable String fault(String text) {
+      return !WordList.split(text).isEmpty()
+              && WordList.split(text).stream()
+                  .allMatch(one -> Subnet.address(one) != null || Subnet.parse(one) != null)
+          ? null
+          : "it must be an address or a network such as 10.0.9.0/24, or several separated by commas";
     }
   }
 

@@ -3,15 +3,22 @@ package pivm.engine.rails.consequence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.lockout.Approver;
+import pivm.engine.model.lockout.ConnectionUses;
 import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.reach.ClusterNetwork;
+import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.prediction.NodeAddressEffects;
 
 /** Who can reach what, before and after a plan. */
 public final class ConnectionComparison implements ClusterComparison {
@@ -27,6 +34,8 @@ public final class ConnectionComparison implements ClusterComparison {
     return switch (step.operation()) {
       case FirewallOperation _, Operation.Create _, Operation.Clone _, Operation.Rollback _ -> true;
       case Operation.Configure change -> keys(change).anyMatch(ConnectionComparison::isOfCard);
+      case NetworkOperation.Stage stage -> NodeAddressEffects.any(stage.calls());
+      case NetworkOperation.Restage _ -> true;
       case Operation.Reboot _, Operation.Start _ -> {
         ObservedGuest guest = before.guest(step.vmid());
         yield guest != null
@@ -71,9 +80,30 @@ public final class ConnectionComparison implements ClusterComparison {
             new ClusterNetwork(request.inventory(), was),
             new ClusterNetwork(after, will));
     List<Consequence> all = new ArrayList<>(ConnectionPromiseChanges.of(plan));
+    ConnectionUses uses = request.access().uses();
+    if (uses != null) {
+      all.addAll(new LockOutLines(plan, uses).all());
+    }
     if (!was.isOff() || !will.isOff()) {
       all.addAll(new ConnectionLines(plan).all());
     }
     return all;
+  }
+
+  /**
+   * Checks a plan that was made for nobody in particular, when a person approves it.
+   *
+   * @return a sentence that says how the steps would cut the person off; empty if they wouldn't
+   */
+  public static String against(ReviewRequest request, List<Step> steps, @Nullable Approver person) {
+    ConnectionUses uses = request.access().uses();
+    return uses == null || person == null
+        ? ""
+        : new ClusterConsequences(request.withUses(uses.with(person)), steps)
+            .all().stream()
+                .flatMap(one -> Stream.ofNullable(one.refusal()))
+                .filter(one -> one.rail() == Rail.LOCK_OUT)
+                .map(one -> one.advice().after("This would " + one.effect()) + ".")
+                .collect(Collectors.joining(" "));
   }
 }

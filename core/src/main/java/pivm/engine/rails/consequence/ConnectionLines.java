@@ -12,6 +12,7 @@ import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.Services;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.reach.ClusterNetwork;
 import pivm.engine.model.reach.ConnectionChange;
@@ -63,6 +64,16 @@ final class ConnectionLines {
             : new ClusterNetwork(
                 plan.after().inventory().withGuests(comparable), plan.after().state());
     all.addAll(unfiltered());
+    for (Step step : plan.steps()) {
+      if (step.operation() instanceof NetworkOperation.Restage back) {
+        all.add(
+            ConnectionPlan.remark(
+                Subject.node(back.node()),
+                Direction.UNKNOWN,
+                "not compared: it goes back to its earlier addresses",
+                null));
+      }
+    }
     ConnectionChanges.between(plan.before(), after).forEach(change -> all.add(line(change)));
     return all;
   }

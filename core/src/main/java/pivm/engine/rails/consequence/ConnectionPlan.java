@@ -43,6 +43,19 @@ record ConnectionPlan(
       String finding,
       @Nullable Approval approval,
       @Nullable Refusal refusal) {
+    return line(words.of(from, to), from, to, services, direction, finding, approval, refusal);
+  }
+
+  /** Variant with other words for the ends. */
+  Consequence line(
+      String ends,
+      End from,
+      End to,
+      NumberSet services,
+      Direction direction,
+      String finding,
+      @Nullable Approval approval,
+      @Nullable Refusal refusal) {
     List<Address> involved = new ArrayList<>();
     for (End end : List.of(from, to)) {
       // What opens for the internet doesn't depend on the hosts that gain the same.
@@ -56,7 +69,7 @@ record ConnectionPlan(
             .put("services", Services.text(services))
             .build();
     return new Consequence(
-        Subject.plain(words.of(from, to)),
+        Subject.plain(ends),
         Topic.CONNECTION,
         direction,
         finding,

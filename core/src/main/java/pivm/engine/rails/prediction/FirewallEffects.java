@@ -1,6 +1,7 @@
 package pivm.engine.rails.prediction;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallScope;
@@ -9,10 +10,11 @@ import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation;
+import pivm.proxmox.ApiCall;
 
 /** The effects of operations on the firewall's configuration. Not thread-safe. */
 final class FirewallEffects {
-  private final FirewallState before;
+  private FirewallState before;
   private final Map<FirewallScope, FirewallConfig> known = new HashMap<>();
   private final Map<FirewallScope, String> unknown = new HashMap<>();
 
@@ -53,5 +55,13 @@ final class FirewallEffects {
     } else {
       put(clone, known.getOrDefault(source, before.config(source)));
     }
+  }
+
+  /** Activates the calls that were staged on a node. */
+  void networkApplied(String node, List<ApiCall> calls) {
+    var nodes = new HashMap<>(before.nodes());
+    nodes.computeIfPresent(node, (_, old) -> NodeAddressEffects.after(old, calls));
+    before =
+        new FirewallState(before.configs(), before.unread(), nodes, before.sdn(), before.partial());
   }
 }

@@ -474,6 +474,9 @@ public final class PredictedState {
       staged.put(stage.node(), stage.calls());
     } else if (operation instanceof NetworkOperation.Apply apply) {
       List<ApiCall> calls = staged.remove(apply.node());
+      if (firewall != null && calls != null) {
+        firewall.networkApplied(apply.node(), calls);
+      }
       nodes = new TreeMap<>(nodes);
       nodes.computeIfPresent(
           apply.node(),

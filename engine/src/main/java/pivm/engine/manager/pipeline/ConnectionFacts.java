@@ -2,14 +2,21 @@ package pivm.engine.manager.pipeline;
 
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.lockout.ClusterTraffic;
+import pivm.engine.model.lockout.ConnectionUses;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.FirewallReader;
+import pivm.engine.observe.TrafficReader;
 import pivm.engine.rails.consequence.ConnectionComparison;
+import pivm.engine.rails.prediction.PredictedState;
 
 /** Reads the firewall if a plan can change who reaches what, or break a promise about that. */
 final class ConnectionFacts {
@@ -59,5 +66,31 @@ final class ConnectionFacts {
         .filter(vmid -> inventory.guest(vmid) != null)
         .map(FirewallScope::guest)
         .toList();
+  }
+
+  /** Reads who depends on which connections; null if the steps can't close any. */
+  static @Nullable ConnectionUses uses(
+      PipelineContext context, List<Step> steps, Inventory inventory, DesiredState entries) {
+    List<Step> changing =
+        steps.stream()
+            .filter(step -> ConnectionComparison.changesPackets(step, inventory))
+            .filter(step -> step.vmid() == 0 || inventory.guest(step.vmid()) != null)
+            .toList();
+    if (changing.isEmpty() || inventory.firewall() == null) {
+      return null;
+    }
+    Inventory after = PredictedState.after(inventory, steps, context.time().now());
+    FirewallState firewall = Objects.requireNonNull(after.firewall());
+    if (firewall.isOff() || firewall.unread().containsKey(FirewallScope.CLUSTER)) {
+      return null;
+    }
+    return context
+        .uses()
+        .read(
+            inventory.withStorages(after.storages()),
+            changing.stream().anyMatch(step -> step.vmid() == 0)
+                ? TrafficReader.read(context.proxmox(), context.observer(), inventory)
+                : ClusterTraffic.NONE,
+            entries);
   }
 }

@@ -471,6 +471,10 @@ public final class Pipeline {
         .withDeclines(input.declines())
         .withWindow(context.window())
         .withShells(shells(plan))
+        .withUses(
+            plan.steps().isEmpty()
+                ? null
+                : ConnectionFacts.uses(context, plan.steps(), inventory, desired))
         .withFormer(new FormerGuests(context).of(plan))
         .withIdentity(context.connection().user());
   }

@@ -35,7 +35,30 @@ public record PipelineContext(
     Store store,
     PreflightSource preflights,
     ClusterLock clusterLock,
-    NodeShell shell) {
+    NodeShell shell,
+    UsesSource uses) {
+  /** Variant for a caller that doesn't know where PIVM connects from. */
+  public PipelineContext(
+      RunConnection connection,
+      RunSettings settings,
+      RunServices services,
+      TimeSource time,
+      Store store,
+      PreflightSource preflights,
+      ClusterLock clusterLock,
+      NodeShell shell) {
+    this(
+        connection,
+        settings,
+        services,
+        time,
+        store,
+        preflights,
+        clusterLock,
+        shell,
+        UsesSource.UNKNOWN);
+  }
+
   public Proxmox proxmox() {
     return connection.proxmox();
   }
@@ -68,7 +91,8 @@ public record PipelineContext(
         store,
         preflights,
         clusterLock,
-        shell);
+        shell,
+        uses);
   }
 
   public PipelineContext withWorkers(OperationWorkers other) {
@@ -80,17 +104,18 @@ public record PipelineContext(
         store,
         preflights,
         clusterLock,
-        shell);
+        shell,
+        uses);
   }
 
   public PipelineContext withLock(ClusterLock other) {
     return new PipelineContext(
-        connection, settings, services, time, store, preflights, other, shell);
+        connection, settings, services, time, store, preflights, other, shell, uses);
   }
 
   public PipelineContext withShell(NodeShell other) {
     return new PipelineContext(
-        connection, settings, services, time, store, preflights, clusterLock, other);
+        connection, settings, services, time, store, preflights, clusterLock, other, uses);
   }
 
   /** Returns a context for a run that doesn't wait for other runs or for quorum. */
@@ -98,7 +123,7 @@ public record PipelineContext(
     ClusterLock seizing =
         (_, _) -> lacksQuorum() ? ClusterLock.NONE : clusterLock.seize(own.locked());
     return new PipelineContext(
-        connection, settings, services, time, own, preflights, seizing, shell);
+        connection, settings, services, time, own, preflights, seizing, shell, uses);
   }
 
   /** Without quorum, Proxmox takes ten seconds to refuse each attempt to write a lock. */

@@ -104,11 +104,18 @@ public record GuestRoles(@Nullable String repository, LocalNetwork around) {
 
   /** True if one of the guest's network cards belongs to this machine. */
   public boolean runsPivm(ObservedGuest guest) {
+    return guest.config() != null && hasCard(guest, around.cards());
+  }
+
+  /**
+   * @param cards MAC addresses in lower case
+   */
+  public static boolean hasCard(ObservedGuest guest, Set<String> cards) {
     GuestConfig config = guest.config();
     return config != null
         && NetworkCard.of(guest.type(), config.values()).stream()
             .map(NetworkCard::mac)
-            .anyMatch(mac -> mac != null && around.cards().contains(mac.toLowerCase(Locale.ROOT)));
+            .anyMatch(mac -> mac != null && cards.contains(mac.toLowerCase(Locale.ROOT)));
   }
 
   /** Returns the host name of the git server; null if the repository is a local folder. */

@@ -1,23 +1,32 @@
 package pivm.engine.observe.preflight;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import pivm.engine.model.lockout.Approver;
+import pivm.engine.model.lockout.ConnectionUses;
 import pivm.proxmox.command.NodeShell;
 
 /**
@@ -115,6 +124,40 @@ public final class ThisMachine implements GuestRoles.LocalNetwork {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return Set.of();
+    }
+  }
+
+  /** Asks the routing table for the way to an endpoint. No packet is sent. */
+  public List<ConnectionUses.Route> routes(URI endpoint) {
+    List<ConnectionUses.Route> routes = new ArrayList<>();
+    int port = endpoint.getPort() < 0 ? 8006 : endpoint.getPort();
+    for (String address : new TreeSet<>(addresses(endpoint.getHost()))) {
+      try (var socket = new DatagramSocket()) {
+        socket.connect(new InetSocketAddress(address, port));
+        String local = Approver.plain(socket.getLocalAddress().getHostAddress());
+        String remote = Approver.plain(address);
+        if (local != null && remote != null) {
+          routes.add(new ConnectionUses.Route(local, remote, port));
+        }
+      } catch (IOException | UncheckedIOException noRoute) {
+        // PIVM doesn't connect to an address without a route.
+      }
+    }
+    return routes;
+  }
+
+  /** True inside a container of Docker or Podman. */
+  public boolean isContainer() {
+    return Files.exists(Path.of("/.dockerenv")) || Files.exists(Path.of("/run/.containerenv"));
+  }
+
+  /** True if one of this machine's cards has an IP address. */
+  public boolean has(String address) {
+    try {
+      InetAddress one = InetAddress.ofLiteral(address);
+      return !one.isLoopbackAddress() && NetworkInterface.getByInetAddress(one) != null;
+    } catch (SocketException unreadable) {
+      return false;
     }
   }
 }

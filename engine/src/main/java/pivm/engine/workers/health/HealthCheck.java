@@ -18,7 +18,6 @@ import pivm.proxmox.command.NodeShell;
 
 /** Runs a single health check on a guest. */
 public final class HealthCheck {
-  private static final int WEB = 80;
 
   private final Proxmox proxmox;
   private final ContainerShell shell;
@@ -128,7 +127,7 @@ public final class HealthCheck {
     String served = health.http();
     if (served != null) {
       int slash = served.indexOf('/');
-      int web = slash == 0 ? WEB : Integer.parseInt(served.substring(1, slash));
+      int web = GuestHealth.port(served);
       int status = network.get(address, web, served.substring(slash));
       if (status >= 400) {
         throw new IOException(served + " answers with " + status);
