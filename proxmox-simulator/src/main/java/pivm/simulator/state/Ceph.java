@@ -84,6 +84,17 @@ public final class Ceph {
     return this;
   }
 
+  /** Returns ceph.conf. */
+  public String configuration(Cluster cluster) {
+    List<String> monitors =
+        cluster.nodes().stream()
+            .filter(node -> !absentFrom.contains(node.name()))
+            .map(Node::address)
+            .toList();
+    return "[global]\n\tcluster_network = %1$s/24\n\tmon_host = %2$s\n\tpublic_network = %1$s/24\n"
+        .formatted(monitors.getFirst(), String.join(" ", monitors));
+  }
+
   /** Returns the status in Proxmox's format. */
   public Doc status(Cluster cluster) {
     List<String> up = up(cluster);

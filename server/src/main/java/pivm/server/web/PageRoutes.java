@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
@@ -16,6 +17,8 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.lockout.Approver;
 import pivm.proxmox.TimeSource;
 import pivm.server.page.Html;
 import pivm.server.page.PageFrame;
@@ -259,7 +262,7 @@ final class PageRoutes extends Handler.Abstract {
       show(response, callback, HttpStatus.OK_200, views.preview(path, form, request, session));
       return;
     }
-    FormActions.Next next = orders.take(path, form, session.visitor());
+    FormActions.Next next = orders.take(path, form, session.visitor().through(browser(request)));
     if (next.path().isEmpty()) {
       show(
           response,
@@ -336,5 +339,13 @@ final class PageRoutes extends Handler.Abstract {
 
   static String marked(String page, Request request) {
     return request.getMethod().equals("POST") ? PageFrame.asAnswer(page) : page;
+  }
+
+  private static @Nullable Approver browser(Request request) {
+    return Approver.of(
+        Objects.toString(Request.getRemoteAddr(request), ""),
+        Objects.toString(Request.getLocalAddr(request), ""),
+        Request.getLocalPort(request),
+        true);
   }
 }

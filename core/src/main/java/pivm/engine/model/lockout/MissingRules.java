@@ -96,7 +96,7 @@ public final class MissingRules {
               place,
               _ ->
                   new TreeSet<>(
-                      Comparator.comparing(String::length)
+                      Comparator.comparingInt(String::length)
                           .thenComparing(Comparator.naturalOrder())))
           .add(connection.ports());
     }

@@ -7,12 +7,15 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.lockout.Approver;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.consequence.ConnectionComparison;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 
@@ -36,6 +39,16 @@ public record PlanningResult(
   /** Returns the plan, including steps added by the safety rails. */
   public pivm.engine.model.plan.Plan plan() {
     return reviewed.plan();
+  }
+
+  /** Says how the plan would cut off a person who approves it; empty if it wouldn't. */
+  public String lockOut(@Nullable Approver person) {
+    return ConnectionComparison.against(
+        request,
+        plan().steps().stream()
+            .filter(step -> !reviewed.blockedSteps().contains(step.id()))
+            .toList(),
+        person);
   }
 
   /** Replaces the review. */

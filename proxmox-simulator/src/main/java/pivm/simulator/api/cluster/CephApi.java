@@ -19,6 +19,7 @@ final class CephApi {
     router.get(NODE + "status", call -> ceph(call).status(call.cluster()));
     router.get(NODE + "osd", call -> ceph(call).osds(call.cluster()));
     router.get("/cluster/ceph/metadata", call -> ceph(call).metadata(call.cluster()));
+    router.get(NODE + "cfg/raw", call -> ceph(call).configuration(call.cluster()));
     router.get(NODE + "mds", CephApi::metadataServers);
     router.get(
         NODE + "cmd-safety", call -> ceph(call).mayStop(call.cluster(), call.need("service")));

@@ -238,6 +238,7 @@ public record AssistantPlans(ManagerFactory managers) {
             ? Objects.toString(draft.whyBlocked(stored), "")
             : against;
     for (PreparedPlan prepared : draft.prepared()) {
+      why = why.isEmpty() ? prepared.planned().lockOut(person.visitor().browser()) : why;
       why = new PlanFilter(prepared.planned(), person.rights()).text(why);
     }
     return why;

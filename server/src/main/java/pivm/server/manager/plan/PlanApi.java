@@ -124,6 +124,7 @@ public final class PlanApi implements PlanService {
     String wrong = wrong(userPlan, choice, plan, answers, all);
     if (choice != null && wrong.isEmpty()) {
       wrong = refusalReason(userPlan, choice);
+      wrong = wrong.isEmpty() ? lockOut(visitor, userPlan, choice) : wrong;
     }
     if (choice == null || !wrong.isEmpty()) {
       return new RequestResult(false, wrong);
@@ -178,6 +179,7 @@ public final class PlanApi implements PlanService {
       // checked for all steps instead.
       PlanningResult chosen = answered(userPlan, choice);
       wrong = against(userPlan.permissionCheck(chosen), chosen.plan().steps());
+      wrong = wrong.isEmpty() ? lockOut(visitor, userPlan, choice) : wrong;
     }
     if (!wrong.isEmpty()) {
       return new RequestResult(false, wrong);
@@ -309,6 +311,15 @@ public final class PlanApi implements PlanService {
     return steps.isEmpty()
         ? userPlan.filter().text(obstacle(answered)) + " Nothing was done."
         : against(userPlan.permissionCheck(answered), steps);
+  }
+
+  /** The page's plans are shared, so the browser's address only counts when its user answers. */
+  private static String lockOut(LoggedInUser visitor, UserPlan userPlan, PlanSelection choice) {
+    String why =
+        userPlan.planned().request().access().uses() == null
+            ? ""
+            : answered(userPlan, choice).lockOut(visitor.browser());
+    return why.isEmpty() ? "" : userPlan.filter().text(why) + " Nothing was done.";
   }
 
   private static String obstacle(PlanningResult planned) {
