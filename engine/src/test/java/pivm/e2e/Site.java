@@ -101,7 +101,7 @@ record Site(Proxmox proxmox, Observer observer, String user, Place place) implem
     throw new IllegalStateException("no VMID of " + place + " is free");
   }
 
-  private Inventory inventory() {
+  Inventory inventory() {
     return observer.observe(ObservationRequest.of(new TreeSet<>()));
   }
 

@@ -2,6 +2,7 @@ package pivm.cli.nodes;
 
 import java.util.List;
 import pivm.cli.gitops.FollowedRepository;
+import pivm.cli.guests.WhoCanCommand;
 import pivm.cli.plan.ChangesCommand;
 import pivm.cli.plan.DriftCommand;
 import pivm.cli.plan.HistoryCommand;
@@ -64,6 +65,19 @@ public final class InspectionCommands {
             "who reaches the guest, and what it reaches",
             "pivm reach internet tag:db --expect closed",
             "for a script: exit with 2 if anything is open"),
+        CommandEntry.of(
+            "who-can",
+            "who may do something, and which permission decides",
+            "Needs no manifest. Verbs: see, console, start, stop, change, snapshot, rollback, backup, restore, clone, migrate, delete, exec, use, grant. Exits with 5 if PIVM can't see all users and permissions.",
+            WhoCanCommand::new,
+            "pivm who-can delete db-1",
+            "users and tokens, each with the deciding entry",
+            "pivm who-can VM.Console tag:prod",
+            "one privilege, on several guests",
+            "pivm who-can --user anna@pve",
+            "everything that one user may do",
+            "pivm who-can become administrator",
+            "those whose privileges lead to all others"),
         CommandEntry.of(
             "nodes",
             "free memory and CPU on each node",

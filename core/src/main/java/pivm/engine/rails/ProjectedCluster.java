@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
@@ -266,5 +267,10 @@ public final class ProjectedCluster {
             one.operation() instanceof Operation.Create create
                 && create.vmid() == step.vmid()
                 && create.restores());
+  }
+
+  /** Returns the permissions after the steps reviewed so far; null if they weren't read. */
+  public @Nullable AccessState access() {
+    return state.access();
   }
 }

@@ -329,7 +329,8 @@ public final class World {
         List.of(),
         uses,
         HostingFacts.UNREAD,
-        ClusterObjects.UNREAD);
+        ClusterObjects.UNREAD,
+        null);
   }
 
   Plan plan() {

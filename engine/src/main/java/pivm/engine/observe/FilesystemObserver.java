@@ -191,7 +191,8 @@ final class FilesystemObserver implements Observer {
         unknown.stream().distinct().toList(),
         inventory.uses(),
         inventory.hosting(),
-        inventory.objects());
+        inventory.objects(),
+        inventory.access());
   }
 
   /** The config files of all nodes are available, even those of offline nodes. */

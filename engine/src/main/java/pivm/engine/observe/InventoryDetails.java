@@ -102,7 +102,8 @@ final class InventoryDetails {
         unknown.stream().distinct().toList(),
         inventory.uses(),
         inventory.hosting(),
-        inventory.objects());
+        inventory.objects(),
+        inventory.access());
   }
 
   private List<Integer> withSnapshots(Collection<Integer> vmids) {

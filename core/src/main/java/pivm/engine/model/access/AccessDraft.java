@@ -1,6 +1,5 @@
 package pivm.engine.model.access;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -12,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.BooleanText;
@@ -74,6 +74,23 @@ public final class AccessDraft {
             && (call.parameters().containsKey("storage") || call.parameters().containsKey("vms")));
   }
 
+  /**
+   * Returns the users, tokens and groups that a call is limited to; empty if it may affect anybody.
+   */
+  public static List<AccessHolder> holdersOf(ApiCall call) {
+    return switch (call.path().startsWith("/access/") ? id(call, 2, "") : "") {
+      case "users" -> List.of(AccessHolder.account(id(call, 3, "userid")));
+      case "groups" -> List.of(AccessHolder.group(id(call, 3, "groupid")));
+      case "acl" ->
+          Stream.concat(
+                  words(call, "groups").stream().map(AccessHolder::group),
+                  Stream.concat(words(call, "users").stream(), words(call, "tokens").stream())
+                      .map(AccessHolder::account))
+              .toList();
+      default -> List.of();
+    };
+  }
+
   /** Returns the realm that a call creates, changes or removes; null for other calls. */
   public static @Nullable String realmOf(ApiCall call) {
     return call.path().startsWith("/access/domains") ? id(call, 3, "realm") : null;
@@ -117,11 +134,7 @@ public final class AccessDraft {
 
   private void permit(ApiCall call) {
     String path = AccessPaths.normalize(call.parameters().getOrDefault("path", ""));
-    List<AccessHolder> holders = new ArrayList<>();
-    words(call, "groups").forEach(name -> holders.add(AccessHolder.group(name)));
-    words(call, "users").forEach(id -> holders.add(AccessHolder.account(id)));
-    words(call, "tokens").forEach(id -> holders.add(AccessHolder.account(id)));
-    for (AccessHolder holder : holders) {
+    for (AccessHolder holder : holdersOf(call)) {
       for (String role : words(call, "roles")) {
         entriesOn(path).remove(new AccessEntry(path, holder, role, true));
         entriesOn(path).remove(new AccessEntry(path, holder, role, false));

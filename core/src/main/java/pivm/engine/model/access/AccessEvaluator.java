@@ -72,7 +72,7 @@ public final class AccessEvaluator {
     return isSeparated(holder) ? withPools(holder, path).limitedTo(user) : user;
   }
 
-  private boolean isSeparated(AccessHolder holder) {
+  boolean isSeparated(AccessHolder holder) {
     AccessState.Token token = state.tokens().get(holder.id());
     return token != null && token.separated();
   }

@@ -1,9 +1,13 @@
 package pivm.engine.model.access;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 /** A user, token or group. In an answer, a group stands for a user who is only in that group. */
 public record AccessHolder(Type type, String id) {
+  private static final int MOST_NAMES = 8;
+
   /** The kinds of holders. */
   public enum Type {
     USER,
@@ -62,5 +66,18 @@ public record AccessHolder(Type type, String id) {
   /** Returns the holder's name in answers. */
   public String text() {
     return isGroup() ? "future members of " + id : id;
+  }
+
+  /** Names the first few accounts, and all groups. */
+  public static String text(List<AccessHolder> holders) {
+    List<String> accounts =
+        holders.stream().filter(one -> !one.isGroup()).map(AccessHolder::id).toList();
+    List<String> parts =
+        new ArrayList<>(accounts.subList(0, Math.min(MOST_NAMES, accounts.size())));
+    if (accounts.size() > MOST_NAMES) {
+      parts.add((accounts.size() - MOST_NAMES) + " more");
+    }
+    holders.stream().filter(AccessHolder::isGroup).forEach(group -> parts.add(group.text()));
+    return String.join(", ", parts);
   }
 }

@@ -2,6 +2,7 @@ package pivm.engine.model.access;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.model.manifest.GuestSelector;
@@ -70,5 +71,21 @@ public final class AccessPaths {
           default -> "";
         };
     return privilege.startsWith(area) || privilege.startsWith("Permissions.");
+  }
+
+  /** Returns those of the privileges that Proxmox checks on a path or a pool's members, sorted. */
+  static List<String> usable(Set<String> privileges, String path) {
+    List<String> areas =
+        switch (kind(path)) {
+          case "" -> List.of("Sys.", "Permissions.");
+          case "access" ->
+              List.of("Sys.Audit", "Sys.Modify", "User.", "Group.", "Realm.", "Permissions.");
+          case "pool" -> List.of("Pool.", "VM.", "Datastore.", "Permissions.");
+          default -> List.of("");
+        };
+    return privileges.stream()
+        .filter(one -> counts(one, path) && areas.stream().anyMatch(one::startsWith))
+        .sorted()
+        .toList();
   }
 }

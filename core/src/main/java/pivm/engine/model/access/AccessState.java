@@ -140,4 +140,9 @@ public record AccessState(
             groups.stream().filter(this::isSynced).sorted().map(AccessHolder::group))
         .toList();
   }
+
+  /** True if all users and entries are known. Any missing one could change any answer. */
+  public boolean isComparable() {
+    return !gaps.contains(AccessGap.ENTRIES) && !gaps.contains(AccessGap.USERS);
+  }
 }

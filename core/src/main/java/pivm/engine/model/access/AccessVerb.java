@@ -1,9 +1,12 @@
 package pivm.engine.model.access;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.proxmox.config.WordList;
 
 /** Plain words for privileges. Any one of a verb's privileges is enough. */
@@ -40,6 +43,9 @@ public enum AccessVerb {
       "run commands inside", "exec run run-commands run-commands-in", "VM.GuestAgent.Unrestricted"),
   USE("use", "use", "Datastore.AllocateSpace Datastore.AllocateTemplate SDN.Use Mapping.Use"),
   GRANT("grant access to", "grant grant-access", "Permissions.Modify");
+
+  /** Ends the description of a pool's privileges if they are about guests. */
+  static final String MEMBERS = " future guests in";
 
   private final String phrase;
   private final String words;
@@ -82,5 +88,59 @@ public enum AccessVerb {
     return WordList.split(privileges).stream()
         .filter(one -> this == GRANT || (one.startsWith(area) && AccessPaths.counts(one, path)))
         .toList();
+  }
+
+  /**
+   * Describes privileges that are held, gained or lost, the weightiest verb first.
+   *
+   * @param kept the privileges that are held anyway; their verbs are no news
+   * @param most the number of verbs or privileges to name
+   * @return the words between "can" and an object: {@code delete, change and see}
+   */
+  public static String describe(List<String> privileges, Set<String> kept, String path, int most) {
+    boolean members =
+        AccessPaths.kind(path).equals("pool")
+            && privileges.stream().anyMatch(one -> one.startsWith("VM."));
+    String on = members ? "/vms" : path;
+    List<String> verbs =
+        Stream.of(
+                GRANT, DELETE, EXEC, CHANGE, CONSOLE, POWER, RESTORE, ROLLBACK, MIGRATE, CLONE,
+                BACKUP, SNAPSHOT, USE, SEE)
+            .filter(verb ->
+                !Collections.disjoint(verb.privileges(on), privileges)
+                    && Collections.disjoint(verb.privileges(on), kept))
+            .map(AccessVerb::phrase)
+            .toList();
+    boolean understates =
+        verbs.equals(List.of(SEE.phrase))
+            && !privileges.stream().allMatch(AccessRights::isReadPrivilege);
+    String words =
+        verbs.isEmpty() || understates
+            ? "use " + some(privileges, most, (privileges.size() - most) + " more") + " on"
+            : some(verbs, most, "otherwise manage");
+    return members ? words + MEMBERS : words;
+  }
+
+  private static String some(List<String> words, int most, String more) {
+    return words.size() == 1
+        ? words.getFirst()
+        : String.join(", ", words.subList(0, Math.min(most, words.size() - 1)))
+            + " and "
+            + (words.size() > most + 1 ? more : words.getLast());
+  }
+
+  /**
+   * Returns the verbs that privileges allow on a path or a pool's guests; the privileges if no verb
+   * fits.
+   */
+  public static List<String> words(List<String> privileges, String path) {
+    List<String> words =
+        Stream.of(values())
+            .filter(verb ->
+                Stream.of(path, "/vms")
+                    .anyMatch(on -> !Collections.disjoint(verb.privileges(on), privileges)))
+            .map(verb -> verb == POWER ? "start, stop" : verb.word())
+            .toList();
+    return words.isEmpty() || AccessPaths.kind(path).equals("access") ? privileges : words;
   }
 }

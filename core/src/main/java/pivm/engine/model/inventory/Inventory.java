@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.access.AccessState;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.manifest.DesiredGuest;
 
@@ -18,6 +19,7 @@ import pivm.engine.model.manifest.DesiredGuest;
  *     volumes are removed
  * @param hosting the facts that determine where guests can run, as far as they were read
  * @param objects the objects of collections, as far as they were read
+ * @param access who may do what; null if it wasn't read
  */
 public record Inventory(
     Cluster cluster,
@@ -28,7 +30,8 @@ public record Inventory(
     List<UnreadPart> unknown,
     @Nullable VolumeUses uses,
     HostingFacts hosting,
-    ClusterObjects objects) {
+    ClusterObjects objects,
+    @Nullable AccessState access) {
   public Inventory {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     guests = Collections.unmodifiableSortedMap(new TreeMap<>(guests));
@@ -52,7 +55,8 @@ public record Inventory(
         unknown,
         null,
         HostingFacts.UNREAD,
-        ClusterObjects.UNREAD);
+        ClusterObjects.UNREAD,
+        null);
   }
 
   public @Nullable ObservedGuest guest(int vmid) {
@@ -88,44 +92,58 @@ public record Inventory(
         unknown,
         uses,
         otherHosting,
-        objects);
+        objects,
+        access);
   }
 
   public Inventory withCluster(Cluster other) {
-    return new Inventory(other, nodes, guests, storages, rights, unknown, uses, hosting, objects);
+    return new Inventory(
+        other, nodes, guests, storages, rights, unknown, uses, hosting, objects, access);
   }
 
   public Inventory withNodes(SortedMap<String, Node> others) {
     return new Inventory(
-        cluster, others, guests, storages, rights, unknown, uses, hosting, objects);
+        cluster, others, guests, storages, rights, unknown, uses, hosting, objects, access);
   }
 
   public Inventory withStorages(SortedMap<String, Storage> read) {
-    return new Inventory(cluster, nodes, guests, read, rights, unknown, uses, hosting, objects);
+    return new Inventory(
+        cluster, nodes, guests, read, rights, unknown, uses, hosting, objects, access);
   }
 
   public Inventory withGuests(SortedMap<Integer, ObservedGuest> read) {
-    return new Inventory(cluster, nodes, read, storages, rights, unknown, uses, hosting, objects);
+    return new Inventory(
+        cluster, nodes, read, storages, rights, unknown, uses, hosting, objects, access);
   }
 
   public Inventory withUnknown(List<UnreadPart> unseen) {
-    return new Inventory(cluster, nodes, guests, storages, rights, unseen, uses, hosting, objects);
+    return new Inventory(
+        cluster, nodes, guests, storages, rights, unseen, uses, hosting, objects, access);
   }
 
   public Inventory withUses(@Nullable VolumeUses read) {
-    return new Inventory(cluster, nodes, guests, storages, rights, unknown, read, hosting, objects);
+    return new Inventory(
+        cluster, nodes, guests, storages, rights, unknown, read, hosting, objects, access);
   }
 
   public Inventory withHosting(HostingFacts read) {
-    return new Inventory(cluster, nodes, guests, storages, rights, unknown, uses, read, objects);
+    return new Inventory(
+        cluster, nodes, guests, storages, rights, unknown, uses, read, objects, access);
   }
 
   public Inventory withObjects(ClusterObjects read) {
-    return new Inventory(cluster, nodes, guests, storages, rights, unknown, uses, hosting, read);
+    return new Inventory(
+        cluster, nodes, guests, storages, rights, unknown, uses, hosting, read, access);
+  }
+
+  public Inventory withAccess(@Nullable AccessState read) {
+    return new Inventory(
+        cluster, nodes, guests, storages, rights, unknown, uses, hosting, objects, read);
   }
 
   public Inventory withRights(AccessRights others) {
-    return new Inventory(cluster, nodes, guests, storages, others, unknown, uses, hosting, objects);
+    return new Inventory(
+        cluster, nodes, guests, storages, others, unknown, uses, hosting, objects, access);
   }
 
   /** Returns null if the firewall wasn't read. */

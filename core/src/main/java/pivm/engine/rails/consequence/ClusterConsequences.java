@@ -14,7 +14,8 @@ import pivm.engine.rails.prediction.PredictedState;
 
 /** The answers about the whole cluster that some steps change, and the steps that cause each. */
 public final class ClusterConsequences {
-  private static final List<ClusterComparison> ALL = List.of(new ConnectionComparison());
+  private static final List<ClusterComparison> ALL =
+      List.of(new ConnectionComparison(), new AccessComparison());
 
   private final SequencedMap<Consequence, List<Step>> found = new LinkedHashMap<>();
 

@@ -75,7 +75,9 @@ public final class Consequences {
   /**
    * @param steps in the order in which they run
    */
-  public Consequences(Inventory inventory, List<Step> steps, Instant now) {
+  public Consequences(Inventory read, List<Step> steps, Instant now) {
+    // These questions predict many states, and none of them depends on permissions.
+    Inventory inventory = read.access() == null ? read : read.withAccess(null);
     this.steps = steps;
     this.now = now;
     var state = new PredictedState(inventory, now);

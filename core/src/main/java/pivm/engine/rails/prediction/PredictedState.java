@@ -13,6 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.access.AccessDraft;
+import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HostingFacts;
@@ -79,6 +81,10 @@ public final class PredictedState {
   private final Map<Integer, Optional<ObservedGuest>> guests = new HashMap<>();
 
   private final Map<String, List<ApiCall>> staged = new HashMap<>();
+
+  /** Null until a step is applied, and if the permissions weren't read. */
+  private @Nullable AccessDraft access;
+
   private Cluster cluster;
   private HostingFacts hosting;
   private SortedMap<String, Node> nodes;
@@ -119,6 +125,7 @@ public final class PredictedState {
             cluster.haRules().equals(before.cluster().haRules())
                 ? hosting
                 : AvailabilityEffects.withRulesRevived(hosting, cluster, nodes.size()))
+        .withAccess(access())
         .withFirewall(firewall == null ? null : firewall.state());
   }
 
@@ -131,6 +138,20 @@ public final class PredictedState {
     if (firewall != null) {
       firewall.apply(step.operation());
     }
+    Set<Integer> changed = change(step);
+    if (before.access() != null) {
+      access = access == null ? new AccessDraft(before.access()) : access;
+      AccessEffects.apply(step, guest(step.vmid()), access);
+    }
+    return changed;
+  }
+
+  /** Returns null if the permissions weren't read. */
+  public @Nullable AccessState access() {
+    return access == null ? before.access() : access.state();
+  }
+
+  private Set<Integer> change(Step step) {
     return switch (step.operation()) {
       case Operation.Call call -> call(call, step.node());
       case Work work -> work(work);

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -194,5 +195,13 @@ public final class RightsRail implements RailRule {
   /** True if the verdict is about a missing root shell, which no privilege can replace. */
   public static boolean lacksShell(Verdict verdict) {
     return verdict.advice().equals(Advice.of(AS_ROOT));
+  }
+
+  /** Returns all privileges that a step needs. */
+  public static List<RequiredPrivileges> needs(Step step, ProjectedCluster before) {
+    return Stream.concat(
+            OperationPrivileges.of(step, before).stream(),
+            KeyPrivileges.of(step, before).requirements().stream())
+        .toList();
   }
 }

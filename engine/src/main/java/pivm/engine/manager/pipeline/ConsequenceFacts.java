@@ -5,8 +5,10 @@ import java.util.SortedSet;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Step;
+import pivm.engine.observe.AccessReader;
 import pivm.engine.observe.NodeDefaultsReading;
 import pivm.engine.observe.Observer;
+import pivm.engine.rails.consequence.AccessComparison;
 import pivm.engine.rails.consequence.ConsequenceNeeds;
 
 /** Reads what the consequences of a plan depend on, and nothing if the plan has no steps. */
@@ -44,5 +46,17 @@ final class ConsequenceFacts {
   private void use(Inventory read) {
     inventory = read;
     needs = new ConsequenceNeeds(read, steps, context.time().now());
+  }
+
+  /** Adds who may do what, if the steps can change that or break one of the promises. */
+  static Inventory withAccess(
+      PipelineContext context, List<Step> steps, Inventory inventory, List<String> promises) {
+    return !AccessComparison.needsFacts(steps, promises)
+        ? inventory
+        : inventory.withAccess(
+            AccessReader.read(
+                context.proxmox(),
+                inventory,
+                steps.stream().anyMatch(AccessComparison::writesAccess)));
   }
 }

@@ -385,6 +385,9 @@ public final class Pipeline {
     if (!orderedPlan.steps().isEmpty()) {
       inventory =
           ConnectionFacts.completed(context, orderedPlan.steps(), inventory, promised.promises());
+      inventory =
+          ConsequenceFacts.withAccess(
+              context, orderedPlan.steps(), inventory, promised.promises().access());
     }
     ReviewRequest request = request(orderedPlan, inventory, promised, input);
     SortedMap<Integer, Preflight> preflights = preflights(request, inventory);

@@ -87,6 +87,14 @@ public record ClusterQueries(ClusterManager manager) {
     return manager.context().preflights().of(detailed == null ? guest : detailed, inventory);
   }
 
+  public AccessQueries access(Inventory seen) {
+    return new AccessQueries(
+        manager.connection().proxmox(),
+        manager.connection().user(),
+        seen,
+        manager.context().time().now());
+  }
+
   public UpdateStatus updates(Inventory seen) {
     return new UpdateStatus(
         seen.nodes().keySet().stream().map(node -> updates(seen, node)).toList(),

@@ -4,6 +4,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.model.access.AccessPromise;
 import pivm.proxmox.schema.ValueKind;
 
 /** The access control list, from pve-access-control's {@code PVE/API2/ACL.pm}. */
@@ -42,7 +43,8 @@ public final class PermissionRows {
           .rules(new PermissionRules());
 
   public static final Family FAMILY =
-      Family.of("permissions", "Permissions", "docs/users.md", PERMISSIONS).promising(_ -> {});
+      Family.of("permissions", "Permissions", "docs/users.md", PERMISSIONS)
+          .promising(AccessPromise::parse);
 
   private PermissionRows() {}
 }

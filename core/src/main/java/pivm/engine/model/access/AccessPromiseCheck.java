@@ -1,0 +1,171 @@
+package pivm.engine.model.access;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+
+/** Finds who breaks a promise in one state. */
+public final class AccessPromiseCheck {
+  /** Whether a promise holds. */
+  public enum Status {
+    KEPT,
+    BROKEN,
+    UNKNOWN
+  }
+
+  /**
+   * @param by the holders who break it
+   * @param finding who can do what, or why that is unknown; for a kept promise, empty or a remark
+   */
+  public record Result(String promise, Status status, List<AccessHolder> by, String finding) {}
+
+  /** The objects on which a holder breaks the promise for one reason. */
+  public record Breach(BitSet objects, String reason) {}
+
+  private final AccessPromise promise;
+  private final AccessState state;
+  private final AccessObjects objects;
+  private final BitSet selected;
+  private final AccessSearch search;
+  private final Instant now;
+
+  /**
+   * @param objects only those of them are checked that the promise selects in the inventory
+   */
+  public AccessPromiseCheck(
+      AccessPromise promise,
+      AccessEvaluator evaluator,
+      Inventory inventory,
+      AccessObjects objects,
+      Instant now) {
+    this.promise = promise;
+    this.objects = objects;
+    this.now = now;
+    state = evaluator.state();
+    selected = objects.setOf(AccessQuestion.paths(promise.question().target(), inventory));
+    search = new AccessSearch(evaluator, objects, promise.question().privileges(state));
+  }
+
+  /** Checks promises against the present state. */
+  public static List<Result> all(
+      List<String> lines, AccessState state, Inventory inventory, Instant now) {
+    var evaluator = new AccessEvaluator(state);
+    List<Result> results = new ArrayList<>();
+    for (String line : lines) {
+      String obstacle = obstacle(line, state);
+      if (obstacle != null) {
+        results.add(new Result(line, Status.UNKNOWN, List.of(), obstacle));
+        continue;
+      }
+      AccessPromise promise = AccessPromise.parse(line);
+      var objects =
+          new AccessObjects(
+              AccessQuestion.paths(promise.question().target(), inventory), inventory);
+      results.add(new AccessPromiseCheck(promise, evaluator, inventory, objects, now).result());
+    }
+    return results;
+  }
+
+  /** Returns why a promise can't be checked at all; null if it can. */
+  public static @Nullable String obstacle(String line, AccessState state) {
+    String problem = AccessPromise.problem(line);
+    if (problem != null) {
+      return problem;
+    }
+    if (!state.isComparable()) {
+      return AccessGap.describe(state.gaps());
+    }
+    AccessQuestion question = AccessPromise.parse(line).question();
+    return question.privileges(state).isEmpty()
+        ? "there is no privilege " + question.action()
+        : null;
+  }
+
+  private Result result() {
+    var found = new LinkedHashMap<Breach, List<AccessHolder>>();
+    holders()
+        .forEach(holder ->
+            breaches(holder)
+                .forEach(
+                    breach -> found.computeIfAbsent(breach, _ -> new ArrayList<>()).add(holder)));
+    if (!found.isEmpty()) {
+      return new Result(
+          promise.text(),
+          Status.BROKEN,
+          found.values().stream().flatMap(List::stream).distinct().toList(),
+          found.entrySet().stream()
+                  .limit(3)
+                  .map(one -> AccessHolder.text(one.getValue()) + " " + text(one.getKey()))
+                  .collect(Collectors.joining("; "))
+              + (found.size() > 3 ? "; and more" : ""));
+    }
+    // A misspelled name would make "never" true for ever.
+    String doubt =
+        !state.gaps().isEmpty()
+            ? AccessGap.describe(state.gaps())
+            : promise.named().stream()
+                .filter(one -> promise.form() == AccessPromise.Form.NEVER && !state.exists(one))
+                .map(one -> one.word() + " doesn't exist")
+                .collect(Collectors.joining(", "));
+    return doubt.isEmpty()
+        ? new Result(
+            promise.text(),
+            Status.KEPT,
+            List.of(),
+            selected.isEmpty() ? "no guest matches " + promise.question().target() : "")
+        : new Result(promise.text(), Status.UNKNOWN, List.of(), doubt);
+  }
+
+  /** Returns everybody who could break the promise. */
+  public List<AccessHolder> holders() {
+    return Stream.concat(state.holders().stream(), promise.named().stream()).distinct().toList();
+  }
+
+  public List<Breach> breaches(AccessHolder holder) {
+    boolean named = promise.names(holder, state);
+    String inactivity = state.inactivity(holder, now);
+    List<Breach> all =
+        switch (promise.form()) {
+          case ONLY ->
+              named || inactivity != null || holder.user().equals(AccessState.ROOT)
+                  ? List.of()
+                  : allowed(holder);
+          case NEVER -> !named || inactivity != null ? List.of() : allowed(holder);
+          case ALWAYS ->
+              inactivity == null && named
+                  ? denied(holder)
+                  : promise.named().contains(holder)
+                      ? List.of(new Breach(selected, holder.word() + " " + inactivity))
+                      : List.of();
+        };
+    return all.stream().filter(one -> !one.objects().isEmpty()).toList();
+  }
+
+  private List<Breach> allowed(AccessHolder holder) {
+    return search.of(holder).stream()
+        .map(grant -> new Breach(AccessObjects.both(grant.objects(), selected), grant.reason()))
+        .toList();
+  }
+
+  private List<Breach> denied(AccessHolder holder) {
+    var rest = (BitSet) selected.clone();
+    search.of(holder).stream()
+        .filter(grant -> !grant.indirect())
+        .forEach(grant -> rest.andNot(grant.objects()));
+    return List.of(new Breach(rest, "no deciding entry allows it"));
+  }
+
+  /** {@code can delete db-1: PVEVMAdmin on /vms}. */
+  public String text(Breach breach) {
+    return (promise.form() == AccessPromise.Form.ALWAYS ? "can't " : "can ")
+        + promise.question().text(objects.text(breach.objects()))
+        + ": "
+        + breach.reason();
+  }
+}

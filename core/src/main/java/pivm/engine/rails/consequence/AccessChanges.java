@@ -1,0 +1,153 @@
+package pivm.engine.rails.consequence;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.access.AccessChange;
+import pivm.engine.model.access.AccessDifference;
+import pivm.engine.model.access.AccessDraft;
+import pivm.engine.model.access.AccessEvaluator;
+import pivm.engine.model.access.AccessHolder;
+import pivm.engine.model.access.AccessObjects;
+import pivm.engine.model.access.AccessPaths;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Step;
+import pivm.proxmox.json.Json;
+
+/**
+ * Lists who gains and loses what. Gains need approval, and so do losses of those who run the plan.
+ */
+final class AccessChanges {
+  private final AccessPlan plan;
+  private final List<String> changedGuests;
+
+  AccessChanges(AccessPlan plan) {
+    this.plan = plan;
+    changedGuests = plan.changedGuests();
+  }
+
+  /**
+   * A new guest's pool exposes nothing that exists, so what it gives is listed without a question.
+   */
+  List<Consequence> all() {
+    var placed = new AccessDraft(plan.was().state());
+    List<String> created = new ArrayList<>();
+    for (ObservedGuest guest : plan.after().guests().values()) {
+      if (plan.before().guest(guest.vmid()) == null && guest.pool() != null) {
+        placed.place(guest.vmid(), guest.pool());
+        created.add(AccessPaths.guest(guest.vmid()));
+      }
+    }
+    AccessEvaluator baseline = created.isEmpty() ? plan.was() : new AccessEvaluator(placed.state());
+    var fresh = new AccessObjects(created, plan.after());
+    List<Consequence> found = new ArrayList<>();
+    new AccessDifference(plan.was(), baseline, fresh, plan.request().now())
+        .changes()
+        .forEach((change, holders) -> {
+          if (change.wider()) {
+            found.add(line(change, holders, fresh).asking(null));
+          }
+        });
+    var objects =
+        new AccessObjects(plan.writesAccess() ? everything() : changedGuests, plan.after());
+    BitSet changed = objects.setOf(changedGuests);
+    new AccessDifference(baseline, plan.will(), objects, plan.request().now())
+        .changes()
+        .forEach((change, holders) -> found.add(judged(change, holders, objects, changed)));
+    return found;
+  }
+
+  /** Adds the paths that lose their entries, unless their objects go too. */
+  private Set<String> everything() {
+    Set<String> paths = AccessObjects.everything(plan.after(), plan.will().state());
+    Set<String> gone =
+        plan.steps().stream()
+            .flatMap(step -> Stream.ofNullable(removed(step)))
+            .collect(Collectors.toSet());
+    AccessObjects.everything(plan.after(), plan.was().state()).stream()
+        .filter(path -> !gone.contains(path.replace("/*", "")))
+        .forEach(paths::add);
+    return paths;
+  }
+
+  private static @Nullable String removed(Step step) {
+    return switch (step.operation()) {
+      case Operation.Destroy _ -> AccessPaths.guest(step.vmid());
+      case ObjectOperation write when write.action() == ChangeAction.DESTROY ->
+          write.isOfStorage()
+              ? "/storage/" + write.id()
+              : write.kind().word().equals("pools") ? "/pool/" + write.id() : null;
+      default -> null;
+    };
+  }
+
+  private Consequence judged(
+      AccessChange change, List<AccessHolder> holders, AccessObjects objects, BitSet changed) {
+    List<String> guests = objects.paths(AccessObjects.both(change.objects(), changed));
+    AccessLine line = line(change, holders, objects).causedBy(guests);
+    if (!change.administrator()) {
+      line.with(AccessLine.DEPENDS_ON, AccessLine.texts(plan.related(holders)));
+    }
+    if (!change.wider() && holders.stream().noneMatch(this::runsPlan)) {
+      return line.asking(null);
+    }
+    // Whoever sees a guest sees its questions, so those name nobody.
+    String words =
+        !change.wider()
+            ? "reduce your own or PIVM's access"
+            : !guests.isEmpty()
+                ? "give others more access"
+                : change.administrator() ? "let {} become administrator" : "give {} more access";
+    return line.asking(
+        Consequence.Approval.of(words, words)
+            .about(
+                change.wider() ? "wider-access" : "own-access",
+                change.administrator(),
+                digest(change, holders, objects, changed)));
+  }
+
+  private boolean runsPlan(AccessHolder holder) {
+    return holder.id().equals(plan.request().access().identity())
+        || plan.request().actor().people().contains(holder.id());
+  }
+
+  /** Each changed guest has its own question, which must not depend on the others. */
+  private static String digest(
+      AccessChange change, List<AccessHolder> holders, AccessObjects objects, BitSet changed) {
+    var digest = new TextDigest();
+    holders.forEach(holder -> digest.add(holder.word() + " "));
+    change
+        .privileges()
+        .forEach((privileges, set) ->
+            digest.add(privileges + " " + objects.paths(AccessObjects.without(set, changed))));
+    return digest.hex(16);
+  }
+
+  private static AccessLine line(
+      AccessChange change, List<AccessHolder> holders, AccessObjects objects) {
+    return AccessLine.about(
+            holders,
+            change.wider() ? Consequence.Direction.WIDER : Consequence.Direction.NARROWER,
+            change.text() + (change.reason().isEmpty() ? "" : " (" + change.reason() + ")"))
+        .with("administrator", Json.of(change.administrator()))
+        .with("reason", Json.of(change.reason()))
+        .with(
+            "changes",
+            Json.array(
+                change.privileges().entrySet().stream()
+                    .map(one ->
+                        Json.object()
+                            .put("privileges", AccessLine.texts(one.getKey()))
+                            .put("paths", AccessLine.texts(objects.paths(one.getValue())))
+                            .build())
+                    .toList()));
+  }
+}

@@ -1,0 +1,140 @@
+package pivm.engine.rails.consequence;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import pivm.engine.model.access.AccessDraft;
+import pivm.engine.model.access.AccessEvaluator;
+import pivm.engine.model.access.AccessGap;
+import pivm.engine.model.access.AccessState;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.prediction.AccessEffects;
+import pivm.proxmox.json.Json;
+
+/** Compares who may do what before and after a plan. */
+public final class AccessComparison implements ClusterComparison {
+  /** The config keys that promises select guests by. */
+  private static final Set<String> SELECTING = Set.of("tags", "name", "hostname");
+
+  @Override
+  public boolean concerns(Step step, Inventory before) {
+    return changesAccess(step) || changesSelection(step);
+  }
+
+  /** True if the permissions have to be read. Names and tags only matter to promises. */
+  public static boolean needsFacts(List<Step> steps, List<String> promises) {
+    Set<Integer> destroyed =
+        steps.stream()
+            .filter(step -> step.operation() instanceof Operation.Destroy)
+            .map(Step::vmid)
+            .collect(Collectors.toSet());
+    return steps.stream()
+        .anyMatch(step ->
+            changesAccess(step)
+                || (changesSelection(step)
+                    && (!promises.isEmpty() || destroyed.contains(step.vmid()))));
+  }
+
+  /** True if a step writes a user, role, permission or the like, or changes a pool's storages. */
+  public static boolean writesAccess(Step step) {
+    return step.operation() instanceof ObjectOperation
+        && AccessEffects.calls(step).stream().anyMatch(AccessDraft::changesAccess);
+  }
+
+  private static boolean changesAccess(Step step) {
+    return switch (step.operation()) {
+      case Operation.SetPool _ -> true;
+      case Operation.Create create -> create.parameters().containsKey("pool");
+      case Operation.Clone clone -> clone.pool() != null;
+      default -> AccessEffects.calls(step).stream().anyMatch(AccessDraft::changesAccess);
+    };
+  }
+
+  private static boolean changesSelection(Step step) {
+    return switch (step.operation()) {
+      case Operation.Create _, Operation.Clone _, Operation.Rollback _ -> true;
+      case Operation.Configure change ->
+          SELECTING.stream()
+              .anyMatch(key -> change.set().containsKey(key) || change.delete().contains(key));
+      default -> false;
+    };
+  }
+
+  @Override
+  public List<Consequence> compare(ReviewRequest request, List<Step> steps, Inventory after) {
+    AccessState was = request.inventory().access();
+    AccessState will = after.access();
+    if (was == null || will == null) {
+      return List.of();
+    }
+    var plan =
+        new AccessPlan(request, steps, after, new AccessEvaluator(was), new AccessEvaluator(will));
+    List<Consequence> found = new ArrayList<>(unknown(plan));
+    found.addAll(new AccessPromiseChanges(plan).all());
+    found.addAll(new AccessLockOuts(plan).all());
+    if (was.isComparable()) {
+      found.addAll(new AccessChanges(plan).all());
+    }
+    return found;
+  }
+
+  /** A move between pools goes ahead, so that a token that is limited to guests keeps working. */
+  private static List<Consequence> unknown(AccessPlan plan) {
+    AccessState state = plan.was().state();
+    if (state.gaps().isEmpty()) {
+      return List.of();
+    }
+    String finding = "who gains or loses access is unknown: " + AccessGap.describe(state.gaps());
+    if (plan.writesAccess()) {
+      return List.of(
+          new AccessLine("permissions", Consequence.Direction.UNKNOWN, finding)
+              .asking(
+                  Consequence.Approval.of("change access with unknown effects")
+                      .about("unknown-access")));
+    }
+    return state.isComparable()
+        ? List.of()
+        : plan.moved().stream()
+            .map(guest ->
+                new Consequence(
+                    guest.asSubject(),
+                    Consequence.Topic.ACCESS,
+                    Consequence.Direction.UNKNOWN,
+                    finding,
+                    0,
+                    null,
+                    new Consequence.Detail(
+                        List.of(Address.guest(guest.vmid())), Json.object().build(), null)))
+            .toList();
+  }
+
+  /**
+   * Leaves out the changes to other accounts and groups, so that a revocation doesn't wait for a
+   * grant.
+   */
+  @Override
+  public List<Step> causes(Consequence consequence, List<Step> shared) {
+    Json.Obj data = Objects.requireNonNull(consequence.detail()).data();
+    if (!data.has(AccessLine.DEPENDS_ON)) {
+      return shared;
+    }
+    Set<String> names =
+        data.list(AccessLine.DEPENDS_ON).stream().map(Json::asText).collect(Collectors.toSet());
+    return shared.stream().filter(step -> !names.isEmpty() && affects(step, names)).toList();
+  }
+
+  /** True unless a step is limited to other accounts and groups than the named ones. */
+  static boolean affects(Step step, Set<String> names) {
+    return AccessEffects.calls(step).stream()
+        .map(AccessDraft::holdersOf)
+        .anyMatch(holders ->
+            holders.isEmpty() || holders.stream().anyMatch(one -> names.contains(one.word())));
+  }
+}

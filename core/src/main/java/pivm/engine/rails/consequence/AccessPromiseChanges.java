@@ -1,0 +1,110 @@
+package pivm.engine.rails.consequence;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import pivm.engine.model.access.AccessGap;
+import pivm.engine.model.access.AccessHolder;
+import pivm.engine.model.access.AccessObjects;
+import pivm.engine.model.access.AccessPromise;
+import pivm.engine.model.access.AccessPromiseCheck;
+import pivm.engine.model.access.AccessQuestion;
+import pivm.engine.model.access.AccessState;
+import pivm.engine.rails.Rail;
+import pivm.proxmox.json.Json;
+
+/** Blocks what breaks a promise about access for a further holder or object. */
+record AccessPromiseChanges(AccessPlan plan) {
+  List<Consequence> all() {
+    List<Consequence> found = new ArrayList<>();
+    AccessState state = plan.was().state();
+    for (String line : plan.request().desired().promises().access()) {
+      String obstacle = AccessPromiseCheck.obstacle(line, state);
+      if (obstacle == null) {
+        found.addAll(broken(AccessPromise.parse(line)));
+      }
+      if (obstacle != null || !state.gaps().isEmpty()) {
+        found.addAll(unknown(line, obstacle == null ? AccessGap.describe(state.gaps()) : obstacle));
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Returns the paths of the selected guests that weren't selected before, or whose access their
+   * steps change.
+   */
+  private List<String> touched(AccessPromise promise) {
+    String target = promise.question().target();
+    var untouched = new HashSet<>(AccessQuestion.paths(target, plan.before()));
+    plan.changedGuests().forEach(untouched::remove);
+    return AccessQuestion.paths(target, plan.after()).stream()
+        .filter(path -> !untouched.contains(path))
+        .toList();
+  }
+
+  private List<Consequence> unknown(String line, String reason) {
+    List<String> guests =
+        AccessPromise.problem(line) == null
+            ? touched(AccessPromise.parse(line))
+            : plan.changedGuests();
+    return guests.isEmpty() && !plan.writesAccess()
+        ? List.of()
+        : List.of(
+            new AccessLine(
+                    "promise",
+                    Consequence.Direction.UNKNOWN,
+                    "\"" + line + "\" can't be checked: " + reason)
+                .with("promise", Json.of(line))
+                .causedBy(guests)
+                .asking(
+                    Consequence.Approval.of("risk a promise that can't be checked")
+                        .about("unknown-promise", line)));
+  }
+
+  private List<Consequence> broken(AccessPromise promise) {
+    var objects =
+        new AccessObjects(
+            AccessQuestion.paths(promise.question().target(), plan.after()), plan.after());
+    var before =
+        new AccessPromiseCheck(promise, plan.was(), plan.before(), objects, plan.request().now());
+    var after =
+        new AccessPromiseCheck(promise, plan.will(), plan.after(), objects, plan.request().now());
+    var fresh = new LinkedHashMap<AccessPromiseCheck.Breach, List<AccessHolder>>();
+    for (AccessHolder holder : after.holders()) {
+      var old = new BitSet();
+      before.breaches(holder).forEach(one -> old.or(one.objects()));
+      after.breaches(holder).stream()
+          .map(one ->
+              new AccessPromiseCheck.Breach(
+                  AccessObjects.without(one.objects(), old), one.reason()))
+          .filter(one -> !one.objects().isEmpty())
+          .forEach(one -> fresh.computeIfAbsent(one, _ -> new ArrayList<>()).add(holder));
+    }
+    BitSet touched = objects.setOf(touched(promise));
+    List<Consequence> found = new ArrayList<>();
+    fresh.forEach((breach, holders) -> {
+      // The review repeats without the blocked steps, so it is enough to block the likeliest cause.
+      boolean byGuests = AccessObjects.without(breach.objects(), touched).isEmpty();
+      List<String> paths = objects.paths(breach.objects());
+      found.add(
+          AccessLine.about(
+                  holders,
+                  Consequence.Direction.WORSE,
+                  "would break a promise: " + after.text(breach))
+              .with("promise", Json.of(promise.text()))
+              .with("paths", AccessLine.texts(paths))
+              .with(
+                  AccessLine.DEPENDS_ON,
+                  AccessLine.texts(byGuests ? List.of() : plan.related(holders)))
+              .causedBy(byGuests ? paths : List.of())
+              .refused(
+                  Rail.PROMISE,
+                  "break the promise \"" + promise.text() + "\"",
+                  "leave the change out, or change the promise in cluster/permissions.json"));
+    });
+    return found;
+  }
+}

@@ -1,0 +1,189 @@
+package pivm.engine.report;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.access.AccessEntry;
+import pivm.engine.model.access.AccessEvaluator;
+import pivm.engine.model.access.AccessGap;
+import pivm.engine.model.access.AccessGrant;
+import pivm.engine.model.access.AccessHolder;
+import pivm.engine.model.access.AccessObjects;
+import pivm.engine.model.access.AccessQuestion;
+import pivm.engine.model.access.AccessSearch;
+import pivm.engine.model.access.AccessState;
+import pivm.engine.model.access.AccessVerb;
+import pivm.engine.model.access.Administrators;
+import pivm.engine.rails.GrantCommands;
+import pivm.proxmox.json.Json;
+
+/**
+ * Says who can do something, or what somebody can do.
+ *
+ * @param question null if all privileges are listed
+ * @param user null if everybody is listed
+ * @param unknown why the answer may be wrong or incomplete; empty if it is certain
+ * @param grant the command that would let PIVM see the rest; empty if the answer is certain
+ */
+public record AccessAnswer(
+    @Nullable AccessQuestion question,
+    @Nullable AccessHolder user,
+    AccessObjects objects,
+    List<Row> rows,
+    List<String> notes,
+    String unknown,
+    String grant) {
+
+  /**
+   * @param inactivity why the holder can't log in; null if it can
+   */
+  public record Row(AccessHolder holder, AccessGrant grant, @Nullable String inactivity) {}
+
+  /**
+   * @param grants creates the command for privileges that the connection lacks
+   */
+  public static AccessAnswer of(
+      @Nullable AccessQuestion question,
+      @Nullable AccessHolder user,
+      AccessObjects objects,
+      AccessState state,
+      GrantCommands grants,
+      Instant now) {
+    var evaluator = new AccessEvaluator(state);
+    var search =
+        new AccessSearch(evaluator, objects, question == null ? null : question.privileges(state));
+    List<Row> rows = new ArrayList<>();
+    for (AccessHolder holder : user == null ? state.holders() : List.of(user)) {
+      if (state.exists(holder)) {
+        search
+            .of(holder)
+            .forEach(grant -> rows.add(new Row(holder, grant, state.inactivity(holder, now))));
+      }
+    }
+    boolean certain = state.gaps().isEmpty();
+    return new AccessAnswer(
+        question,
+        user,
+        objects,
+        rows,
+        user == null ? List.of() : notes(user, evaluator, objects, rows.isEmpty()),
+        certain ? "" : AccessGap.describe(state.gaps()),
+        certain ? "" : grants.command(AccessGap.missing(state, grants.rights())));
+  }
+
+  private static List<String> notes(
+      AccessHolder user, AccessEvaluator evaluator, AccessObjects objects, boolean denied) {
+    Administrators.Route route = new Administrators(evaluator).route(user);
+    if (route != null) {
+      return List.of(
+          user.text()
+              + (route.path().equals("/")
+                  ? " can administer the cluster."
+                  : " can become administrator with " + route.text() + "."));
+    }
+    List<AccessEntry> deciding =
+        denied && objects.paths().size() == 1
+            ? evaluator.on(user, objects.paths().getFirst()).entries()
+            : List.of();
+    return deciding.isEmpty()
+        ? List.of()
+        : List.of("Decided by " + AccessEntry.text(deciding) + ".");
+  }
+
+  public String headline() {
+    if (!unknown.isEmpty()) {
+      return "Unknown: " + unknown + "." + (rows.isEmpty() ? "" : " Judging by the rest:");
+    }
+    List<Row> active = rows.stream().filter(row -> row.inactivity() == null).toList();
+    BitSet all = objects.setOf(objects.paths());
+    if (user == null) {
+      return "Who can "
+          + (question == null
+              ? "do what with " + objects.text(all)
+              : question.text(objects.text(all)))
+          + ":";
+    }
+    if (question == null) {
+      return rows.isEmpty()
+          ? "No privileges for " + user.text() + "."
+          : "What " + user.text() + " can do:";
+    }
+    var allowed = new BitSet();
+    active.forEach(row -> allowed.or(row.grant().objects()));
+    return active.isEmpty()
+        ? "No: " + user.text() + " can't " + question.text(objects.text(all)) + "."
+        : (allowed.equals(all) ? "Yes: " : "Partly: ")
+            + user.text()
+            + " can "
+            + question.text(objects.text(allowed))
+            + ".";
+  }
+
+  public TextTable table() {
+    TextTable.Builder table = TextTable.of("Who", "Can", "What", "Why").noWrap("Who");
+    for (Row row : rows) {
+      table.row(
+          user == null ? row.holder().text() : "",
+          question == null
+              ? String.join(
+                  ", ",
+                  AccessVerb.words(row.grant().privileges(), objects.first(row.grant().objects())))
+              : "",
+          objects.paths().size() == 1 ? "" : objects.text(row.grant().objects()),
+          row.grant().reason()
+              + partly(row.grant())
+              + (row.inactivity() == null ? "" : "; but the account " + row.inactivity()));
+    }
+    return table.build();
+  }
+
+  /** Changing a CD is far from changing everything. */
+  private String partly(AccessGrant grant) {
+    boolean partly =
+        question != null
+            && question.action().equals(AccessVerb.CHANGE.phrase())
+            && !grant.indirect()
+            && !grant
+                .privileges()
+                .containsAll(AccessVerb.CHANGE.privileges(objects.first(grant.objects())));
+    return partly ? "; only " + String.join(", ", grant.privileges()) : "";
+  }
+
+  public Json.Obj json() {
+    return Json.object()
+        .put("action", question == null ? null : question.action())
+        .put("user", user == null ? null : user.word())
+        .put("paths", texts(objects.paths()))
+        .put("complete", unknown.isEmpty())
+        .put("unknown", unknown.isEmpty() ? null : unknown)
+        .put("grant", grant.isEmpty() ? null : grant)
+        .put("holders", Json.array(rows.stream().map(this::json).toList()))
+        .put("notes", texts(notes))
+        .build();
+  }
+
+  /** A row only repeats the paths if it doesn't cover all of them. */
+  private Json json(Row row) {
+    AccessGrant one = row.grant();
+    return Json.object()
+        .put("id", row.holder().id())
+        .put("type", row.holder().type().word())
+        .put("active", row.inactivity() == null)
+        .put("indirect", one.indirect())
+        .put("privileges", texts(one.privileges()))
+        .put(
+            "onlyOn",
+            one.objects().cardinality() == objects.paths().size()
+                ? Json.Null.NULL
+                : texts(objects.paths(one.objects())))
+        .put("reason", one.reason())
+        .put("entries", Json.array(one.entries().stream().map(AccessEntry::json).toList()))
+        .build();
+  }
+
+  private static Json texts(List<String> texts) {
+    return Json.array(texts.stream().map(Json::of).toList());
+  }
+}
