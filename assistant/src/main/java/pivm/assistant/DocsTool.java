@@ -107,6 +107,7 @@ final class DocsTool {
       case FieldShape.Pattern pattern -> " (" + pattern.form() + ")";
       case FieldShape.Vmids _,
           FieldShape.Exceptions _,
+          FieldShape.Firewall _,
           FieldShape.Template _,
           FieldShape.Key _,
           FieldShape.RootDisk _,

@@ -25,7 +25,7 @@ public final class SelectedResources {
   /** The words that select guests or resource kinds, as shown in the commands' help. */
   static final String EXAMPLES =
       "web-1, 401-410, tag:web, pool:shop; "
-          + "guests, images, network, "
+          + "guests, images, network, firewall, "
           + ClusterCollections.words()
           + "; "
           + ClusterCollections.EVERY
@@ -54,7 +54,11 @@ public final class SelectedResources {
     var resources = new TreeSet<ResourceKind<?>>();
     var guests = new ArrayList<String>();
     for (String word : call.parsed().parameters()) {
-      ResourceKind<?> resource = ResourceKinds.planned(word);
+      ResourceKind<?> resource =
+          word.equals(ResourceKinds.FIREWALL.word()) ? null : ResourceKinds.planned(word);
+      if (isFirewall(manager, word)) {
+        resource = ResourceKinds.FIREWALL;
+      }
       List<ClusterCollection> rows = collections(manager, word);
       rows.forEach(row -> resources.add(ResourceKinds.of(row)));
       if (resource != null && !ResourceKinds.COLLECTIONS.contains(resource)) {
@@ -73,13 +77,26 @@ public final class SelectedResources {
 
   /** Returns the collections that a word selects; none if it means a guest. */
   public static List<ClusterCollection> collections(ClusterManager manager, String word) {
-    return ClusterCollections.selected(
-        word,
-        name ->
-            Stream.concat(
-                    manager.declared().guests().guests().stream().map(DesiredGuest::asSubject),
-                    manager.connection().observer().listed().stream().map(ObservedGuest::asSubject))
-                .anyMatch(guest -> guest.name().equalsIgnoreCase(name)));
+    return ClusterCollections.selected(word, name -> isGuest(manager, name));
+  }
+
+  /**
+   * True if a word selects the firewall. A guest of that name goes first, so the plural works too.
+   */
+  public static boolean isFirewall(ClusterManager manager, String word) {
+    return List.of(
+                ResourceKinds.FIREWALL.word(),
+                ResourceKinds.FIREWALL.plural(),
+                ClusterCollections.EVERY)
+            .contains(word)
+        && !isGuest(manager, word);
+  }
+
+  private static boolean isGuest(ClusterManager manager, String name) {
+    return Stream.concat(
+            manager.declared().guests().guests().stream().map(DesiredGuest::asSubject),
+            manager.connection().observer().listed().stream().map(ObservedGuest::asSubject))
+        .anyMatch(guest -> guest.name().equalsIgnoreCase(name));
   }
 
   private static SortedSet<Integer> declared(ClusterManager manager, List<String> words) {

@@ -16,17 +16,22 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.manifest.ContainerUpdates;
+import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.HostUpdates;
+import pivm.engine.model.manifest.read.FirewallManifest;
 import pivm.engine.model.manifest.read.ImageReader;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.NeedsCheck;
 import pivm.engine.model.manifest.read.NetworkReader;
 import pivm.engine.model.manifest.read.ScriptDigests;
 import pivm.engine.model.manifest.read.UpdateReader;
+import pivm.engine.model.manifest.schema.FirewallFields;
+import pivm.engine.model.manifest.schema.FirewallSchema;
 import pivm.engine.model.manifest.schema.GuestSchema;
 import pivm.engine.model.manifest.schema.ImageFields;
 import pivm.engine.model.manifest.schema.ImageSchema;
@@ -36,6 +41,7 @@ import pivm.engine.model.manifest.schema.NetworkSchema;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.manifest.schema.UpdateFields;
 import pivm.engine.model.manifest.schema.UpdateSchema;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.NetworkOperation;
@@ -145,6 +151,23 @@ public final class ResourceKinds {
           RequiredPrivileges.on("/nodes", "see nodes", "Sys.Audit"),
           ResourceKind.Apply.NEVER);
 
+  public static final ResourceKind<DesiredFirewall> FIREWALL =
+      new ResourceKind<>(
+          FirewallOperation.KIND,
+          ManifestLocation.file("cluster/firewall.json", null),
+          new ManifestFormat<>(
+              ManifestFormat.single(FirewallManifest::read),
+              () -> DesiredFirewall.NONE,
+              () -> FirewallFields.of(FirewallScope.Level.CLUSTER),
+              "firewall",
+              FirewallSchema::text,
+              "",
+              "",
+              declared -> declared.owners().size()),
+          "docs/firewall.md",
+          RequiredPrivileges.on("/", "see the firewall", "Sys.Audit"),
+          ResourceKind.Apply.ALWAYS);
+
   /** The kinds that are defined by the rows of {@link ClusterCollections}. */
   public static final List<ResourceKind<DesiredObjects>> COLLECTIONS =
       ClusterCollections.ALL.stream().map(ResourceKinds::of).toList();
@@ -153,7 +176,7 @@ public final class ResourceKinds {
 
   public static final List<ResourceKind<?>> ALL =
       Stream.<ResourceKind<?>>concat(
-              Stream.of(GUESTS, IMAGES, NETWORK, CONTAINER_UPDATES, HOST_UPDATES),
+              Stream.of(GUESTS, IMAGES, NETWORK, CONTAINER_UPDATES, HOST_UPDATES, FIREWALL),
               COLLECTIONS.stream())
           .toList();
 
@@ -163,7 +186,7 @@ public final class ResourceKinds {
    */
   public static boolean isShipped(ResourceKind<?> kind) {
     ClusterCollection row = ClusterCollections.find(kind.word());
-    return row == null || row.family().is(Trait.SHIPPED);
+    return row == null ? !kind.equals(FIREWALL) : row.family().is(Trait.SHIPPED);
   }
 
   /** Returns one kind for each manifest, since the rows of a family share theirs. */
@@ -254,6 +277,9 @@ public final class ResourceKinds {
   public static @Nullable ResourceKind<?> recognize(String stem, String text) {
     try {
       JsonTree tree = JsonTreeReader.read(text);
+      if (isFirewall(stem, tree)) {
+        return FIREWALL;
+      }
       // Several manifests have lists with the same name, so the file's name goes first.
       List<ResourceKind<?>> kinds = new ArrayList<>(ALL);
       kinds.sort(Comparator.comparing(kind -> !kind.location().stem().equals(stem)));
@@ -266,11 +292,25 @@ public final class ResourceKinds {
       // The name can still tell.
     }
     for (ResourceKind<?> kind : ALL) {
-      if (kind.location().stem().equals(stem)) {
+      if (kind.location().stem().equals(stem) && !kind.equals(FIREWALL)) {
         return kind;
       }
     }
     return null;
+  }
+
+  /**
+   * Other manifests have {@code nodes}, {@code rules} or {@code groups} too, and a guest may be a
+   * firewall.
+   */
+  private static boolean isFirewall(String stem, JsonTree tree) {
+    return tree instanceof JsonTree.Obj top
+        && top.find(GUESTS.format().list()) == null
+        && top.find("profiles") == null
+        && top.find("defaults") == null
+        && (stem.equals(FIREWALL.word())
+            || top.find("ipsets") != null
+            || top.find("aliases") != null);
   }
 
   private static boolean hasOnlyListsOf(ResourceKind<?> kind, JsonTree tree) {

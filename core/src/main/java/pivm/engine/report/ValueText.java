@@ -13,7 +13,9 @@ import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.rails.Preflight;
 import pivm.proxmox.config.CachedPatterns;
@@ -34,13 +36,19 @@ public final class ValueText {
     }
     List<String> words = new ArrayList<>();
     for (FieldChange field : inOrder(change)) {
-      if (isShown(change, field)) {
+      if (isShown(change, field) && !FirewallDiff.has(field)) {
         String text = words(change, field);
         words.add(
             isAlwaysShown(change, field) && text.length() > LONGEST
                 ? text
                 : LineWrapper.tied(text));
       }
+    }
+    int lines = FirewallDiff.text(change.fields()).size();
+    if (lines > 0) {
+      words.add(
+          LineWrapper.tied(
+              CountedNouns.of(lines, change.vmid() == null ? "line" : "firewall line")));
     }
     return String.join(", ", words);
   }

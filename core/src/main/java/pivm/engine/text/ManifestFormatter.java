@@ -2,6 +2,7 @@ package pivm.engine.text;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -13,6 +14,8 @@ import pivm.proxmox.json.JsonText;
  */
 public final class ManifestFormatter {
   private static final int WIDTH = 100;
+  private static final Pattern RULE =
+      Pattern.compile("(?i)[\\s|]*((IN|OUT|FORWARD|GROUP)\\s+\\w|(always|never) .*->)");
 
   private final String text;
   private final boolean document;
@@ -175,11 +178,16 @@ public final class ManifestFormatter {
     out.append("  ".repeat(level));
   }
 
-  /** Returns the value on one line; null if a comment prevents this. */
+  /** Returns the value on one line; null if it has a comment, or several firewall rules. */
   private @Nullable String inline(JsonTree value) {
     List<Item> items = items(value);
     if (items == null) {
       return text.substring(value.start(), value.end());
+    }
+    if (items.size() > 1
+        && value instanceof JsonTree.Arr list
+        && list.elements().stream().anyMatch(ManifestFormatter::isRule)) {
+      return null;
     }
     boolean object = value instanceof JsonTree.Obj;
     List<String> parts = new ArrayList<>();
@@ -199,6 +207,10 @@ public final class ManifestFormatter {
     }
     String joined = String.join(", ", parts);
     return object ? (parts.isEmpty() ? "{}" : "{ " + joined + " }") : "[" + joined + "]";
+  }
+
+  private static boolean isRule(JsonTree value) {
+    return value instanceof JsonTree.Text line && RULE.matcher(line.value()).lookingAt();
   }
 
   private boolean commented(int from, int to) {

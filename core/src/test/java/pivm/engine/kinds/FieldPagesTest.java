@@ -3,13 +3,17 @@ package pivm.engine.kinds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionSchema;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.manifest.schema.FieldShape;
+import pivm.engine.model.manifest.schema.FirewallFields;
 import pivm.engine.model.manifest.schema.ImageFields;
 import pivm.engine.model.manifest.schema.NetworkFields;
 import pivm.engine.model.manifest.schema.SchemaField;
@@ -32,7 +36,7 @@ class FieldPagesTest {
   void theFieldsOfImagesNetworksAndUpdatesAreListed() throws IOException {
     GeneratedFile.expect(
         "docs/reference/manifest-fields.md",
-        title("Fields of images, networks and updates")
+        title("Fields of images, networks, the firewall and updates")
             + heading("Images", ResourceKinds.IMAGES)
             + table("top-level field", ImageFields.SETTINGS.all())
             + table("field in `images`", ImageFields.ENTRY.all())
@@ -40,6 +44,16 @@ class FieldPagesTest {
             + table("field in `interfaces`", NetworkFields.INTERFACE_FIELDS.all())
             + table("field in `dns`", NetworkFields.DNS.all())
             + table("field in `hosts`", NetworkFields.HOST.all())
+            + heading("Firewall", ResourceKinds.FIREWALL)
+            + table("top-level field", FirewallFields.of(FirewallScope.Level.CLUSTER).all())
+            + table(
+                "field in a guest's `firewall`", FirewallFields.of(FirewallScope.Level.GUEST).all())
+            + Stream.of(FirewallScope.Level.values())
+                .map(level ->
+                    table(
+                        "option of a " + level.name().toLowerCase(Locale.ROOT),
+                        FirewallFields.options(level).all()))
+                .collect(Collectors.joining())
             + heading("Guest updates", ResourceKinds.CONTAINER_UPDATES)
             + table("field", UpdateFields.CONTAINERS.all())
             + heading("Node updates", ResourceKinds.HOST_UPDATES)

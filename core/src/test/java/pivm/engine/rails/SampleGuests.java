@@ -6,6 +6,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestReplication;
 import pivm.engine.model.manifest.NamedBackupJob;
@@ -105,7 +106,8 @@ final class SampleGuests {
         null,
         NeededGuests.NONE,
         NamedBackupJob.NONE,
-        GuestReplication.UNDECLARED);
+        GuestReplication.UNDECLARED,
+        DeclaredFirewall.NONE);
   }
 
   private SampleGuests() {}

@@ -52,13 +52,17 @@ final class RequestPlanner {
   private final DeclaredResources declared;
   private final Workspace workspace;
   private final Pipeline pipeline;
+  private final FirewallPlanning firewall;
   private @Nullable TemporaryEntry change;
 
   RequestPlanner(ClusterParts parts, DeclaredResources declared, Workspace workspace) {
     this.parts = parts;
     this.declared = declared;
     this.workspace = workspace;
-    this.pipeline = new Pipeline(parts.context(), () -> PromiseFiles.read(workspace));
+    this.firewall = new FirewallPlanning(parts.context(), declared, workspace);
+    this.pipeline =
+        new Pipeline(parts.context(), () -> PromiseFiles.read(workspace))
+            .with(firewall.following());
   }
 
   /** Reviews a plan again with additional answers. */
@@ -134,17 +138,19 @@ final class RequestPlanner {
     kinds.addAll(parts.collections().observers(request, declared));
     Pipeline.ReviewInput input = answers.with(new TreeSet<>());
     PlanningResult planned =
-        pipeline.plan(
-            request.isSingleKind() ? NO_GUESTS : declared.guests(),
-            new Pipeline.Scope(
-                request.resources().contains(ResourceKinds.GUESTS),
-                request.guests(),
-                kinds,
-                runOptions(request.manner()),
-                request.requested(),
-                request.asksRestarts() != null),
-            request.reset() ? input.resetting(request.guests()) : input,
-            observation);
+        pipeline
+            .with(firewall.of(request))
+            .plan(
+                request.isSingleKind() ? NO_GUESTS : declared.guests(),
+                new Pipeline.Scope(
+                    request.resources().contains(ResourceKinds.GUESTS),
+                    request.guests(),
+                    kinds,
+                    runOptions(request.manner()),
+                    request.requested(),
+                    request.asksRestarts() != null),
+                request.reset() ? input.resetting(request.guests()) : input,
+                observation);
     return PreparedPlan.of(request, planned);
   }
 

@@ -10,6 +10,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredElsewhere;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.firewall.FirewallCheck;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
@@ -66,6 +67,7 @@ public record AllManifests(List<Manifest<?>> manifests) {
     return Stream.of(
             manifests.stream().flatMap(one -> one.read().findings().stream()),
             ClusterCollections.ALL.stream().flatMap(this::contradictions),
+            FirewallCheck.of(value(ResourceKinds.FIREWALL), value(ResourceKinds.GUESTS)).stream(),
             ClusterCollections.ALL.stream()
                 .map(ClusterCollection::family)
                 .distinct()

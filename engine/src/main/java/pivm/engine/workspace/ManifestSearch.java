@@ -159,6 +159,9 @@ record ManifestSearch(Workspace workspace, ResourceKind<?> kind, boolean singleK
 
   /** A guest manifest may have a name that suggests another kind, such as {@code pools.json}. */
   private boolean isOf(ResourceKind<?> other, Path file) {
+    if (other.equals(ResourceKinds.FIREWALL)) {
+      return other.equals(recognized(file));
+    }
     return !ResourceKinds.COLLECTIONS.contains(other)
         || other.sharesManifest(ResourceKinds.recognize("", ManifestFile.text(workspace, file)));
   }

@@ -167,9 +167,11 @@ public final class GuestPlanner implements KindPlanner {
     if (observed.unfinished() && !adoptedWithoutRootDisk(guest, observed)) {
       return done(GuestPlan.unknown(guest.asSubject(), unfinished(observed)));
     }
+    DesiredGuest full =
+        guest.firewall().cards() ? guest.filtering(observed.config().nextValues()) : guest;
     RequestedEntry part =
-        whole ? null : new RequestedEntry(guest, observed, observed.config(), inventory, options);
-    DesiredGuest entry = part == null ? guest : part.entry();
+        whole ? null : new RequestedEntry(full, observed, observed.config(), inventory, options);
+    DesiredGuest entry = part == null ? full : part.entry();
     GuestPlan plan =
         new GuestChangePlanner(entry, observed, observed.config(), inventory, options).plan();
     if (observed.unfinished() && !plan.steps().isEmpty()) {

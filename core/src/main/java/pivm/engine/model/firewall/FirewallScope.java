@@ -31,6 +31,11 @@ public record FirewallScope(Level level, String id) {
     return new FirewallScope(Level.VNET, name);
   }
 
+  /** Names the owner in commands and requests: {@code cluster}, {@code node:pve-1}. */
+  public String word() {
+    return level.name().toLowerCase(Locale.ROOT) + (id.isEmpty() ? "" : ":" + id);
+  }
+
   /** Returns 0 unless the owner is a guest. */
   public int vmid() {
     return level == Level.GUEST ? Integer.parseInt(id) : 0;

@@ -16,7 +16,7 @@ public final class RuleCheck {
   private static final int MOST_PORTS = 15;
   private static final List<String> ACTIONS =
       List.of(FirewallRule.ACCEPT, FirewallRule.DROP, FirewallRule.REJECT);
-  private static final List<String> LOG_LEVELS =
+  public static final List<String> LOG_LEVELS =
       List.of("emerg", "alert", "crit", "err", "warning", "notice", "info", "debug", "nolog");
 
   private RuleCheck() {}

@@ -1,6 +1,7 @@
 package pivm.engine.model.manifest;
 
 import java.util.Collections;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SortedMap;
@@ -72,7 +73,8 @@ public record DesiredGuest(
     @Nullable GuestHealth health,
     NeededGuests needs,
     NamedBackupJob backupJob,
-    GuestReplication replication) {
+    GuestReplication replication,
+    DeclaredFirewall firewall) {
   private static final Place NO_PLACE = new Place("", 0, 0);
 
   /** The declared state of a guest: its power state, or whether it should exist. */
@@ -200,7 +202,8 @@ public record DesiredGuest(
         health,
         needs,
         backupJob,
-        replication);
+        replication,
+        firewall);
   }
 
   /**
@@ -259,12 +262,31 @@ public record DesiredGuest(
         health,
         needs,
         backupJob,
-        replication);
+        replication,
+        ignored.contains(DeclaredFirewall.FIELD) ? DeclaredFirewall.NONE : firewall);
   }
 
   /** Returns a copy with the setup replaced. */
   public DesiredGuest withSetup(GuestSetup other) {
     return with(settings, other);
+  }
+
+  /**
+   * Returns a copy that also declares those of a guest's other cards that its rules turn the
+   * firewall on for.
+   */
+  public DesiredGuest filtering(Map<String, String> present) {
+    if (!firewall.cards() || others == Others.REMOVE) {
+      return this;
+    }
+    var all = new TreeMap<>(settings);
+    present.forEach((key, text) -> {
+      Setting card = firewall.filtering(key, Setting.of(text));
+      if (!ignored.contains(key) && !card.equals(Setting.of(text))) {
+        all.putIfAbsent(key, card);
+      }
+    });
+    return withSettings(all);
   }
 
   public DesiredGuest withSettings(SequencedMap<String, Setting> values) {
@@ -299,7 +321,8 @@ public record DesiredGuest(
         health,
         needs,
         backupJob,
-        replication);
+        replication,
+        firewall);
   }
 
   /** The guest's name as shown in messages: {@code lxc 210 proxy-01}. */

@@ -20,6 +20,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.MarkedNote.Mark;
 import pivm.engine.rails.Hold;
@@ -158,6 +159,7 @@ public final class PlanLines {
               case WAITING -> waiting(change, happening, steps);
               case LEFT, UNCHECKED -> change.notes().stream().map(LossText::sentence).toList();
             });
+    notes.addAll(0, FirewallDiff.text(change.fields()).stream().map(PrintableText::line).toList());
     // Always show how work on a node affects the node's guests, and what a backup contains.
     if (change.kind().ofNode()
         || change.kind().equals(PowerOperation.KIND)

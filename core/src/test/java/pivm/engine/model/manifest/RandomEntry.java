@@ -83,7 +83,8 @@ public final class RandomEntry {
         null,
         NeededGuests.NONE,
         NamedBackupJob.NONE,
-        GuestReplication.UNDECLARED);
+        GuestReplication.UNDECLARED,
+        DeclaredFirewall.NONE);
   }
 
   private boolean shortDisk() {

@@ -17,6 +17,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
@@ -215,7 +216,10 @@ public record AssistantLimits(
     if (operation instanceof VolumeDeletion deletion && deletion.name().owner() == 0) {
       return ImageOperation.KIND.entry();
     }
-    return operation instanceof Work work ? work.kind().entry() : ObjectKind.GUESTS.entry();
+    return operation instanceof Work work
+            && !(work instanceof FirewallOperation && work.vmid() != 0)
+        ? work.kind().entry()
+        : ObjectKind.GUESTS.entry();
   }
 
   private static List<String> nodes(Step step) {

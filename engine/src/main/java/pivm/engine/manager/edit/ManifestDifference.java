@@ -14,6 +14,7 @@ import pivm.engine.kinds.network.RequestedNetwork;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
@@ -52,6 +53,12 @@ public final class ManifestDifference {
               .and(byGuests(row, was, now, after.of(kind)));
     }
     return fields
+        .and(
+            RequestedFields.between(
+                FirewallOperation.KIND,
+                before.ifValid(ResourceKinds.FIREWALL).values(),
+                after.of(ResourceKinds.FIREWALL).values(),
+                (_, added) -> added ? FieldSelection.ALL : FieldSelection.NONE))
         .and(
             RequestedNetwork.between(
                 before.ifValid(ResourceKinds.NETWORK), after.of(ResourceKinds.NETWORK)))

@@ -27,6 +27,7 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.ContainerUpdates;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldSelection;
@@ -109,7 +110,9 @@ public final class OrderRequests {
                       .collect(Collectors.toSet()));
         }
         fields = fields.and(RequestedFields.of(change.kind(), Map.of(address.id(), open)));
-      } else if (address.kind().equals(Address.NETWORK) || address.kind().equals(Address.IMAGES)) {
+      } else if (address.kind().equals(Address.NETWORK)
+          || address.kind().equals(Address.IMAGES)
+          || (change.kind().equals(FirewallOperation.KIND) && objects.contains(address))) {
         fields = fields.and(asked.ofKind(change.kind()));
       }
     }

@@ -72,6 +72,17 @@ public final class Pipeline {
   private final Planner guests = new Planner(List.of(new GuestPlanner()));
 
   private final Supplier<Promises> promises;
+  private final Addition addition;
+
+  /** A plan before its review, and what was read for it. */
+  public record Draft(Plan plan, Inventory inventory) {}
+
+  /** Adds the steps that depend on everything else that a plan does. */
+  public interface Addition {
+    Addition NONE = draft -> draft;
+
+    Draft to(Draft draft);
+  }
 
   /** Variant for plans that change neither connections nor access. */
   public Pipeline(PipelineContext context) {
@@ -79,8 +90,18 @@ public final class Pipeline {
   }
 
   public Pipeline(PipelineContext context, Supplier<Promises> promises) {
+    this(context, promises, Addition.NONE);
+  }
+
+  private Pipeline(PipelineContext context, Supplier<Promises> promises, Addition addition) {
+    this.addition = addition;
     this.context = context;
     this.promises = promises;
+  }
+
+  /** Returns a copy whose plans get another addition. */
+  public Pipeline with(Addition other) {
+    return new Pipeline(context, promises, other);
   }
 
   /**
@@ -370,6 +391,9 @@ public final class Pipeline {
             made.steps().isEmpty()
                 ? StartOrder.of(desired)
                 : Dependencies.of(detailed).order(StartOrder.of(desired)));
+    Draft whole = addition.to(new Draft(orderedPlan, detailed));
+    orderedPlan = whole.plan();
+    detailed = whole.inventory();
     Inventory inventory =
         Rails.needUses(orderedPlan.steps()) ? context.observer().withUses(detailed) : detailed;
     if (Rails.needAddresses(orderedPlan, inventory)) {

@@ -113,7 +113,7 @@ public final class GuestValues {
     return switch (key) {
       case "name" -> NAME;
       case "template", "setup" -> POWER;
-      default -> key;
+      default -> key.contains("[") ? key.substring(0, key.indexOf('[')) : key;
     };
   }
 
@@ -137,6 +137,7 @@ public final class GuestValues {
     put(values, "node", entry.pinned() ? entry.node() : null);
     put(values, POWER, entry.power() == DesiredGuest.Power.UNMANAGED ? null : word(entry.power()));
     put(values, CLOUD_INIT, entry.cloudInitDrive() ? FieldSelection.SET : null);
+    values.putAll(entry.firewall().values());
     values.put(RESTART, word(entry.restart()));
     values.put(OTHERS, word(entry.others()));
     HighAvailability ha = entry.ha();

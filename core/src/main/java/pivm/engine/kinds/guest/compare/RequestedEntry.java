@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredGuest.Power;
 import pivm.engine.model.manifest.HighAvailability;
@@ -114,7 +115,8 @@ public final class RequestedEntry {
         full.health(),
         full.needs(),
         full.backupJob(),
-        full.replication());
+        full.replication(),
+        full.firewall());
   }
 
   /** True for a key that the request takes out of the entry, which {@code others} then decides. */
@@ -149,6 +151,11 @@ public final class RequestedEntry {
     }
     GuestKey key = GuestKeys.of(full.type()).find(name);
     Set<String> parts = requested.parts(name);
+    if (full.firewall().cards()
+        && name.startsWith("net")
+        && requested.has(DeclaredFirewall.path("cards"))) {
+      parts.add("firewall");
+    }
     String next = config.next(name);
     if (key == null
         || (isMet(name, parts, next) && isMet(name, parts, config.value(name)))

@@ -277,7 +277,9 @@ final class ClonePlanner {
     List<KeyDifference> rest = new ArrayList<>();
     var fullyDeclared = DeclaredBefore.complete(guest.vmid());
     for (KeyDifference difference :
-        new GuestDiff(guest, inherited, inventory, fullyDeclared, false).differences()) {
+        new GuestDiff(
+                guest.filtering(inherited.values()), inherited, inventory, fullyDeclared, false)
+            .differences()) {
       switch (difference) {
         case KeyDifference.Set change -> {
           if (ofUnnamedVolume(change, inherited)) {

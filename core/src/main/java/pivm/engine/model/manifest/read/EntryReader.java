@@ -7,6 +7,7 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.GuestHealth;
@@ -96,6 +97,12 @@ final class EntryReader {
     DesiredGuest.Immovable immovable = immovable();
     DesiredGuest.Others others = others();
     String snapshot = reader.choice(fields.get("snapshot"));
+    JsonTree.Member rules = fields.get(DeclaredFirewall.FIELD);
+    DeclaredFirewall firewall =
+        rules == null ? DeclaredFirewall.NONE : FirewallManifest.ofGuest(rules.value(), findings);
+    if (firewall.cards()) {
+      settings.all().replaceAll(firewall::filtering);
+    }
     if (vmid == null) {
       return null;
     }
@@ -127,7 +134,8 @@ final class EntryReader {
         needs(),
         backupJob(),
         new ReplicationReader(findings, reader)
-            .read(fields.get("replicate"), fields.get("replicate_schedule")));
+            .read(fields.get("replicate"), fields.get("replicate_schedule")),
+        firewall);
   }
 
   private NamedBackupJob backupJob() {
@@ -209,6 +217,7 @@ final class EntryReader {
       case FieldShape.Pattern _,
           FieldShape.Names _,
           FieldShape.Template _,
+          FieldShape.Firewall _,
           FieldShape.Exceptions _ -> {}
     }
   }

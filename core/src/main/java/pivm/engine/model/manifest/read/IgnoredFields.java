@@ -12,7 +12,8 @@ import pivm.proxmox.GuestType;
 record IgnoredFields(GuestType type, KnownKeys keys, Findings findings, FieldReader reader) {
 
   /** Fields without a config key. */
-  private static final Set<String> OTHERS = Set.of("hostname", "state", "node", "pool", "ha");
+  private static final Set<String> OTHERS =
+      Set.of("hostname", "state", "node", "pool", "ha", "firewall");
 
   /**
    * Returns the names of the ignored fields. If a field has a config key, that key is used as its

@@ -57,6 +57,9 @@ public sealed interface FieldShape {
   /** One or more SSH public keys. */
   record SshKeys() implements FieldShape {}
 
+  /** A firewall, or the section of one that the field is named after. */
+  record Firewall() implements FieldShape {}
+
   /** A reference to a secret. */
   record Secret() implements FieldShape {}
 

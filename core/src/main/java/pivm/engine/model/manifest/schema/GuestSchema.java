@@ -236,6 +236,7 @@ public final class GuestSchema {
                   .build();
           case FieldShape.Vmids(long least, long most) -> vmids(least, most);
           case FieldShape.Exceptions _ -> exceptions();
+          case FieldShape.Firewall _ -> FirewallSchema.of(field.name());
           case FieldShape.Flag _ ->
               Json.object()
                   .put(

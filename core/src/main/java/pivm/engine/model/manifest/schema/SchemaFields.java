@@ -236,6 +236,11 @@ public final class SchemaFields {
             new FieldShape.Pattern(".{1,128}", "a schedule such as */5"),
             BOTH,
             "When the jobs of replicate run")
+        .add(
+            "firewall",
+            new FieldShape.Firewall(),
+            BOTH,
+            "All firewall rules, as in a .fw file: IN ACCEPT -source @tag:web -p tcp -dport 443. Turns the guest's firewall on; an object also has options, aliases and ipsets")
         .nullable("ha", new FieldShape.Group(HIGH_AVAILABILITY), BOTH, "High availability")
         .add(
             "restart",

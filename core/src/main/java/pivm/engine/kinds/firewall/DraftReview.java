@@ -1,0 +1,196 @@
+package pivm.engine.kinds.firewall;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.AddressNames;
+import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallParts;
+import pivm.engine.model.firewall.FirewallRule;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.FirewallScope.Level;
+import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.firewall.MaintainedSet;
+import pivm.engine.model.firewall.NumberSet;
+import pivm.engine.model.firewall.RuleCheck;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.NetworkCard;
+
+/** Blocks new lines that Proxmox would refuse or skip, and notes rules that have no effect. */
+final class DraftReview {
+  private final Map<FirewallScope, OwnerDraft> drafts;
+  private final FirewallState state;
+  private final Inventory then;
+  private final @Nullable Map<String, List<String>> sdn;
+  private final IdentityHashMap<FirewallConfig, AddressNames> clusterNames =
+      new IdentityHashMap<>();
+
+  /**
+   * @param changesSdn true if the plan may create some of SDN's sets
+   */
+  DraftReview(
+      Map<FirewallScope, OwnerDraft> drafts,
+      FirewallState state,
+      Inventory then,
+      boolean changesSdn) {
+    this.drafts = drafts;
+    this.state = state;
+    this.then = then;
+    sdn = changesSdn ? null : state.sdn().sets();
+  }
+
+  static FirewallConfig after(
+      FirewallScope owner, Map<FirewallScope, OwnerDraft> drafts, FirewallState state) {
+    OwnerDraft draft = drafts.get(owner);
+    return draft != null && draft.obstacles.isEmpty() ? draft.after : state.config(owner);
+  }
+
+  private FirewallConfig after(FirewallScope owner) {
+    return after(owner, drafts, state);
+  }
+
+  /** The cluster comes first, because the others can't use its new names if it is blocked. */
+  void blockInvalid() {
+    drafts.values().stream()
+        .sorted(Comparator.comparing(one -> one.owner.level()))
+        .filter(one -> one.obstacles.isEmpty() && one.changes())
+        .forEach(one -> one.obstacles.addAll(problems(one)));
+  }
+
+  private AddressNames names(FirewallScope owner) {
+    AddressNames cluster =
+        clusterNames.computeIfAbsent(
+            after(FirewallScope.CLUSTER),
+            config -> new AddressNames(DeadRules.certain(config), null, NumberSet.NONE));
+    return owner.vmid() == 0 ? cluster : cluster.in(DeadRules.certain(after(owner)));
+  }
+
+  private boolean isDangling(NameUse use) {
+    return use.keeper(this::after) == null
+        && !(use.mayBeSdn() && (sdn == null || sdn.containsKey(use.name())))
+        && (use.scope().equals("guest") || !state.unread().containsKey(FirewallScope.CLUSTER));
+  }
+
+  private List<String> problems(OwnerDraft draft) {
+    List<String> problems = new ArrayList<>();
+    Set<String> old =
+        NameUse.in(draft.owner, draft.before).stream()
+            .map(use -> use.list() + use.line())
+            .collect(Collectors.toSet());
+    for (NameUse use : NameUse.in(draft.owner, draft.after)) {
+      if (!old.contains(use.list() + use.line()) && isDangling(use)) {
+        problems.add(
+            "firewall "
+                + FirewallParts.place(use.list(), use.index())
+                + " needs a name that has to be declared and applied first (pivm apply firewall): the "
+                + use.missing(this::after));
+      }
+    }
+    Map<String, List<FirewallRule>> lists = FirewallParts.lists(draft.before);
+    AddressNames names = names(draft.owner);
+    FirewallParts.lists(draft.after)
+        .forEach((list, rules) -> {
+          Set<FirewallRule> present = new HashSet<>(lists.getOrDefault(list, List.of()));
+          for (int i = 0; i < rules.size(); i++) {
+            String problem =
+                present.contains(rules.get(i))
+                    ? null
+                    : RuleCheck.problem(
+                        MaintainedSet.withEnds(
+                            rules.get(i),
+                            end ->
+                                AddressNames.Reference.of(end) != null
+                                        && DeadRules.resolved(end, names) == null
+                                    ? "+any"
+                                    : end),
+                        list.equals(FirewallParts.RULES) ? draft.owner.level() : null,
+                        names);
+            if (problem != null) {
+              problems.add("firewall " + FirewallParts.place(list, i) + " is invalid: " + problem);
+            }
+          }
+        });
+    return problems;
+  }
+
+  void note(OwnerDraft draft) {
+    if (!draft.obstacles.isEmpty()) {
+      return;
+    }
+    NameUse.in(draft.owner, draft.after).stream()
+        .filter(this::isDangling)
+        .forEach(use ->
+            draft.notes.add(
+                "Proxmox skips "
+                    + FirewallParts.place(use.list(), use.index())
+                    + ", because there is no "
+                    + use.missing(this::after)));
+    if (draft.after.rules().stream().anyMatch(FirewallRule::enabled)) {
+      switches(draft);
+    }
+    Map<String, List<FirewallRule>> lists = FirewallParts.lists(draft.before);
+    FirewallParts.lists(draft.after)
+        .forEach((list, rules) -> {
+          if (!rules.equals(lists.get(list))) {
+            DeadRules.in(
+                    rules,
+                    names(draft.owner),
+                    names(FirewallScope.CLUSTER),
+                    after(FirewallScope.CLUSTER))
+                .forEach((index, reason) ->
+                    draft.notes.add(
+                        FirewallParts.place(list, index) + " can never match: " + reason));
+          }
+        });
+  }
+
+  private void switches(OwnerDraft draft) {
+    if (!draft.after.isOn("enable", draft.owner.level() == Level.NODE)) {
+      draft.notes.add("its firewall rules have no effect while options.enable is off");
+    } else if (!state.unread().containsKey(FirewallScope.CLUSTER)
+        && !after(FirewallScope.CLUSTER).isOn("enable", false)) {
+      draft.notes.add(
+          "its firewall rules have no effect until the cluster's firewall is on: pivm firewall set cluster enable=true");
+    }
+    ObservedGuest guest = then.guest(draft.owner.vmid());
+    if (guest != null && guest.config() != null) {
+      List<NetworkCard> cards = NetworkCard.of(guest.config());
+      cards.stream()
+          .filter(card -> !card.firewall())
+          .forEach(card ->
+              draft.notes.add(
+                  "its firewall rules don't apply to " + card.key() + ", which lacks firewall=1"));
+      draft.after.rules().stream()
+          .map(rule -> rule.get(FirewallRule.Field.INTERFACE))
+          .filter(
+              name -> !name.isEmpty() && cards.stream().noneMatch(card -> card.key().equals(name)))
+          .forEach(name ->
+              draft.notes.add("it has no " + name + ", so the rules for that card never match"));
+    } else if (draft.owner.level() == Level.VNET
+        || draft.after.rules().stream()
+            .anyMatch(rule -> rule.enabled() && rule.type() == FirewallRule.Type.FORWARD)) {
+      List<String> nodes =
+          then.nodes().keySet().stream()
+              .map(FirewallScope::node)
+              .filter(node ->
+                  (draft.owner.level() != Level.NODE || node.equals(draft.owner))
+                      && !state.unread().containsKey(node)
+                      && !after(node).isOn("nftables", false))
+              .map(FirewallScope::id)
+              .toList();
+      if (!nodes.isEmpty()) {
+        draft.notes.add(
+            "FORWARD rules have no effect on "
+                + NameRemoval.some(nodes)
+                + " without the node option nftables");
+      }
+    }
+  }
+}

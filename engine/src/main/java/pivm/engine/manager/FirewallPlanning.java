@@ -1,0 +1,74 @@
+package pivm.engine.manager;
+
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.firewall.FirewallPlanner;
+import pivm.engine.kinds.firewall.FirewallRequest;
+import pivm.engine.manager.pipeline.Pipeline;
+import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.manifest.DesiredFirewall;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.observe.FirewallSource;
+import pivm.engine.rails.Actor;
+import pivm.engine.report.SameReasons;
+import pivm.engine.workspace.Workspace;
+
+/** Adds the declared firewall to the plans of requests. Without one, nothing is read. */
+record FirewallPlanning(PipelineContext context, DeclaredResources declared, Workspace workspace) {
+  /**
+   * The kind {@code firewall} includes the guests' firewalls, unless the request selects guests
+   * itself.
+   */
+  Pipeline.Addition of(Request.Reconcile request) {
+    boolean shared = request.resources().contains(ResourceKinds.FIREWALL);
+    if (!shared && !request.resources().contains(ResourceKinds.GUESTS)) {
+      return following();
+    }
+    DesiredFirewall all =
+        shared ? declared.of(ResourceKinds.FIREWALL).with(declared.guests()) : inForce();
+    return all.owners().isEmpty()
+        ? Pipeline.Addition.NONE
+        : draft ->
+            add(
+                FirewallRequest.of(
+                    all, shared, declared.guests().only(request.guests()), request.requested()),
+                draft);
+  }
+
+  /** Gives the guests that a command creates their rules, and lets maintained sets follow it. */
+  Pipeline.Addition following() {
+    return draft ->
+        draft.plan().steps().stream().anyMatch(FirewallRequest::follows)
+            ? add(FirewallRequest.following(inForce()), draft)
+            : draft;
+  }
+
+  /** An error in the firewall's manifest must not keep anybody from restoring a guest. */
+  private DesiredFirewall inForce() {
+    DesiredState guests = declared.guests();
+    try {
+      return declared.of(ResourceKinds.FIREWALL).with(guests);
+    } catch (PivmException invalid) {
+      workspace.remark(
+          "warning: the cluster's @ sets aren't updated: " + invalid.lines().getFirst());
+      return DesiredFirewall.NONE.with(guests);
+    }
+  }
+
+  private Pipeline.Draft add(FirewallRequest request, Pipeline.Draft draft) {
+    if (request.declared().owners().isEmpty()) {
+      return draft;
+    }
+    FirewallPlanner.Result result =
+        FirewallPlanner.plan(
+            request,
+            new FirewallSource(context.proxmox(), context.observer()),
+            draft.plan(),
+            draft.inventory());
+    if (!(context.actor() instanceof Actor.Timer || context.actor() instanceof Actor.Commit)) {
+      SameReasons.ofLines(result.warnings()).forEach(line -> workspace.remark("note: " + line));
+    }
+    return new Pipeline.Draft(result.plan(), result.inventory());
+  }
+}
