@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,6 +29,8 @@ import pivm.engine.observe.FirewallReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.ReachJson;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
@@ -253,5 +256,31 @@ class ReachCommandTest extends CollectionsFixture {
   void anEntryThatPrecedesItsAliasIsSkipped() {
     file("203", "[IPSET apps];late;[ALIASES];late 10.0.1.11;[RULES];IN ACCEPT -source +apps");
     assertThat(reach(2, "web-1 db-1 22")).contains("Proxmox skips late in the IP set apps");
+  }
+
+  @Test
+  void theSetsOfSdnFollowItsSubnets() {
+    try (ClusterManager manager = manager(new Actor.Human("root"))) {
+      Proxmox api = manager.connection().proxmox();
+      api.call(ApiCall.post("/cluster/sdn/zones").with("zone", "lab").with("type", "simple"));
+      api.call(ApiCall.post("/cluster/sdn/vnets").with("vnet", "apps").with("zone", "lab"));
+      api.call(
+          ApiCall.post("/cluster/sdn/vnets/apps/subnets")
+              .with("type", "subnet")
+              .with("subnet", "10.7.0.0/24")
+              .with("gateway", "10.7.0.1"));
+      simulation.cluster().await(Objects.toString(api.call(ApiCall.put("/cluster/sdn")).asText()));
+    }
+    file("203", "[RULES];IN ACCEPT -source +sdn/apps-no-gateway");
+    reach(0, "10.7.0.2 db-1 22");
+    reach(2, "+sdn/apps-gateway db-1 22");
+  }
+
+  @Test
+  void aCopyOfTheClusterFileSystemIsEnough() {
+    simulation.cluster().writeClusterFilesystem(folder.resolve("copy"));
+    InProcess.Result result =
+        InProcess.in(folder).run("reach", "web-1", "db-1", "5432", "--pmxcfs", "copy");
+    assertThat(result.out()).as(result.toString()).contains("Open.", "rule 1");
   }
 }

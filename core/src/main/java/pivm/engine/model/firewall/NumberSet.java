@@ -2,6 +2,7 @@ package pivm.engine.model.firewall;
 
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
 /** A set of ports, {@link Addresses} or {@link Services}, as ranges of numbers. */
@@ -93,11 +94,15 @@ public record NumberSet(Pieces<Boolean> pieces) {
   }
 
   public boolean overlaps(NumberSet other) {
-    return pieces.on(other).contains(true);
+    return isAll()
+        ? !other.isEmpty()
+        : pieces.size() > other.pieces.size()
+            ? other.overlaps(this)
+            : pieces.on(other).contains(true);
   }
 
   public boolean covers(NumberSet other) {
-    return !pieces.on(other).contains(false);
+    return isAll() || !pieces.on(other).contains(false);
   }
 
   /** The set must not be empty. */
@@ -133,5 +138,28 @@ public record NumberSet(Pieces<Boolean> pieces) {
   /** Gives the set's numbers one value, and all other numbers another. */
   public <V> Pieces<V> choose(V inside, V outside) {
     return pieces.map(member -> member ? inside : outside);
+  }
+
+  /** Splits all numbers into the parts that none of some sets divides. */
+  public static Collection<NumberSet> parts(List<NumberSet> sets) {
+    List<Pieces<BigInteger>> cuts = new ArrayList<>();
+    sets.stream()
+        .distinct()
+        .forEach(
+            one -> cuts.add(one.choose(BigInteger.ONE.shiftLeft(cuts.size()), BigInteger.ZERO)));
+    return Pieces.merged(
+            cuts, Pieces.all(BigInteger.ZERO), (one, two) -> one.with(two, BigInteger::or))
+        .byValue()
+        .values();
+  }
+
+  /**
+   * Fills the gaps that make no difference to some other sets. An unknown address has a gap for
+   * each known one.
+   */
+  public NumberSet widened(List<NumberSet> others) {
+    return pieces.size() <= 3
+        ? this
+        : union(parts(others).stream().filter(part -> part.overlaps(this)).toList());
   }
 }

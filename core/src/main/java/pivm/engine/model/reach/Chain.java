@@ -61,22 +61,22 @@ public record Chain(List<Match> matches) {
     if (matches.size() == 1) {
       return matches;
     }
+    List<Match> met = matches.stream().filter(match -> match.packets().overlaps(packets)).toList();
+    if (met.size() == 2 && !met.getFirst().packets().covers(packets)) {
+      return met;
+    }
     List<Match> deciding = new ArrayList<>();
-    PacketSet rest = PacketSet.of(packets);
-    for (Match match : matches) {
-      if (match.packets().overlaps(packets)) {
-        PacketSet unmatched =
-            match.packets().covers(packets)
-                ? PacketSet.NONE
-                : rest.minus(PacketSet.of(match.packets()));
-        if (!unmatched.equals(rest)) {
-          deciding.add(match);
-        }
-        rest = match.certain() ? unmatched : rest;
-        if (rest.isEmpty()) {
-          break;
-        }
+    PacketSet rest = PacketSet.of(packets.widened(met.stream().map(Match::packets).toList()));
+    for (int i = 0; i < met.size() && !rest.isEmpty(); i++) {
+      Match match = met.get(i);
+      PacketSet unmatched =
+          match.packets().covers(packets)
+              ? PacketSet.NONE
+              : rest.minus(PacketSet.of(match.packets()));
+      if (!unmatched.equals(rest)) {
+        deciding.add(match);
       }
+      rest = match.certain() ? unmatched : rest;
     }
     return deciding;
   }

@@ -44,8 +44,8 @@ record GuestChains(NodeChains node, Endpoint endpoint, boolean inbound) {
     NetworkCard card = endpoint.settings();
     Chain own = own(card);
     for (Match listed :
-        inbound && (card == null || card.firewall())
-            ? node.lists().blacklist(endpoint.node())
+        card == null || card.firewall()
+            ? node.lists().blacklist(endpoint.node(), inbound, endpoint.subnet())
             : List.<Match>of()) {
       own = own.after(listed.unless(card == null));
     }

@@ -52,9 +52,10 @@ record NodeChains(FirewallState state, Host host, RuleLists lists) {
     boolean nftables = state.usesNftables(node());
     List<Match> all = new ArrayList<>();
     all.addAll(neighbourDiscovery(state.config(scope())));
-    if (type == FirewallRule.Type.IN) {
-      all.addAll(nftables ? firstOfNftables() : lists.blacklist(node()));
-    }
+    all.addAll(
+        nftables && type == FirewallRule.Type.IN
+            ? firstOfNftables()
+            : lists.blacklist(node(), inbound, subnets()));
     all.addAll(lists.of(scope(), type, inbound, this::behind));
     all.addAll(lists.of(FirewallScope.CLUSTER, type, inbound, this::behind));
     if (!nftables) {
@@ -149,9 +150,7 @@ record NodeChains(FirewallState state, Host host, RuleLists lists) {
    * as a VPN's, may lead to anything outside the node's subnets.
    */
   private Bounds<NumberSet> behind(String name) {
-    NumberSet routed =
-        NumberSet.ALL.minus(
-            NumberSet.union(host.endpoints().stream().map(Endpoint::subnet).toList()));
+    NumberSet routed = NumberSet.ALL.minus(subnets());
     List<Endpoint> its = host.endpoints().stream().filter(one -> one.card().equals(name)).toList();
     NumberSet certain =
         NumberSet.union(
@@ -165,5 +164,9 @@ record NodeChains(FirewallState state, Host host, RuleLists lists) {
         name.equals("lo")
             || (!its.isEmpty() && host.endpoints().stream().anyMatch(Endpoint::gateway));
     return new Bounds<>(certain, known ? certain : certain.or(routed));
+  }
+
+  private NumberSet subnets() {
+    return NumberSet.union(host.endpoints().stream().map(Endpoint::subnet).toList());
   }
 }

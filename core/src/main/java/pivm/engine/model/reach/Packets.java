@@ -1,5 +1,6 @@
 package pivm.engine.model.reach;
 
+import java.util.List;
 import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.firewall.RuleService;
 
@@ -40,5 +41,14 @@ public record Packets(NumberSet services, NumberSet sourcePorts, NumberSet own, 
         && sourcePorts.covers(other.sourcePorts)
         && own.covers(other.own)
         && peers.covers(other.peers);
+  }
+
+  /** Returns simpler packets that rules about the others treat in the same way. */
+  Packets widened(List<Packets> others) {
+    return new Packets(
+        services,
+        sourcePorts,
+        own.widened(others.stream().map(Packets::own).toList()),
+        peers.widened(others.stream().map(Packets::peers).toList()));
   }
 }

@@ -11,7 +11,6 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.NumberSet;
-import pivm.engine.model.firewall.Pieces;
 import pivm.engine.model.inventory.Subject;
 
 /** Answers a question by following the packets between each pair of its hosts. */
@@ -162,15 +161,7 @@ public final class ReachFinder {
                         .map(Match::packets)
                         .filter(its -> its.services().overlaps(question.asked()))
                         .map(Packets::peers)));
-    List<Pieces<List<NumberSet>>> cuts =
-        Stream.concat(Stream.of(Addresses.V4), named)
-            .distinct()
-            .map(one -> one.choose(List.of(one), List.<NumberSet>of()))
-            .toList();
-    return Pieces.merged(cuts, Pieces.all(List.of()), (one, two) -> one.with(two, Chain::joined))
-        .byValue()
-        .values()
-        .stream()
+    return NumberSet.parts(Stream.concat(Stream.of(Addresses.V4), named).toList()).stream()
         .map(all::and)
         .filter(party.outside()::overlaps)
         .toList();

@@ -137,13 +137,18 @@ public final class RuleLists {
         Packets.ALL, config.policy(type), true, owner + "policy " + config.policy(type), null);
   }
 
-  /** Only iptables gives the set {@code blacklist} a meaning. */
-  List<Match> blacklist(String node) {
-    NumberSet listed = names.set("blacklist");
+  /**
+   * Only iptables gives the set {@code blacklist} a meaning. It also drops an IPv6 neighbour's
+   * answers to neighbour discovery, so connections to it usually fail too.
+   *
+   * @param near the addresses that the filtered host reaches without a router
+   */
+  List<Match> blacklist(String node, boolean inbound, NumberSet near) {
+    NumberSet listed = names.set("blacklist").and(inbound ? NumberSet.ALL : near.and(Addresses.V6));
     return listed.isEmpty() || state.usesNftables(node)
         ? List.of()
         : List.of(
             Match.drop(Packets.ALL.withPeers(listed), "the IP set blacklist")
-                .unless(state.unread().containsKey(FirewallScope.node(node))));
+                .unless(!inbound || state.unread().containsKey(FirewallScope.node(node))));
   }
 }

@@ -82,4 +82,13 @@ class FirewallBackendsTest {
                         .ask("web", "db", "22,80")))
         .containsExactly("open", "partly open");
   }
+
+  @Test
+  void theBlacklistHidesAnIpv6Neighbour() {
+    FirewallScene scene =
+        FirewallScene.usual(false)
+            .enabled(FirewallScope.CLUSTER, "[IPSET blacklist];10.0.0.102;fd00::102");
+    assertThat(scene.ask("web", "10.0.0.102", "22")).isEqualTo("open");
+    assertThat(scene.ask("web", "fd00::102", "22")).isEqualTo("unknown");
+  }
 }
