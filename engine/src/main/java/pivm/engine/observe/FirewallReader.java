@@ -21,6 +21,7 @@ import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
+import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
@@ -53,8 +54,19 @@ public final class FirewallReader {
    */
   public record Read(FirewallConfig config, Map<String, String> digests) {}
 
+  /** With only a copy of the cluster file system, what it lacks is unknown instead of an error. */
+  private static final class NoApi implements Proxmox {
+    @Override
+    public Response answer(ApiCall call) {
+      throw new ProxmoxException.NotFound(call, "only the API tells how Proxmox reads this file");
+    }
+
+    @Override
+    public void close() {}
+  }
+
   private FirewallReader(Proxmox proxmox, Observer observer, Inventory inventory) {
-    this.proxmox = proxmox;
+    this.proxmox = observer instanceof FilesystemObserver ? new NoApi() : proxmox;
     this.observer = observer;
     this.inventory = inventory;
     FirewallState earlier = inventory.firewall();
