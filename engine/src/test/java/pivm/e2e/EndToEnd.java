@@ -5,21 +5,29 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import pivm.engine.kinds.firewall.order.FirewallEdits;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallDraft;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.observe.FirewallReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.testing.FirewallPlans;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 
@@ -311,5 +319,44 @@ abstract class EndToEnd extends DestroyedGuests {
     assertThat(planned.plan().changes()).isEmpty();
     assertThat(planned.plan().steps()).isEmpty();
     assertThat(new TreeMap<>(planned.inventory().guests())).containsKey(vmid);
+  }
+
+  /** Leaves the cluster's rules and options alone, and only adds names that nobody else uses. */
+  @Test
+  void aGuestsFirewallAndTheNamesThatItUsesAreCreatedChangedAndDeleted() throws Exception {
+    int vmid = blankVm();
+    FirewallScope guest = FirewallScope.guest(vmid);
+    Function<FirewallScope, FirewallConfig> read =
+        owner ->
+            FirewallDraft.rewritten(
+                FirewallReader.config(
+                        site().proxmox(), owner, owner.path(GuestType.QEMU, site().node()))
+                    .config());
+    FirewallConfig cluster = read.apply(FirewallScope.CLUSTER);
+    List<String> versions =
+        List.of(
+            "[ALIASES];NAME 192.0.2.1 # é;[IPSET NAME] # a;192.0.2.0/24;!192.0.2.7 # b;[group NAME];IN SSH(ACCEPT) -source +dc/NAME # c"
+                + "&[OPTIONS];enable: 1;dhcp: 0;[RULES];GROUP NAME -i net0;IN ACCEPT -p icmp -icmp-type echo-request;IN DROP -log info;OUT DROP",
+            "[ALIASES];NAME 192.0.2.2;[IPSET NAME];192.0.2.7;2001:db8::/64;dc/NAME;[group NAME] # d;IN DROP -p udp"
+                + "&[OPTIONS];enable: 1;[IPSET ipfilter-net0];192.0.2.9;[RULES];IN DROP -log info;OUT ACCEPT -dest dc/NAME;OUT DROP;GROUP NAME -i net0");
+    try {
+      for (String version : versions) {
+        String[] files = version.replace("NAME", "pivm-e2e-" + vmid).split("&", 2);
+        FirewallConfig names =
+            FirewallDraft.after(
+                cluster,
+                FirewallEdits.between(FirewallConfig.EMPTY, FirewallPlans.config(files[0])));
+
+        operator.change(
+            vmid, Map.of(FirewallScope.CLUSTER, names, guest, FirewallPlans.config(files[1])));
+
+        assertThat(read.apply(FirewallScope.CLUSTER)).isEqualTo(names);
+        assertThat(read.apply(guest)).isEqualTo(FirewallPlans.config(files[1]));
+      }
+    } finally {
+      operator.change(vmid, Map.of(FirewallScope.CLUSTER, cluster, guest, FirewallConfig.EMPTY));
+    }
+    assertThat(read.apply(FirewallScope.CLUSTER)).isEqualTo(cluster);
+    assertThat(operator.snapshots(vmid)).isEmpty();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import pivm.engine.kinds.guest.GuestActionPlanner;
@@ -12,11 +13,14 @@ import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
@@ -35,7 +39,9 @@ import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.store.FileStore;
+import pivm.engine.testing.FirewallPlans;
 import pivm.engine.testing.PredictionCheck;
+import pivm.engine.workers.firewall.FirewallWorker;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
 
@@ -54,7 +60,10 @@ final class Operator {
             new RunServices(
                 reference -> "e2e-" + reference.locator(),
                 GuestUnlocker.none(),
-                OperationWorkers.none()),
+                new OperationWorkers(
+                    Map.of(
+                        FirewallOperation.KIND,
+                        new FirewallWorker(NodeShell.none(), (_, _) -> List.of())))),
             TimeSource.system(),
             new FileStore(state),
             new PreflightReader(site.proxmox(), ContainerShell.none(), TimeSource.system())::read,
@@ -108,6 +117,22 @@ final class Operator {
           return action.plan(Objects.requireNonNull(guest), inventory);
         },
         Pipeline.ReviewInput.forGuests(named));
+  }
+
+  /** Changes firewalls. A step only succeeds if it reads its target back. */
+  void change(int vmid, Map<FirewallScope, FirewallConfig> targets) throws InterruptedException {
+    succeed(
+        pipeline.planDirectly(
+            new DesiredState(List.of()),
+            new TreeSet<>(List.of(vmid)),
+            (inventory, _) ->
+                FirewallPlans.plan(
+                    FirewallPlans.steps(
+                        FirewallPlans.read(context.proxmox(), inventory, targets.keySet()),
+                        targets,
+                        false)),
+            Pipeline.ReviewInput.forGuests(new TreeSet<>(List.of(vmid)))),
+        false);
   }
 
   List<Snapshot> snapshots(int vmid) throws InterruptedException {

@@ -1,6 +1,5 @@
 package pivm.simulator.state;
 
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -58,7 +57,7 @@ public final class FirewallRollbackTimer {
   private void start(SimulatedTime time, String seconds) {
     int start = ++starts;
     time.after(
-        Duration.ofSeconds(Long.parseLong(seconds)),
+        time.forClient(Long.parseLong(seconds)),
         () -> {
           if (start == starts) {
             revert();

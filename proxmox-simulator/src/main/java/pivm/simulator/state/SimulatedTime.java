@@ -63,6 +63,13 @@ public final class SimulatedTime {
     return speed > 0;
   }
 
+  /**
+   * Converts a client's time limit, so that a fast clock doesn't leave the client less real time.
+   */
+  public Duration forClient(long seconds) {
+    return Duration.ofSeconds((long) (seconds * Math.max(1, speed)));
+  }
+
   public Instant now() {
     return Instant.ofEpochMilli(millis());
   }

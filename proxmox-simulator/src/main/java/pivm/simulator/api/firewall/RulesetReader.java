@@ -22,7 +22,7 @@ final class RulesetReader {
   private static final int TRIAL_SECONDS = 60;
   private final Ruleset file = new Ruleset();
   private final Level level;
-  private final long now;
+  private final long earliestTrial;
   private final Names names;
   private Consumer<Line> section = line -> {};
 
@@ -35,7 +35,7 @@ final class RulesetReader {
 
   RulesetReader(Cluster cluster, Level level, Supplier<Ruleset> datacenter) {
     this.level = level;
-    now = cluster.time().seconds();
+    earliestTrial = cluster.time().seconds() - cluster.time().forClient(TRIAL_SECONDS).toSeconds();
     names =
         new Names(
             file,
@@ -109,7 +109,7 @@ final class RulesetReader {
     }
     long number = Long.parseLong(text);
     boolean trial = level == Level.CLUSTER && name.equals("enable") && number > 1;
-    return trial && now - number > TRIAL_SECONDS ? 0L : number;
+    return trial && number < earliestTrial ? 0L : number;
   }
 
   private void alias(Line line) {

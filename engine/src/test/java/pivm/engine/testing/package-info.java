@@ -1,0 +1,4 @@
+@NullMarked
+package pivm.engine.testing;
+
+import org.jspecify.annotations.NullMarked;
