@@ -11,6 +11,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
@@ -173,5 +175,27 @@ class StepScheduleTest {
       steps.add(step(1 + random.nextInt(8), "s" + at, "n" + random.nextInt(3), after, lanes));
     }
     return steps;
+  }
+
+  @Test
+  void guestsWaitForTheirFirewallsSideBySide() {
+    List<Step> steps = new ArrayList<>();
+    for (int vmid = 1; vmid <= 6; vmid++) {
+      steps.add(
+          step(vmid, "firewall-rules", "a", List.of())
+              .with(
+                  new FirewallOperation(
+                      FirewallScope.guest(vmid),
+                      GuestType.LXC,
+                      List.of(),
+                      List.of(),
+                      true,
+                      FirewallOperation.WayBack.NOT_NEEDED,
+                      true,
+                      List.of())));
+    }
+    steps.add(step(7, "start", "a", List.of()));
+
+    assertThat(startable(new StepSchedule(steps, 1, 1))).hasSize(7);
   }
 }

@@ -10,6 +10,7 @@ import org.apache.hc.core5.http.HttpException;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.FileUpload;
+import pivm.proxmox.OpenConnections;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.JsonText;
@@ -214,7 +215,7 @@ public final class HttpsProxmox implements Proxmox {
 
   private static ConnectionPool.Connection connect(ConnectionPool node, ApiCall call)
       throws CallFailure {
-    if (!call.isRead()) {
+    if (!call.isRead() && !OpenConnections.arePreferred()) {
       return open(node);
     }
     try {

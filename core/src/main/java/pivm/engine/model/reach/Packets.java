@@ -29,7 +29,7 @@ public record Packets(NumberSet services, NumberSet sourcePorts, NumberSet own, 
     return new Packets(services, sourcePorts, own.and(only), peers);
   }
 
-  boolean overlaps(Packets other) {
+  public boolean overlaps(Packets other) {
     return services.overlaps(other.services)
         && sourcePorts.overlaps(other.sourcePorts)
         && own.overlaps(other.own)

@@ -12,6 +12,7 @@ import pivm.engine.observe.FirewallReader;
 import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.OpenConnections;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
@@ -87,9 +88,9 @@ final class EditSender {
       String digest = digest(edit, draft);
       ApiCall call = edit.call(path);
       wrote = true;
-      context
-          .proxmox()
-          .call(digest == null || !edit.takesDigest() ? call : call.with("digest", digest));
+      OpenConnections.call(
+          context.proxmox(),
+          digest == null || !edit.takesDigest() ? call : call.with("digest", digest));
       return true;
     } catch (ProxmoxException.DigestMismatch changed) {
       throw changedMeanwhile();

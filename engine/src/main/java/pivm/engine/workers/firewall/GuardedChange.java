@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
@@ -87,9 +88,10 @@ final class GuardedChange {
 
   /** Finishes what an interrupted step has left open, without sending its remaining edits. */
   WorkEnd resume(Probe.Source probes, List<String> marks) throws InterruptedException {
-    if (!timers.revert()) {
+    if (!timers.revert() && timers.mayStillFire()) {
       return WorkEnd.unsettled(lastWords());
     }
+    timers.forget();
     if (work.vmid() != 0 && isGone()) {
       return WorkEnd.refused("guest " + work.vmid() + " no longer exists");
     }
@@ -197,7 +199,7 @@ final class GuardedChange {
     String problem = broken(working);
     if (problem == null) {
       problem =
-          work.wayBack() == WayBack.TRIAL_MINUTE && stopped == null ? endTrial() : timers.confirm();
+          work.wayBack() == WayBack.TRIAL_MINUTE && stopped == null ? endTrial() : endTimers();
     }
     if (problem != null) {
       return revert(problem);
@@ -217,12 +219,40 @@ final class GuardedChange {
       runner.awaitEnforcement();
     }
     List<Probe> failing = runner.failing(runner.failing(working));
-    // The vital ones come first, so nothing more is read during a lock-out.
-    return failing.stream().allMatch(one -> one.planned().getAsBoolean())
+    return arePlanned(failing)
         ? null
         : "new connections to "
             + failing.stream().map(Probe::name).collect(Collectors.joining(", "))
             + " failed";
+  }
+
+  /** Asking takes calls, so it isn't tried during a lock-out. */
+  private boolean arePlanned(List<Probe> failing) throws InterruptedException {
+    if (failing.stream().anyMatch(one -> one.planned() == null)) {
+      return false;
+    }
+    try {
+      for (Probe one : failing) {
+        timers.renewIfDue();
+        if (!Objects.requireNonNull(one.planned()).getAsBoolean()) {
+          return false;
+        }
+      }
+      return true;
+    } catch (Stopped late) {
+      return false;
+    }
+  }
+
+  /** A node that restarts reverts at once, so the first node's answer isn't enough. */
+  private @Nullable String endTimers() throws InterruptedException {
+    String late = timers.confirm();
+    return late == null
+            && complete
+            && work.wayBack() == WayBack.TIMER
+            && sender.read().equals(before)
+        ? "a node's timer ended before the change was confirmed"
+        : late;
   }
 
   private @Nullable String endTrial() throws InterruptedException {
@@ -241,7 +271,7 @@ final class GuardedChange {
   private WorkEnd revert(String why) throws InterruptedException {
     String cause = why + " after " + subject() + " was changed";
     try {
-      if (work.wayBack() != WayBack.TIMER) {
+      if (!timers.areRunning()) {
         sendBack();
       } else if (!timers.revert()) {
         return WorkEnd.unsettled(cause + ". " + lastWords());

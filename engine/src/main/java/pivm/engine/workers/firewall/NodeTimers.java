@@ -107,4 +107,19 @@ final class NodeTimers {
       return false;
     }
   }
+
+  boolean areRunning() {
+    return !nodes.isEmpty();
+  }
+
+  /** False once an interrupted step is so old that its timers have ended. */
+  boolean mayStillFire() {
+    return context
+        .now()
+        .isBefore(Instant.ofEpochMilli(Long.parseLong(id)).plus(Duration.ofMinutes(10)));
+  }
+
+  void forget() {
+    nodes.clear();
+  }
 }

@@ -3,6 +3,7 @@ package pivm.engine.workers.firewall;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.run.work.WorkContext;
 
@@ -10,16 +11,16 @@ import pivm.engine.run.work.WorkContext;
  * A new connection that is tried before and after a firewall changes.
  *
  * @param name journals store it: {@code port 22 of pve-1}
- * @param planned true if the plan said that it closes; only asked if it fails
+ * @param planned true if the plan said that it closes; only asked if it fails. Null if no plan may
+ *     close it
  */
-public record Probe(String name, Callable<Boolean> works, BooleanSupplier planned) {
+public record Probe(String name, Callable<Boolean> works, @Nullable BooleanSupplier planned) {
   /** Finds the connections that an operation may close. */
   public interface Source {
     List<Probe> of(FirewallOperation operation, WorkContext context);
   }
 
-  /** A connection that no plan may close. */
   public static Probe vital(String name, Callable<Boolean> works) {
-    return new Probe(name, works, () -> false);
+    return new Probe(name, works, null);
   }
 }

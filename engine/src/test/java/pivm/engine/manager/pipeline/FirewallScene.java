@@ -81,7 +81,7 @@ abstract class FirewallScene {
         false);
   }
 
-  void observe() {
+  final void observe() {
     inventory =
         FirewallPlans.read(
             proxmox,

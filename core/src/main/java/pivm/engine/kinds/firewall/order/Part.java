@@ -102,6 +102,12 @@ record Part(Kind kind, String name) {
     return names;
   }
 
+  static Set<Part> namedBy(FirewallRule rule) {
+    Set<Part> names = new HashSet<>();
+    add(rule, names);
+    return names;
+  }
+
   private static void add(FirewallRule rule, Set<Part> names) {
     if (rule.type() == FirewallRule.Type.GROUP) {
       names.add(new Part(Kind.GROUP, rule.action()));

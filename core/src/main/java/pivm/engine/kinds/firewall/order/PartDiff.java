@@ -31,7 +31,7 @@ record PartDiff(Part part, FirewallConfig from, FirewallConfig to) {
     return FirewallEdit.of(action, part.name(), text);
   }
 
-  private RuleDiff rules() {
+  RuleDiff rules() {
     return new RuleDiff(part.name(), part.rules(from), part.rules(to));
   }
 

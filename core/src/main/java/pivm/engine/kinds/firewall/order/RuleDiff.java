@@ -34,6 +34,7 @@ final class RuleDiff {
   private final BitSet taken = new BitSet();
 
   private final List<Change> changes = new ArrayList<>();
+  private final List<FirewallRule> changing = new ArrayList<>();
   private int places;
 
   /**
@@ -53,8 +54,8 @@ final class RuleDiff {
     this.to = to;
     List<Kept> kept = kept();
     boolean few = from.size() + to.size() - 2 * kept.size() <= 2 * MOST_SINGLE;
-    Set<FirewallRule> common = new HashSet<>(from);
-    common.retainAll(new HashSet<>(to));
+    Set<FirewallRule> common = new HashSet<>(from.subList(finished(), from.size()));
+    common.retainAll(new HashSet<>(to.subList(finished(), to.size())));
     kept.add(new Kept(from.size(), to.size(), null));
     int old = 0;
     int next = 0;
@@ -109,6 +110,8 @@ final class RuleDiff {
       List<FirewallRule> arriving,
       Predicate<FirewallRule> replaceable) {
     int old = 0;
+    changing.addAll(leaving);
+    changing.addAll(arriving);
     for (FirewallRule rule : arriving) {
       boolean replaces =
           old < leaving.size() && replaceable.test(rule) && replaceable.test(leaving.get(old));
@@ -138,6 +141,11 @@ final class RuleDiff {
     leaving.values().forEach(changes::addAll);
     changes.sort(
         Comparator.comparingInt(Change::arrives).thenComparingInt(Change::leaves).reversed());
+  }
+
+  /** Returns the rules that are added, moved, replaced or deleted. */
+  List<FirewallRule> changing() {
+    return changing;
   }
 
   /** Returns the edits for a list that no packet passes. */

@@ -209,7 +209,14 @@ final class SafeOrder {
         pending(owner)
             .forEach(part -> affected.addAll(dependents.of(owner, part, diff(owner, part).all()))));
     // A new guest already has its target, since it doesn't run before.
-    var check = new VerdictCheck(inventory, before.with(now, Map.of()), after, affected);
+    FirewallState start = before.with(now, Map.of());
+    List<PartDiff> changes =
+        open.stream()
+            .flatMap(owner -> pending(owner).stream().map(part -> diff(owner, part)))
+            .toList();
+    var check =
+        new VerdictCheck(
+            inventory, start, after, affected, new RelevantRules(changes, List.of(start, after)));
     while (!open.isEmpty()) {
       int made = moves.size();
       open.forEach(owner -> advance(owner, check));
@@ -280,10 +287,8 @@ final class SafeOrder {
   private Candidate evaluated(
       FirewallScope owner, Part part, List<FirewallEdit> edits, VerdictCheck check) {
     Set<FirewallScope> affected = dependents.of(owner, part, edits);
-    FirewallConfig present = now(owner);
-    now.put(owner, FirewallDraft.after(present, edits));
-    VerdictCheck.Outcome outcome = check.of(now, affected);
-    now.put(owner, present);
+    VerdictCheck.Outcome outcome =
+        check.of(owner, FirewallDraft.after(now(owner), edits), affected);
     return new Candidate(owner, edits, affected, outcome);
   }
 

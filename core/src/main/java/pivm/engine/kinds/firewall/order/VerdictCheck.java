@@ -33,6 +33,8 @@ final class VerdictCheck {
 
   private final Inventory withoutHosts;
   private final FirewallState before;
+  private final RelevantRules relevant;
+  private final Map<FirewallScope, FirewallConfig> configs;
   private final Map<FirewallScope, List<Tracked>> filters = new HashMap<>();
   private final Map<FirewallRule.Type, List<Tracked>> closing =
       new EnumMap<>(FirewallRule.Type.class);
@@ -68,8 +70,15 @@ final class VerdictCheck {
     /** The owners that have closed the other end of a connection whose near end the move opens. */
     final Set<FirewallScope> reliesOn = new HashSet<>();
 
+    private final Runnable move;
+
+    private Outcome(Runnable move) {
+      this.move = move;
+    }
+
     /** Notes that the move is made. */
     void keep() {
+      move.run();
       accepted.forEach((tracked, packets) -> tracked.now = packets);
     }
   }
@@ -81,12 +90,15 @@ final class VerdictCheck {
       Inventory inventory,
       FirewallState before,
       FirewallState after,
-      Collection<FirewallScope> affected) {
+      Collection<FirewallScope> affected,
+      RelevantRules relevant) {
+    this.relevant = relevant;
+    configs = reduced(before);
 
     this.before = before;
     withoutHosts = inventory.withGuests(new TreeMap<>()).withNodes(new TreeMap<>());
-    var old = new ClusterNetwork(withoutHosts, before);
-    var wanted = new ClusterNetwork(withoutHosts, after);
+    ClusterNetwork old = network(configs);
+    ClusterNetwork wanted = network(reduced(after));
     for (FirewallScope owner : affected) {
       for (Filter filter : Filter.of(owner, inventory)) {
         var tracked =
@@ -109,16 +121,30 @@ final class VerdictCheck {
         .orElse(Bounds.exactly(ALL));
   }
 
-  /**
-   * @param configs all configurations after the move
-   */
-  Outcome of(Map<FirewallScope, FirewallConfig> configs, Set<FirewallScope> affected) {
-    var network =
-        new ClusterNetwork(
-            withoutHosts,
-            new FirewallState(configs, before.unread(), before.nodes(), before.sdn()));
+  private Map<FirewallScope, FirewallConfig> reduced(FirewallState state) {
+    var all = new HashMap<>(state.configs());
+    all.replaceAll((_, config) -> relevant.of(config));
+    return all;
+  }
+
+  private ClusterNetwork network(Map<FirewallScope, FirewallConfig> all) {
+    return new ClusterNetwork(
+        withoutHosts, new FirewallState(all, before.unread(), before.nodes(), before.sdn()));
+  }
+
+  /** Evaluates a move that leaves an owner with a configuration. */
+  Outcome of(FirewallScope owner, FirewallConfig next, Set<FirewallScope> affected) {
+    FirewallConfig reduced = relevant.of(next);
+    var outcome = new Outcome(() -> configs.put(owner, reduced));
+    FirewallConfig present = Objects.requireNonNull(configs.put(owner, reduced));
+    evaluate(network(configs), affected, outcome);
+    configs.put(owner, present);
+    return outcome;
+  }
+
+  private void evaluate(ClusterNetwork network, Set<FirewallScope> affected, Outcome outcome) {
     var known = new HashMap<Chain, Bounds<PacketSet>>();
-    var outcome = new Outcome();
+
     for (FirewallScope owner : affected) {
       for (Tracked one : filters.getOrDefault(owner, List.of())) {
         Bounds<PacketSet> next = accepted(one.filter, network, known);
@@ -135,7 +161,6 @@ final class VerdictCheck {
       checkOtherEnds(one, next.possible(), outcome);
     });
     outcome.faults.removeIf(fault -> fault.packets.isEmpty());
-    return outcome;
   }
 
   private static void check(
