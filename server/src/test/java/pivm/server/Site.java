@@ -136,6 +136,11 @@ final class Site implements AutoCloseable {
             SocketCaller.of(path, ClusterService.class));
   }
 
+  /** The manager as the pages call it. */
+  ClusterService service() {
+    return SocketCaller.of(folder.resolve("s"), ClusterService.class);
+  }
+
   void checkSchedule() {
     desk.checkSchedule();
   }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.firewall.Services;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.lockout.ConnectionUses;
 import pivm.engine.model.lockout.LostConnections;
@@ -60,7 +61,7 @@ record LockOutLines(ConnectionPlan plan, ConnectionUses uses) {
     NumberSet services =
         NumberSet.union(lost.stream().map(NeededConnection::services).distinct().toList());
     boolean vital = Set.of(Kind.PIVM, Kind.APPROVER, Kind.CLUSTER).contains(need.kind());
-    boolean blocked = vital && (certain || !goesBack());
+    boolean blocked = vital && (certain || !goesBack() || changesGuestAt(from, to));
     String senders = words(from, lost, false);
     String name = need.kind() == Kind.GUEST ? senders + " from " + need.name() : need.name();
     String advice =
@@ -140,6 +141,19 @@ record LockOutLines(ConnectionPlan plan, ConnectionUses uses) {
     return ways.isEmpty()
         ? plan.steps().stream().anyMatch(step -> step.operation() instanceof NetworkOperation.Apply)
         : !ways.contains(WayBack.NONE);
+  }
+
+  /** No timer restores a guest's rules or cards. */
+  private boolean changesGuestAt(End from, End to) {
+    Set<Address> ends =
+        Stream.concat(from.hosts().stream(), to.hosts().stream())
+            .map(Subject::address)
+            .collect(Collectors.toSet());
+    return plan.steps().stream()
+        .anyMatch(step ->
+            step.vmid() != 0
+                && ends.contains(Address.guest(step.vmid()))
+                && ConnectionComparison.changesPackets(step, plan.before().inventory()));
   }
 
   private Stream<FirewallOperation> risky() {
