@@ -65,7 +65,8 @@ record FirewallPlanning(PipelineContext context, DeclaredResources declared, Wor
             request,
             new FirewallSource(context.proxmox(), context.observer()),
             draft.plan(),
-            draft.inventory());
+            draft.inventory(),
+            draft.inventory().nodes().keySet().stream().anyMatch(context.shell()::reaches));
     if (!(context.actor() instanceof Actor.Timer || context.actor() instanceof Actor.Commit)) {
       SameReasons.ofLines(result.warnings()).forEach(line -> workspace.remark("note: " + line));
     }

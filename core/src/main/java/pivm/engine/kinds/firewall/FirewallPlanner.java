@@ -71,15 +71,15 @@ public final class FirewallPlanner {
   }
 
   public static Result plan(
-      FirewallRequest request, FirewallFacts facts, Plan plan, Inventory inventory) {
-    return new FirewallPlanner(request, facts, plan, inventory).result();
+      FirewallRequest request, FirewallFacts facts, Plan plan, Inventory inventory, boolean root) {
+    return new FirewallPlanner(request, facts, plan, inventory).result(root);
   }
 
   private static Inventory predicted(Inventory inventory, Plan plan) {
     return PredictedState.after(inventory, plan.steps(), Instant.EPOCH);
   }
 
-  private Result result() {
+  private Result result(boolean root) {
     select();
     Set<FirewallScope> keepers = new LinkedHashSet<>();
     Set<MaintainedSet> sets = new HashSet<>();
@@ -108,7 +108,7 @@ public final class FirewallPlanner {
                 owner.vmid() == 0 || !plan.coverage().byKind().containsKey(ObjectKind.GUESTS))
             .count();
     return new Result(
-        new PlanWithFirewall(plan, inventory, then, drafts)
+        new PlanWithFirewall(plan, inventory, then, drafts, root)
             .merged(List.copyOf(unread), (int) counted),
         inventory,
         drafts.values().stream()

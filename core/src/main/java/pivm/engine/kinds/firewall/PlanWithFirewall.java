@@ -37,9 +37,14 @@ import pivm.proxmox.GuestType;
  * Merges the drafts into a plan. A guest's firewall becomes a part of the guest's change.
  *
  * @param then the inventory after the plan's other steps
+ * @param root true if PIVM has a root shell on the nodes
  */
 record PlanWithFirewall(
-    Plan plan, Inventory inventory, Inventory then, Map<FirewallScope, OwnerDraft> drafts) {
+    Plan plan,
+    Inventory inventory,
+    Inventory then,
+    Map<FirewallScope, OwnerDraft> drafts,
+    boolean root) {
   /**
    * @param compared the number of declared firewalls that aren't counted with their guests
    */
@@ -101,7 +106,7 @@ record PlanWithFirewall(
     if (targets.isEmpty()) {
       return plan.withChanges(changes(valid));
     }
-    FirewallSteps own = FirewallSteps.plan(inventory, targets);
+    FirewallSteps own = FirewallSteps.plan(inventory, targets, root);
     valid.forEach(draft -> draft.notes.addAll(own.notes().getOrDefault(draft.owner, List.of())));
     var basis = new TreeMap<>(plan.basis());
     own.steps().stream()

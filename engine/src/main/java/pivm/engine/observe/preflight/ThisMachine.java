@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.lockout.Approver;
 import pivm.engine.model.lockout.ConnectionUses;
 import pivm.proxmox.command.NodeShell;
@@ -132,18 +133,23 @@ public final class ThisMachine implements GuestRoles.LocalNetwork {
     List<ConnectionUses.Route> routes = new ArrayList<>();
     int port = endpoint.getPort() < 0 ? 8006 : endpoint.getPort();
     for (String address : new TreeSet<>(addresses(endpoint.getHost()))) {
-      try (var socket = new DatagramSocket()) {
-        socket.connect(new InetSocketAddress(address, port));
-        String local = Approver.plain(socket.getLocalAddress().getHostAddress());
-        String remote = Approver.plain(address);
-        if (local != null && remote != null) {
-          routes.add(new ConnectionUses.Route(local, remote, port));
-        }
-      } catch (IOException | UncheckedIOException noRoute) {
-        // PIVM doesn't connect to an address without a route.
+      String local = addressTowards(address);
+      String remote = Approver.plain(address);
+      if (local != null && remote != null) {
+        routes.add(new ConnectionUses.Route(local, remote, port));
       }
     }
     return routes;
+  }
+
+  /** Returns the address that this machine sends from; null if there is no route. */
+  public static @Nullable String addressTowards(String address) {
+    try (var socket = new DatagramSocket()) {
+      socket.connect(new InetSocketAddress(address, 8006));
+      return Approver.plain(socket.getLocalAddress().getHostAddress());
+    } catch (IOException | UncheckedIOException noRoute) {
+      return null;
+    }
   }
 
   /** True inside a container of Docker or Podman. */

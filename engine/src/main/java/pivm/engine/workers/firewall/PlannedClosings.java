@@ -1,8 +1,5 @@
 package pivm.engine.workers.firewall;
 
-import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +19,9 @@ import pivm.engine.model.reach.Host;
 import pivm.engine.model.reach.Reach;
 import pivm.engine.observe.FirewallReader;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.preflight.ThisMachine;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.config.Subnet;
 
 /**
  * Tells whether an operation is meant to close a connection, by the evaluator that its plan used.
@@ -86,17 +83,7 @@ record PlannedClosings(FirewallOperation operation, WorkContext context) {
         to.address() != null
             ? Addresses.text(to.address().first())
             : near == null ? null : near.address();
-    String own = towards == null ? null : ownAddress(towards);
+    String own = towards == null ? null : ThisMachine.addressTowards(towards);
     return own == null ? null : Endpoint.outside("PIVM", Addresses.parse(own));
-  }
-
-  /** Asks the routing table; nothing is sent. */
-  private static @Nullable String ownAddress(String towards) {
-    try (var socket = new DatagramSocket()) {
-      socket.connect(new InetSocketAddress(towards, 1));
-      return Subnet.address(socket.getLocalAddress().getHostAddress());
-    } catch (IOException noRoute) {
-      return null;
-    }
   }
 }

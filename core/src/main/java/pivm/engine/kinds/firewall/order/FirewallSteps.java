@@ -33,11 +33,6 @@ public record FirewallSteps(List<Step> steps, Map<FirewallScope, List<String>> n
   public record Target(
       FirewallScope scope, FirewallConfig config, GuestType type, String node, boolean fresh) {}
 
-  /** Variant for a connection without a root shell. */
-  public static FirewallSteps plan(Inventory inventory, List<Target> targets) {
-    return plan(inventory, targets, false);
-  }
-
   /**
    * @param inventory its firewall must have been read
    * @param root true if PIVM has a root shell on the nodes
