@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.assistant.Capabilities;
@@ -48,9 +49,14 @@ final class DocsTool {
     List<String> lines =
         kind == null
             ? guide(topic, find)
-            : kind.equals(ResourceKinds.GUESTS)
-                ? guest(find)
-                : fields(kind.format().fields(), "", find);
+            : kind.equals(ResourceKinds.FIREWALL)
+                ? Stream.concat(
+                        guide(topic, find).stream(),
+                        fields(kind.format().fields(), "", find).stream())
+                    .toList()
+                : kind.equals(ResourceKinds.GUESTS)
+                    ? guest(find)
+                    : fields(kind.format().fields(), "", find);
     return lines.isEmpty()
         ? ToolAnswer.of(
             "Nothing was found for "

@@ -4,17 +4,24 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.FreeAddresses;
 import pivm.engine.manager.order.Order;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.EntryFields;
+import pivm.engine.model.manifest.edit.FirewallEditor;
 import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.observe.LoadReader;
@@ -41,6 +48,8 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
       if (edit.verb() == Edit.Verb.CREATE && edit.kind().endsWith("_updates")) {
         // These settings always exist.
         edits.add(edit.with(Edit.Verb.CHANGE));
+      } else if (edit.kind().equals(ResourceKinds.FIREWALL.entry())) {
+        edits.addAll(ofFirewall(edit));
       } else if (!edit.isOfGuests()) {
         edits.add(edit);
       } else if (edit.createsGuest()) {
@@ -51,7 +60,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
         Edit resolved = resolveTargets(named(edit));
         keepsStorage(resolved);
         edits.addAll(adopted(resolved));
-        edits.addAll(absolute(resolved, edits));
+        absolute(resolved, edits).forEach(one -> edits.addAll(withPresentRules(one)));
       } else {
         edits.add(resolveTargets(edit));
       }
@@ -98,6 +107,64 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
         }
       }
     }
+  }
+
+  /** A guest's rules are fields of its entry. */
+  private List<Edit> ofFirewall(Edit edit) {
+    if (edit.verb() != Edit.Verb.CHANGE && edit.verb() != Edit.Verb.CREATE) {
+      throw Order.refused(
+          "For a firewall, use the action change, with add=RULE, remove=RULE, rules=RULE or groups.NAME=null.");
+    }
+    if (edit.fields().stream()
+        .anyMatch(field -> field.matches("(firewall\\.)?(promises|nodes|vnets)\\b.*"))) {
+      throw Order.refused(
+          "Only a person can edit promises. For a node or vnet, set id to node:NAME or vnet:NAME.");
+    }
+    var firewall = new FirewallAdoption(context.manager());
+    List<Edit> edits = new ArrayList<>();
+    for (FirewallAdoption.RuleList list : firewall.lists(edit.id())) {
+      List<String> fields =
+          firewall.completed(
+              list.owner(),
+              edit.set().stream()
+                  .map(field ->
+                      list.field(Objects.requireNonNullElse(FirewallEditor.ofGuest(field), field)))
+                  .toList());
+      Edit one =
+          list.owner().vmid() == 0
+              ? new Edit(Edit.Verb.CHANGE, edit.kind(), list.owner().word(), fields)
+              : new Edit(
+                  Edit.Verb.CHANGE,
+                  Edit.GUEST,
+                  list.owner().id(),
+                  fields.stream().map(DeclaredFirewall::path).toList());
+      edits.addAll(adopted(one));
+      edits.add(one);
+    }
+    return edits;
+  }
+
+  private List<Edit> withPresentRules(Edit change) {
+    if (change.set().stream().noneMatch(field -> field.startsWith(DeclaredFirewall.FIELD + "."))) {
+      return List.of(change);
+    }
+    List<String> own =
+        change.set().stream()
+            .flatMap(field -> Stream.ofNullable(FirewallEditor.ofGuest(field)))
+            .toList();
+    return change.guests().stream()
+        .map(vmid ->
+            change
+                .on(List.of(vmid))
+                .with(
+                    Stream.concat(
+                            change.set().stream()
+                                .filter(field -> FirewallEditor.ofGuest(field) == null),
+                            new FirewallAdoption(context.manager())
+                                .completed(FirewallScope.guest(vmid), own).stream()
+                                    .map(DeclaredFirewall::path))
+                        .toList()))
+        .toList();
   }
 
   private boolean isVm(int vmid) {

@@ -30,6 +30,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.OthersText;
@@ -379,6 +380,9 @@ final class ToolPlanText {
    * changed.
    */
   static String field(FieldChange field, String between) {
+    if (FirewallDiff.has(field)) {
+      return UntrustedText.line(FirewallDiff.brief(field));
+    }
     if (isText(field.path())) {
       return field.path() + " differs";
     }

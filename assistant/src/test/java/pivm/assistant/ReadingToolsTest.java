@@ -102,20 +102,20 @@ class ReadingToolsTest {
   @Test
   void anAssistantIsToldWhereToGoInstead() throws Exception {
     try (var place = new Place(folder, false)) {
-      String firewall = "Firewall (pve-firewall)";
-      assertThat(text(place, "plan_task", "{'task': 'add_firewall_rule', 'targets': ['100']}"))
-          .contains(firewall);
+      String nat = "on your router";
+      assertThat(text(place, "plan_task", "{'task': 'add_nat_rule', 'targets': ['100']}"))
+          .contains(nat);
       assertThat(text(place, "read_docs", "{'topic': 'permissions'}"))
           .contains("Datacenter > Permissions");
       assertThat(text(place, "read_docs", "{'topic': 'limits', 'find': 'mount a disk'}"))
           .contains("pivm guest console")
-          .doesNotContain(firewall);
+          .doesNotContain(nat);
       assertThat(
               text(
                   place,
                   "plan_change",
-                  "{'changes': [{'action': 'create', 'kind': 'guest', 'set': ['firewall=1']}]}"))
-          .contains(firewall);
+                  "{'changes': [{'action': 'create', 'kind': 'guest', 'set': ['nat=1']}]}"))
+          .contains(nat);
       assertThat(text(place, "plan_task", "{'task': 'hold', 'targets': ['100']}"))
           .contains("No tool offers pivm guest hold");
       assertThat(text(place, "plan_task", "{'task': 'dance', 'targets': ['100']}"))

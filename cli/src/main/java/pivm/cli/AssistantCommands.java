@@ -3,6 +3,7 @@ package pivm.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import pivm.cli.objects.FirewallEditCommand;
 import pivm.cli.objects.ObjectEditCommand;
 import pivm.cli.plan.ReadOnlyStore;
 import pivm.cli.terminal.Actors;
@@ -85,7 +86,10 @@ final class AssistantCommands {
     if (FOR_PEOPLE.contains(name)) {
       Actors.needPerson(call, "do this");
     }
-    if (command instanceof ObjectEditCommand) {
+    if (command instanceof ObjectEditCommand
+        || command instanceof FirewallEditCommand
+        || (name.equals("import")
+            && call.parsed().parameters().stream().anyMatch(word -> word.endsWith(".fw")))) {
       // A timer would apply the edit without the approval that assistants need.
       Actors.needPerson(call, "do this in a shell (assistants have the tool plan_change)");
     }

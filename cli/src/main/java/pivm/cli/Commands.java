@@ -28,6 +28,7 @@ import pivm.cli.nodes.InspectionCommands;
 import pivm.cli.nodes.NetworkCommands;
 import pivm.cli.nodes.PowerCommands;
 import pivm.cli.nodes.UpdateCommands;
+import pivm.cli.objects.FirewallCommands;
 import pivm.cli.objects.ObjectCommands;
 import pivm.cli.plan.PlanCommands;
 import pivm.cli.terminal.CommandEntry;
@@ -48,6 +49,7 @@ final class Commands {
         new CommandCatalogue.Section(
             "Datacenter",
             () -> both(ObjectCommands.collections(followed), List.of(TokenIssueCommand.entry()))),
+        new CommandCatalogue.Section("Firewall", () -> FirewallCommands.entries(followed)),
         new CommandCatalogue.Section(
             "Node networks",
             () -> both(ObjectCommands.networks(followed), NetworkCommands.entries())),

@@ -4,8 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.FirewallDiff;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.rails.Actor;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ApiCall;
 
@@ -25,6 +35,8 @@ class DeclaredFirewallTest extends DeclaredFirewallFixture {
         .filteredOn(step -> step.operation() instanceof Operation.Configure)
         .singleElement()
         .matches(step -> step.after().contains("203/firewall-rules"));
+    apply();
+    assertThat(read(DB + "/rules")).contains("+guest/pivm_tag_web");
   }
 
   @Test
@@ -107,5 +119,100 @@ class DeclaredFirewallTest extends DeclaredFirewallFixture {
 
     assertThat(pivm("plan", "firewall")).contains("memory").doesNotContain("SSH");
     assertThat(pivm("plan", "firewalls")).contains("SSH").doesNotContain("memory");
+  }
+
+  @Test
+  void setsFollowAGuestThatIsAppliedAlone() throws IOException {
+    cluster("'groups': {'web': ['IN ACCEPT -source @web-1']}");
+    database("['" + SQL + "']");
+    apply();
+
+    pivm("guest", "set", "web-1", "net0.ip=10.5.0.9/24");
+    apply("web-1");
+    assertThat(
+            List.of(read(DB + "/ipset/pivm_tag_web"), read("/cluster/firewall/ipset/pivm_web-1")))
+        .allMatch(set -> set.contains("10.5.0.9") && !set.contains("10.5.0.1"));
+
+    applied(here().run("guest", "set", "web-2", "options.tags=old", "--direct", "--yes"));
+    assertThat(read(DB + "/ipset/pivm_tag_web")).doesNotContain("10.5.0.2");
+
+    cluster("'groups': {'web': []}");
+    database("[]");
+    apply();
+    assertThat(read(DB + "/ipset") + read("/cluster/firewall/ipset")).doesNotContain("pivm");
+  }
+
+  @Test
+  void aRequestForOneFieldUpdatesSetsAndLeavesManualRules() throws Exception {
+    database("['" + SQL + "']");
+    apply();
+    addRule(DB, "IN SSH(ACCEPT)");
+    guests(web("10.5.0.1/24", "old") + existing(203, "'firewall': ['" + SQL + "']"));
+
+    try (ClusterManager manager = manager(new Actor.Timer("test"))) {
+      Plan plan =
+          manager
+              .plan(
+                  Request.Reconcile.usual()
+                      .on(new TreeSet<>(List.of(201)))
+                      .only(
+                          RequestedFields.of(
+                              ObjectKind.GUESTS,
+                              Map.of("201", FieldSelection.of(List.of("tags"))))))
+              .planned()
+              .plan();
+      assertThat(plan.changes())
+          .flatMap(change -> FirewallDiff.text(change.fields()))
+          .containsExactly("- IP set pivm_tag_web: 10.5.0.1 # guest 201");
+    }
+  }
+
+  @Test
+  void aHeldGuestKeepsItsRulesAndItsAddressInOthersSets() throws IOException {
+    database("['" + SQL + "']");
+    apply();
+    guests(web("10.5.0.7/24", "web") + existing(203, "'firewall': ['" + SQL + "']"));
+    pivm("guest", "hold", "web-1");
+    pivm("apply", "--yes");
+    assertThat(read(DB + "/ipset/pivm_tag_web")).contains("10.5.0.1").doesNotContain("10.5.0.7");
+
+    database("[]");
+    pivm("guest", "hold", "203");
+    pivm("apply", "--yes");
+    assertThat(read(DB + "/rules")).contains("5432");
+  }
+
+  @Test
+  void newGuestsAndClonesStartAfterTheirRules() throws Exception {
+    call(ApiCall.put("/nodes/pve-1/lxc/101/config").with("net0", "name=eth0,bridge=vmbr0"));
+    addRule("/nodes/pve-1/lxc/101/firewall", "IN Telnet(ACCEPT)");
+    guests(
+        "{"
+            + NEW_GUEST
+            + ", 'node': 'pve-1', 'net0': 'name=eth0,bridge=vmbr0,ip=10.5.0.30/24', 'state': 'running', 'firewall': ['IN HTTPS(ACCEPT)']}, {'type': 'lxc', 'vmid': 301, 'hostname': 'copy', 'template': 101, 'state': 'running', 'firewall': ['IN ACCEPT -source @web']}");
+
+    assertThat(steps())
+        .filteredOn(step -> step.operation() instanceof Operation.Start)
+        .hasSize(2)
+        .allMatch(step -> step.after().contains(step.vmid() + "/firewall-rules"));
+    apply();
+    assertThat(read("/nodes/pve-1/lxc/301/firewall/rules")).doesNotContain("Telnet");
+    assertThat(read("/nodes/pve-1/lxc/301/config"))
+        .contains("firewall=1")
+        .doesNotContain(
+            read("/nodes/pve-1/lxc/101/config").replaceFirst(".*hwaddr=([^,]*).*", "$1"));
+
+    addRule("/nodes/pve-1/lxc/300/firewall", "IN Telnet(ACCEPT)");
+    assertThat(pivm("guest", "recreate", "300")).contains("- rule 1: IN Telnet(ACCEPT)");
+  }
+
+  @Test
+  void aMemberOnAnOfflineNodeStaysInItsSets() throws Exception {
+    database("['" + SQL + "']");
+    apply();
+    simulation.cluster().change(all -> all.node("pve-2").online(false));
+
+    assertThat(steps()).isEmpty();
+    assertThat(pivm("plan")).contains("addresses of guest 202 are unknown");
   }
 }

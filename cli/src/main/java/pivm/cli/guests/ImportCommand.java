@@ -28,6 +28,7 @@ import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.edit.ObjectAdoption;
 import pivm.engine.manager.query.NamedGuest;
@@ -63,8 +64,8 @@ public final class ImportCommand implements Command {
             "GUEST|KIND",
             0,
             Integer.MAX_VALUE,
-            "guests or kinds of resources to import or update (default: all guests that aren't in a manifest)")
-        .flag(ObjectsImport.ALL, "also import " + ClusterCollections.words())
+            "guests, kinds of resources or .fw files to import or update (default: all guests that aren't in a manifest)")
+        .flag(ObjectsImport.ALL, "also import firewall, " + ClusterCollections.words())
         .flag("--minimal", "only write names, VMIDs and sizes")
         .flag("--print", "only print the entries")
         .value(
@@ -99,20 +100,28 @@ public final class ImportCommand implements Command {
     Store store;
     SortedSet<Integer> named;
     ObjectsImport objects;
+    FirewallsImport firewalls;
     ObjectAdoption found;
     try (ClusterManager manager = call.manager()) {
       store = manager.context().store();
       objects = ObjectsImport.of(call, manager);
       found = objects.read(manager);
       SortedSet<Integer> words = manager.guests(objects.guestWords());
-      inventory = manager.connection().observer().observe(ObservationRequest.everything());
+      inventory = new FirewallAdoption(manager).observe(new ObservationRequest(words, true, null));
       VisibilityNote.warn(call, inventory, manager.connection().user());
       named = terraform == null ? words : terraform.guests(inventory);
+      firewalls =
+          FirewallsImport.read(
+              call,
+              manager,
+              inventory,
+              objects.withGuests() ? newcomers(inventory, call.workspace(), named) : List.of());
     }
     if (objects.withGuests() && !found.changes().isEmpty() && !call.parsed().has("--minimal")) {
       found = found.besides(newcomers(inventory, call.workspace(), named));
     }
     var report = new ImportReport();
+    firewalls.announce(report);
     ExitCode exit = objects.write(found, report);
     if (objects.withGuests()) {
       exit =
@@ -122,6 +131,7 @@ public final class ImportCommand implements Command {
                   ManifestEditLock.withLock(
                       call.workspace(), () -> adopt(call, store, inventory, named, report))));
     }
+    exit = ExitCode.of(List.of(exit, firewalls.write(call)));
     if (call.parsed().has("--print")) {
       return exit;
     }
@@ -147,6 +157,7 @@ public final class ImportCommand implements Command {
     Workspace newest = git.newest();
     var guests = new TreeSet<Integer>();
     List<ManifestChange.DeclareObjects> others;
+    FirewallsImport firewalls;
     try (ClusterManager manager = ClusterManager.open(newest, call.caller())) {
       ObjectsImport objects = ObjectsImport.of(call, manager);
       ObjectAdoption found = objects.read(manager);
@@ -154,6 +165,12 @@ public final class ImportCommand implements Command {
       Inventory inventory =
           manager.connection().observer().observe(ObservationRequest.everything());
       VisibilityNote.warn(call, inventory, manager.connection().user());
+      firewalls =
+          FirewallsImport.read(
+              call,
+              manager,
+              inventory,
+              objects.withGuests() ? newcomers(inventory, newest, named) : List.of());
       others =
           found
               .besides(objects.withGuests() ? newcomers(inventory, newest, named) : List.of())
@@ -170,7 +187,7 @@ public final class ImportCommand implements Command {
         }
       }
     }
-    if (guests.isEmpty() && others.isEmpty()) {
+    if (guests.isEmpty() && others.isEmpty() && firewalls.changes().isEmpty()) {
       call.output().line("Nothing to import: every visible guest is in git.");
       return ExitCode.DONE;
     }
@@ -186,6 +203,9 @@ public final class ImportCommand implements Command {
         counts.add(
             CountedNouns.of(
                 one.entries().size(), ClusterCollections.get(one.collection()).kind().noun())));
+    if (changes.addAll(firewalls.changes())) {
+      counts.add(CountedNouns.of(firewalls.fields().size(), "firewall"));
+    }
     String title = "Import " + String.join(", ", counts);
     return new ProposalPrinter(call).send(git, git.draft(changes, title, Actors.of(call.shell())));
   }

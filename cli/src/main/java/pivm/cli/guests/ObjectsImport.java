@@ -33,7 +33,7 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
     for (String word : call.parsed().parameters()) {
       List<ClusterCollection> rows = SelectedResources.collections(manager, word);
       named.addAll(rows);
-      if (rows.isEmpty()) {
+      if (rows.isEmpty() && !FirewallsImport.takes(call, manager, word)) {
         guests.add(word);
       }
     }
@@ -47,7 +47,7 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
 
   /** True if the command also applies to guests. */
   boolean withGuests() {
-    return named.isEmpty() || !guestWords.isEmpty() || call.parsed().has(ALL);
+    return call.parsed().parameters().isEmpty() || !guestWords.isEmpty() || call.parsed().has(ALL);
   }
 
   /** Reads the objects, and reports those that can't be read. */
@@ -85,7 +85,10 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
                     + ".");
       }
     }
-    if (found.changes().isEmpty() && found.unread().isEmpty() && !withGuests()) {
+    if (found.changes().isEmpty()
+        && found.unread().isEmpty()
+        && !withGuests()
+        && !report.hasObjects()) {
       call.printProgress("Nothing to import.");
     }
     if (found.changes().stream()

@@ -14,7 +14,7 @@ import pivm.engine.model.plan.CountedNouns;
 
 /** Gives each kind of resource the usual verbs. */
 public final class ObjectCommands {
-  private static final String EDITS =
+  static final String EDITS =
       "This command only edits the manifest, or proposes the edit if the cluster follows git.";
 
   private ObjectCommands() {}

@@ -61,9 +61,10 @@ public final class UndoCommand implements Command {
       List<ManifestChange> changes =
           new ArrayList<>(flow.outcome().prepared().objectEdits(flow.outcome().run()));
       List<EntryEdit> edits = flow.edits();
-      if (!edits.isEmpty()) {
-        var guests = new TreeSet<Integer>();
-        edits.forEach(edit -> guests.add(edit.vmid()));
+      var guests =
+          new TreeSet<>(flow.outcome().prepared().guestsOfObjectEdits(flow.outcome().run()));
+      edits.forEach(edit -> guests.add(edit.vmid()));
+      if (!guests.isEmpty()) {
         changes.add(new ManifestChange.EditEntries(edits));
         new ManualGuestChange(call, manager)
             .propose(git, Hold.Cause.CHANGED, "undone", guests, changes);

@@ -74,6 +74,12 @@ public final class TextEdit {
     return after(object, items, anchor, key + layOut(value, 0, inner), inner, false);
   }
 
+  /** Inserts an element on a line of its own. */
+  public String insertAfter(JsonTree.Arr list, int index, Json value) {
+    String inner = indentAt(list.elements().get(index).start());
+    return after(list, items(list), index, layOut(value, 0, inner), inner, true);
+  }
+
   public String replace(JsonTree.Member member, Json value) {
     return splice(
         member.value().start(), member.value().end(), layOut(value, 0, indentAt(member.start())));

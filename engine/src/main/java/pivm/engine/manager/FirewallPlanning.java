@@ -1,14 +1,19 @@
 package pivm.engine.manager;
 
+import java.util.List;
+import java.util.function.Consumer;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.firewall.FirewallPlanner;
 import pivm.engine.kinds.firewall.FirewallRequest;
+import pivm.engine.kinds.firewall.FirewallUndo;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.observe.FirewallSource;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.SameReasons;
@@ -42,6 +47,26 @@ record FirewallPlanning(PipelineContext context, DeclaredResources declared, Wor
         draft.plan().steps().stream().anyMatch(FirewallRequest::follows)
             ? add(FirewallRequest.following(inForce()), draft)
             : draft;
+  }
+
+  /**
+   * @param found is told what the undo leaves, and how it edits the manifests
+   */
+  Pipeline.Addition undoing(List<FirewallOperation> done, Consumer<FirewallUndo.Result> found) {
+    if (done.isEmpty()) {
+      return following();
+    }
+    var undo = new FirewallUndo(done);
+    return draft -> {
+      Inventory inventory =
+          new FirewallSource(context.proxmox(), context.observer())
+              .withConfigs(draft.inventory(), undo.owners());
+      FirewallUndo.Result result =
+          undo.plan(
+              declared.of(ResourceKinds.FIREWALL).with(declared.guests()), inventory, draft.plan());
+      found.accept(result);
+      return add(result.request(), new Pipeline.Draft(draft.plan(), inventory));
+    };
   }
 
   /** An error in the firewall's manifest must not keep anybody from restoring a guest. */

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -23,7 +24,8 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
@@ -54,7 +56,7 @@ public record PreparedPlan(
     @Nullable TextTable packages,
     List<UndoRemainder> remains,
     List<EntryEdit> edits,
-    List<ManifestChange.SetObject> objectEdits,
+    List<ManifestChange> objectEdits,
     PlanRenewal renewal) {
   public PreparedPlan {
     settled = List.copyOf(settled);
@@ -123,7 +125,7 @@ public record PreparedPlan(
    *
    * @param result null if nothing had to be run
    */
-  public List<ManifestChange.SetObject> objectEdits(@Nullable RunResult result) {
+  public List<ManifestChange> objectEdits(@Nullable RunResult result) {
     return objectEditsWithout(unfinished(result));
   }
 
@@ -152,11 +154,27 @@ public record PreparedPlan(
     return kept;
   }
 
-  private List<ManifestChange.SetObject> objectEditsWithout(Collection<String> steps) {
+  private List<ManifestChange> objectEditsWithout(Collection<String> steps) {
     Set<Address> left = objectsLeft(steps);
-    return objectEdits.stream()
-        .filter(one ->
-            !left.contains(ClusterCollections.get(one.collection()).asSubject(one.id()).address()))
+    return objectEdits.stream().filter(one -> objects(one).noneMatch(left::contains)).toList();
+  }
+
+  private static Stream<Address> objects(ManifestChange edit) {
+    return switch (edit) {
+      case ManifestChange.SetObject one ->
+          Stream.of(ClusterCollections.get(one.collection()).asSubject(one.id()).address());
+      case ManifestChange.SetFirewalls(var fields) ->
+          fields.keySet().stream().map(owner -> FirewallOperation.subject(owner).address());
+      default -> Stream.empty();
+    };
+  }
+
+  /** Returns the guests whose entries {@link #objectEdits} change. */
+  public List<Integer> guestsOfObjectEdits(@Nullable RunResult result) {
+    return objectEdits(result).stream()
+        .flatMap(PreparedPlan::objects)
+        .filter(Address::isGuest)
+        .map(Address::vmid)
         .toList();
   }
 
@@ -164,7 +182,7 @@ public record PreparedPlan(
     var left = new HashSet<Address>();
     planned.plan().obstacles().forEach(one -> left.add(one.about().address()));
     for (Step step : planned.plan().steps()) {
-      if (steps.contains(step.id()) && step.operation() instanceof ObjectOperation write) {
+      if (steps.contains(step.id()) && step.operation() instanceof Work write) {
         left.add(write.asSubject().address());
       }
     }
@@ -172,7 +190,10 @@ public record PreparedPlan(
   }
 
   /** {@code storage nas: content=backup}. */
-  public static String words(ManifestChange.SetObject edit) {
+  public static String words(ManifestChange change) {
+    if (!(change instanceof ManifestChange.SetObject edit)) {
+      return change instanceof ManifestChange.SetFirewalls rules ? rules.words() : "";
+    }
     return subject(edit)
         + ": "
         + String.join(", ", edit.fields()).replace("\n", CollectionEditor.NEXT_LINE);

@@ -40,6 +40,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.ImageOffers;
@@ -203,53 +204,65 @@ record RecoveryRequests(
     RunChanges changes = target.changes(request);
     var undone = new AtomicReference<UndoPlanner.Result>();
     var objects = new AtomicReference<CollectionsUndo>();
+    List<UndoRemainder> remains = new ArrayList<>();
+    List<ManifestChange> objectEdits = new ArrayList<>();
+    Pipeline.Addition firewalls =
+        new FirewallPlanning(parts.context(), declared, workspace)
+            .undoing(
+                changes.firewalls(),
+                found -> {
+                  remains.addAll(found.remains());
+                  objectEdits.addAll(found.edits());
+                });
     PlanningResult planned =
-        directly(
-            new TreeSet<>(changes.guests().keySet()),
-            answers,
-            (inventory, all) -> {
-              Function<Inventory, Plan> guests =
-                  then -> {
-                    undone.set(
-                        UndoPlanner.plan(
-                            changes.guests().values(),
-                            then,
-                            all,
-                            pipeline
-                                .options()
-                                .with(
-                                    parts
-                                        .containerImages()
-                                        .previous(changes.guests().keySet(), then)),
-                            NewerKeys.of(workspace),
-                            new ClusterBackups(parts.context().proxmox())));
-                    return new RunOptionSteps(
-                            new RunOptions(changes.wentOneByOne(), false), all, then)
-                        .in(undone.get().plan());
-                  };
-              var reading =
-                  new CollectionReading(parts.context().proxmox(), inventory)
-                      .trusting(ConfiguredEndpoints.trusted(workspace));
-              Function<List<EntryEdit>, CollectionsUndo> undo =
-                  edits ->
-                      CollectionsUndo.of(
-                          changes.objects(),
-                          guests,
-                          edits,
-                          inventory,
-                          reading,
-                          row -> declared.of(ResourceKinds.of(row)),
-                          all);
-              objects.set(undo.apply(List.of()));
-              // The edits to the guests' entries are only known now, and may release objects.
-              if (!changes.objects().isEmpty() && !undone.get().edits().isEmpty()) {
-                objects.set(undo.apply(undone.get().edits()));
-              }
-              return objects.get().plan();
-            });
+        new RecoveryRequests(parts, declared, workspace, pipeline.with(firewalls))
+            .directly(
+                changes.vmids(),
+                answers,
+                (inventory, all) -> {
+                  Function<Inventory, Plan> guests =
+                      then -> {
+                        undone.set(
+                            UndoPlanner.plan(
+                                changes.guests().values(),
+                                then,
+                                all,
+                                pipeline
+                                    .options()
+                                    .with(
+                                        parts
+                                            .containerImages()
+                                            .previous(changes.guests().keySet(), then)),
+                                NewerKeys.of(workspace),
+                                new ClusterBackups(parts.context().proxmox())));
+                        return new RunOptionSteps(
+                                new RunOptions(changes.wentOneByOne(), false), all, then)
+                            .in(undone.get().plan());
+                      };
+                  var reading =
+                      new CollectionReading(parts.context().proxmox(), inventory)
+                          .trusting(ConfiguredEndpoints.trusted(workspace));
+                  Function<List<EntryEdit>, CollectionsUndo> undo =
+                      edits ->
+                          CollectionsUndo.of(
+                              changes.objects(),
+                              guests,
+                              edits,
+                              inventory,
+                              reading,
+                              row -> declared.of(ResourceKinds.of(row)),
+                              all);
+                  objects.set(undo.apply(List.of()));
+                  // The edits to the guests' entries are only known now, and may release objects.
+                  if (!changes.objects().isEmpty() && !undone.get().edits().isEmpty()) {
+                    objects.set(undo.apply(undone.get().edits()));
+                  }
+                  return objects.get().plan();
+                });
     warnOfSecrets(planned.plan());
     UndoPlanner.Result result = undone.get();
-    List<UndoRemainder> remains = new ArrayList<>(result.remains());
+    remains.addAll(result.remains());
+    objectEdits.addAll(objects.get().edits());
     remains.addAll(objects.get().remains());
     remains.addAll(
         UndoTarget.remains(changes, request.run(), withSnapshots(planned.inventory(), changes)));
@@ -262,7 +275,7 @@ record RecoveryRequests(
         remains,
         simplify(
             Stream.concat(result.edits().stream(), objects.get().memberEdits().stream()).toList()),
-        objects.get().edits(),
+        objectEdits,
         PlanRenewal.none());
   }
 

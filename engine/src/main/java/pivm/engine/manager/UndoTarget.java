@@ -2,6 +2,7 @@ package pivm.engine.manager;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -84,9 +86,7 @@ public final class UndoTarget {
     for (Run run : history.latestFirst()) {
       RunChanges changes = RunChanges.of(run);
       boolean matches =
-          vmids.isEmpty()
-              ? !changes.isEmpty()
-              : vmids.stream().anyMatch(vmid -> changes.guests().containsKey(vmid));
+          vmids.isEmpty() ? !changes.isEmpty() : !Collections.disjoint(vmids, changes.vmids());
       if (matches) {
         Request.Undo begun = begun(run);
         return begun == null
@@ -229,7 +229,13 @@ public final class UndoTarget {
         all.wentOneByOne()
             ? all.works().stream().filter(HealthOperation.class::isInstance).toList()
             : List.of();
-    return new RunChanges(some, List.of(), checks);
+    return new RunChanges(
+        some,
+        List.of(),
+        Stream.<Work>concat(
+                checks.stream(),
+                all.firewalls().stream().filter(one -> request.guests().contains(one.vmid())))
+            .toList());
   }
 
   /** Changes to nodes, images and the content of containers are not undone here. */

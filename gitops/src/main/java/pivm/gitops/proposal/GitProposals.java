@@ -15,6 +15,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -169,7 +170,7 @@ public final class GitProposals implements Proposals {
       var texts =
           manager == null
               ? new ManifestTexts(workspace)
-              : new ManifestTexts(workspace, manager.connection().observer()::observe);
+              : new ManifestTexts(workspace, new FirewallAdoption(manager)::observe);
       texts
           .apply(changes)
           .changed()

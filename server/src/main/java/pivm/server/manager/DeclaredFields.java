@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredGuest.Power;
 import pivm.engine.model.manifest.Origin;
@@ -76,6 +78,17 @@ final class DeclaredFields {
     List<Field> fields = new ArrayList<>();
     values.forEach((name, value) -> fields.add(new Field(name, value, List.of())));
     fields.replaceAll(field -> field.name().equals("state") ? state(entry.power()) : field);
+    if (entry.firewall().parts().contains(FirewallParts.RULES)) {
+      fields.add(new Field("firewall.add", "", List.of()));
+      fields.add(
+          new Field(
+              "firewall.remove",
+              "",
+              Stream.concat(
+                      Stream.of(""),
+                      FirewallParts.lines(entry.firewall().config(), FirewallParts.RULES).stream())
+                  .toList()));
+    }
     return fields;
   }
 
@@ -109,6 +122,7 @@ final class DeclaredFields {
         || name.equals("state")
         || name.equals("storage")
         || name.equals("backup_job")
+        || name.matches("firewall\\.(add|remove)")
         || name.matches("memory|swap|cores|sockets|cpu|net\\d+");
   }
 

@@ -1,6 +1,7 @@
 package pivm.engine.model.firewall;
 
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
 
 /**
@@ -29,6 +30,15 @@ public record FirewallScope(Level level, String id) {
 
   public static FirewallScope vnet(String name) {
     return new FirewallScope(Level.VNET, name);
+  }
+
+  /** Parses the {@link #word} of an owner other than a guest; null if it is none. */
+  public static @Nullable FirewallScope shared(String word) {
+    return word.equals(CLUSTER.word())
+        ? CLUSTER
+        : word.startsWith("node:")
+            ? node(word.substring(5))
+            : word.startsWith("vnet:") ? vnet(word.substring(5)) : null;
   }
 
   /** Names the owner in commands and requests: {@code cluster}, {@code node:pve-1}. */

@@ -88,6 +88,9 @@ public record FieldChange(
 
   /** Describes the change for people, omitting long values: {@code memory 1 → 1.5 GiB}. */
   public String text() {
+    if (FirewallDiff.has(this)) {
+      return FirewallDiff.brief(this);
+    }
     if (path.equals("snapshot") && (from == null) != (to == null)) {
       return to == null ? "delete snapshot " + from : "new snapshot " + to;
     }
@@ -143,6 +146,9 @@ public record FieldChange(
    * 1024 → 1536 MiB}.
    */
   public String sentence() {
+    if (FirewallDiff.has(this)) {
+      return FirewallDiff.brief(this);
+    }
     return withPath(
         (from == null ? "none" : to == null ? recorded(from) : from)
             + " → "

@@ -132,6 +132,15 @@ public final class FirewallDiff {
     return fields.stream().filter(FirewallDiff::has).flatMap(FirewallDiff::text).toList();
   }
 
+  /** Shows a field on one line, and without comments, which anybody may have written. */
+  public static String brief(FieldChange field) {
+    String comment =
+        field.path().matches("firewall\\.(ipsets|groups)[^\\[]*")
+            ? "(?s):.*"
+            : field.path().contains("[") ? "(?s) #.*" : "(?s) #.*(?= → [\\da-fA-F.:/]+( #|$))| #.*";
+    return text(field).map(line -> line.replaceAll(comment, "")).collect(Collectors.joining(", "));
+  }
+
   private static Stream<String> text(FieldChange field) {
     String[] path = FirewallParts.name(field.path()).split("[\\[>\\]]");
     boolean rule = path.length > 1 && !path[0].startsWith(FirewallParts.IPSETS);

@@ -23,6 +23,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.ActionRequests;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -263,6 +264,11 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
         request instanceof Request.Reconcile || request instanceof Request.ChangeOnce;
     if (prepared != null && declares && takes(prepared.planned())) {
       return "The plan reduces a guest's memory or CPU count.";
+    }
+    if (prepared != null
+        && prepared.planned().plan().steps().stream()
+            .anyMatch(step -> step.operation() instanceof FirewallOperation)) {
+      return "A change of the firewall needs a person's decision.";
     }
     Task task = order.task();
     String unusual =

@@ -110,7 +110,7 @@ public final class Capabilities {
   /**
    * Finds the limits and commands that a text is about.
    *
-   * @param text words, or a name such as {@code add_firewall_rule}
+   * @param text words, or a name such as {@code add_nat_rule}
    */
   public static List<String> about(String text) {
     String lower = text.toLowerCase(Locale.ROOT);

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -26,17 +27,21 @@ import pivm.engine.kinds.collection.EntryAliases;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.ha.AffinityMembers;
 import pivm.engine.kinds.datacenter.ha.HaRows;
+import pivm.engine.kinds.firewall.FirewallImport;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.query.NamedGuest;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.EntryFields;
+import pivm.engine.model.manifest.edit.FirewallEditor;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ImageEditor;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -138,6 +143,7 @@ public final class ManifestTexts {
       switch (change) {
         case ManifestChange.SetFields(var vmids, var fields, boolean repeatable) ->
             set(vmids, withKeys(fields), repeatable);
+        case ManifestChange.SetFirewalls(var fields) -> firewalls(fields);
         case ManifestChange.AddGuest added -> add(added);
         case ManifestChange.RemoveGuests(var vmids) -> remove(vmids);
         case ManifestChange.AsItRuns(var vmids, boolean minimal) -> asItRuns(vmids, minimal);
@@ -217,6 +223,25 @@ public final class ManifestTexts {
         EntryFields.requireAbsolute(texts.text(place.getKey()), place.getValue(), fields);
       }
       entries.edit(place.getKey(), text -> EntryFields.set(text, place.getValue(), fields));
+    }
+  }
+
+  private void firewalls(Map<FirewallScope, List<String>> fields) throws IOException {
+    var ofGuests = new TreeMap<Integer, List<String>>();
+    for (var one : fields.entrySet()) {
+      if (one.getKey().vmid() == 0) {
+        kinds.edit(
+            ResourceKinds.FIREWALL,
+            FirewallEditor.EMPTY,
+            text -> FirewallEditor.shared(text, one.getKey(), one.getValue()));
+      } else {
+        ofGuests.put(one.getKey().vmid(), one.getValue());
+      }
+    }
+    for (var place : declared(ofGuests.navigableKeySet()).entrySet()) {
+      var own = new TreeMap<>(ofGuests);
+      own.keySet().retainAll(place.getValue());
+      entries.edit(place.getKey(), text -> FirewallEditor.guests(text, own));
     }
   }
 
@@ -308,7 +333,15 @@ public final class ManifestTexts {
     SortedMap<Integer, Path> places = entries.declaring(vmids);
     boolean declared = places.keySet().containsAll(vmids);
     Inventory inventory =
-        cluster.apply(declared ? ObservationRequest.of(vmids) : ObservationRequest.everything());
+        cluster.apply(
+            declared
+                ? ObservationRequest.of(vmids)
+                : new ObservationRequest(new TreeSet<>(places.keySet()), true, null));
+    Map<FirewallScope, List<String>> rules =
+        inventory.firewall() == null
+            ? Map.of()
+            : FirewallImport.ofDeclared(inventory, entries.desired(), vmids);
+    firewalls(rules);
     var adopted = new ArrayList<ObservedGuest>();
     for (int vmid : vmids) {
       ObservedGuest guest = inventory.guest(vmid);
@@ -324,7 +357,11 @@ public final class ManifestTexts {
       } else {
         EntryUpdate.Result result =
             new EntryUpdate(guest, inventory, keys).in(texts.text(declaring));
-        updates.put(vmid, result);
+        updates.put(
+            vmid,
+            rules.containsKey(FirewallScope.guest(vmid))
+                ? result.with(DeclaredFirewall.FIELD)
+                : result);
         entries.restate(declaring, _ -> result.text());
       }
     }

@@ -1,8 +1,11 @@
 package pivm.engine.manager.order;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.store.RecordCodec;
@@ -48,6 +51,9 @@ public final class EditChanges {
               : edit.verb() == Edit.Verb.CREATE
                   ? new ManifestChange.AddImage(edit.id(), set)
                   : new ManifestChange.SetImage(edit.id(), set);
+      case "firewall" ->
+          new ManifestChange.SetFirewalls(
+              Map.of(Objects.requireNonNull(FirewallScope.shared(edit.id())), set));
       case "network" -> new ManifestChange.SetNetwork(edit.id(), set);
       case "container_updates" -> new ManifestChange.SetUpdates(false, set);
       case "host_updates" -> new ManifestChange.SetUpdates(true, set);

@@ -14,6 +14,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.order.PlanEffect.Depth;
 import pivm.engine.manager.order.PlanRecord.Grant;
@@ -64,7 +65,7 @@ public final class OrderDraft implements AutoCloseable {
    */
   void plan(boolean exact, @Nullable Grant grant) throws InterruptedException {
     if (copy != null) {
-      copy.edit(EditChanges.of(order.edits()), manager.connection().observer()::observe);
+      copy.edit(EditChanges.of(order.edits()), new FirewallAdoption(manager)::observe);
       manager.declared().check();
     }
     boolean adapts = grant != null && depth == Depth.IDENTITY;

@@ -9,6 +9,10 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.firewall.FirewallParts;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.manifest.DeclaredFirewall;
+import pivm.engine.model.manifest.edit.FirewallAssignment;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
@@ -42,6 +46,19 @@ public final class RequestedChanges {
       ResourceKind<?> kind = Objects.requireNonNull(ResourceKinds.ofEntry(edit.kind()));
       if (EditChanges.isReset(edit)) {
         all = all.and(RequestedFields.allOf(edit.guests()));
+      } else if (kind.equals(ResourceKinds.FIREWALL)) {
+        FirewallScope owner = Objects.requireNonNull(FirewallScope.shared(edit.id()));
+        all =
+            all.and(
+                RequestedFields.of(
+                    kind.object(),
+                    Map.of(
+                        edit.id(),
+                        FieldSelection.of(
+                            edit.set().stream()
+                                .map(field -> firewallPath(field, owner.level()))
+                                .filter(path -> !edited.of(kind.object(), edit.id()).has(path))
+                                .toList()))));
       } else if (!edit.isOfGuests()
           && !edited.has(kind.object())
           && ClusterCollections.ofEntry(edit.kind()) == null) {
@@ -70,7 +87,14 @@ public final class RequestedChanges {
     return all;
   }
 
+  private static String firewallPath(String field, FirewallScope.Level level) {
+    return DeclaredFirewall.path(FirewallAssignment.parse(field, level).part());
+  }
+
   private static String path(String field) {
+    if (field.startsWith(DeclaredFirewall.FIELD + ".")) {
+      return firewallPath(FirewallParts.name(field) + "=", FirewallScope.Level.GUEST);
+    }
     return field.equals("state") ? "power" : field.replaceFirst("^(options|cloud_init)[.]", "");
   }
 
@@ -83,7 +107,9 @@ public final class RequestedChanges {
               .filter(word ->
                   edit.isOfGuests()
                       ? !isShown(Edit.field(word), edit, planned)
-                      : !isShown(Edit.field(word), planned))
+                      : edit.kind().equals(ResourceKinds.FIREWALL.entry())
+                          ? word.matches("(others|lenient)=.*|[^=]*=")
+                          : !isShown(Edit.field(word), planned))
               .toList();
       String object = (edit.isOfGuests() ? "" : edit.kindWords() + " ") + edit.id();
       String verb =

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectRunChanges;
@@ -15,6 +17,7 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
@@ -150,9 +153,27 @@ public record RunChanges(
         .anyMatch(guest -> !guest.made() && checked.contains(guest.vmid()));
   }
 
+  /** Returns the changes of firewalls, except those of the guests that the run has made. */
+  public List<FirewallOperation> firewalls() {
+    return works.stream()
+        .filter(work -> !(guests.containsKey(work.vmid()) && guests.get(work.vmid()).made()))
+        .flatMap(work -> work instanceof FirewallOperation one ? Stream.of(one) : Stream.empty())
+        .toList();
+  }
+
+  /** Returns the guests that changed, if only in their firewalls. */
+  public SortedSet<Integer> vmids() {
+    var all = new TreeSet<>(guests.keySet());
+    firewalls().forEach(one -> all.add(one.vmid()));
+    all.remove(0);
+    return all;
+  }
+
   /** True if an undo would restore anything. */
   public boolean canBeUndone() {
-    return !objects.isEmpty() || guests.values().stream().anyMatch(GuestRunChanges::canBeUndone);
+    return !objects.isEmpty()
+        || !firewalls().isEmpty()
+        || guests.values().stream().anyMatch(GuestRunChanges::canBeUndone);
   }
 
   /** Combines the changes of a guest's steps. */

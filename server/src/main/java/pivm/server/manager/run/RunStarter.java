@@ -195,6 +195,9 @@ public final class RunStarter {
     edits.stream()
         .filter(edit -> PreparedPlan.followsObject(edit) && !stepped.contains(edit.vmid()))
         .forEach(edit -> guests.add(edit.vmid()));
+    if (outcome.run() != null) {
+      guests.addAll(outcome.prepared().guestsOfObjectEdits(outcome.run()));
+    }
     var held = HeldUntilMerged.hold(manager, person, Hold.Cause.CHANGED, "undone", guests);
     List<ManifestChange> changes =
         new ArrayList<>(

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.model.inventory.ImageMark;
@@ -52,7 +53,11 @@ public final class EntryUpdate {
    * @param changed the updated fields: {@code memory 4096 → 6144}
    * @param left fields that still differ because a manifest can't express them
    */
-  public record Result(String text, List<String> changed, List<String> left) {}
+  public record Result(String text, List<String> changed, List<String> left) {
+    public Result with(String field) {
+      return new Result(text, Stream.concat(changed.stream(), Stream.of(field)).toList(), left);
+    }
+  }
 
   /**
    * @param guest includes its configuration

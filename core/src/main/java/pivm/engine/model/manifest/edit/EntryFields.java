@@ -7,8 +7,10 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.MemoryKeys;
 import pivm.engine.model.manifest.Size;
@@ -34,8 +36,8 @@ public final class EntryFields {
    * @throws IllegalArgumentException as for a single guest
    */
   public static String set(String text, SortedSet<Integer> vmids, List<String> fields) {
-    String edited = text;
-    for (String field : fields) {
+    String edited = withFirewall(text, vmids, fields);
+    for (String field : withoutFirewall(fields)) {
       int equals = field.indexOf('=');
       if (equals < 1
           || field.endsWith("=")
@@ -151,8 +153,8 @@ public final class EntryFields {
    *     remove a value that comes from the range, a profile or the defaults
    */
   public static String set(String text, int vmid, List<String> fields) {
-    String edited = text;
-    for (String typed : fields) {
+    String edited = withFirewall(text, Set.of(vmid), fields);
+    for (String typed : withoutFirewall(fields)) {
       String field = FieldPart.toFullField(edited, vmid, typed);
       int equals = field.indexOf('=');
       if (equals < 1) {
@@ -178,6 +180,29 @@ public final class EntryFields {
       }
     }
     return edited;
+  }
+
+  private static String withFirewall(String text, Set<Integer> vmids, List<String> fields) {
+    List<String> own =
+        fields.stream()
+            .filter(EntryFields::editsFirewall)
+            .flatMap(field -> Stream.ofNullable(FirewallEditor.ofGuest(field)))
+            .toList();
+    return own.isEmpty()
+        ? text
+        : FirewallEditor.guests(
+            text, vmids.stream().collect(Collectors.toMap(vmid -> vmid, _ -> own)));
+  }
+
+  private static List<String> withoutFirewall(List<String> fields) {
+    return fields.stream().filter(field -> !editsFirewall(field)).toList();
+  }
+
+  /** The field as a whole is removed like any other. */
+  private static boolean editsFirewall(String field) {
+    return field.startsWith(DeclaredFirewall.FIELD)
+        && FirewallEditor.ofGuest(field) != null
+        && !field.matches("firewall=(null)?");
   }
 
   /**

@@ -3,8 +3,11 @@ package pivm.engine.model.manifest.edit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.proxmox.json.Json;
 
@@ -186,6 +189,19 @@ public sealed interface ManifestChange {
 
   /** Declares that an object must not have a secret. Only a person's command may do so. */
   record RemoveSecret(String collection, String id, String field) implements ManifestChange {}
+
+  /**
+   * Edits the firewalls of the cluster, nodes, vnets and declared guests; see {@link
+   * FirewallAssignment}.
+   */
+  record SetFirewalls(Map<FirewallScope, List<String>> fields) implements ManifestChange {
+    /** {@code firewall of node pve-1: add=IN SSH(ACCEPT)}. */
+    public String words() {
+      return fields.entrySet().stream()
+          .map(one -> "firewall of " + one.getKey() + ": " + String.join(", ", one.getValue()))
+          .collect(Collectors.joining("; "));
+    }
+  }
 
   /** Changes the settings for container or host updates. */
   record SetUpdates(boolean nodes, List<String> fields) implements ManifestChange {

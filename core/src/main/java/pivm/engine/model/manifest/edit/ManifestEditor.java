@@ -100,7 +100,7 @@ public final class ManifestEditor {
     return edited;
   }
 
-  private static String set(String text, JsonTree.Obj entry, List<String> path, Json value) {
+  static String set(String text, JsonTree.Obj entry, List<String> path, Json value) {
     JsonTree.Obj object = entry;
     for (int i = 0; ; i++) {
       JsonTree.Member member = object.find(path.get(i));
@@ -152,7 +152,7 @@ public final class ManifestEditor {
   /**
    * @param empty true to also remove objects that become empty
    */
-  private static String unset(String text, JsonTree.Obj entry, List<String> path, boolean empty) {
+  static String unset(String text, JsonTree.Obj entry, List<String> path, boolean empty) {
     JsonTree.Obj object = entry;
     for (String name : path.subList(0, path.size() - 1)) {
       JsonTree.Member member = object.find(name);
@@ -198,7 +198,11 @@ public final class ManifestEditor {
   }
 
   private static GuestDeclaration declaration(String text, int vmid) {
-    GuestDeclaration guest = GuestDeclaration.find(guests(JsonTreeReader.parse(text)), vmid);
+    return declaration(JsonTreeReader.parse(text), vmid);
+  }
+
+  static GuestDeclaration declaration(JsonTree tree, int vmid) {
+    GuestDeclaration guest = GuestDeclaration.find(guests(tree), vmid);
     if (guest == null) {
       throw new IllegalArgumentException("the manifest does not declare " + vmid);
     }

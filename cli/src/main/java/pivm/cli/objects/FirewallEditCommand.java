@@ -1,0 +1,96 @@
+package pivm.cli.objects;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import pivm.cli.plan.EditFlow;
+import pivm.cli.plan.FollowedCluster;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.edit.FirewallAdoption;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.report.PrintableText;
+import pivm.engine.workspace.GuestManifests;
+
+/**
+ * {@code pivm firewall add}, {@code remove} and {@code set}.
+ *
+ * @param verb empty for {@code set}
+ */
+public record FirewallEditCommand(String verb, FollowedCluster followed) implements Command {
+  @Override
+  public void declare(CommandOptions options) {
+    options.parameters(
+        verb.isEmpty() ? "OWNER FIELD=VALUE" : "OWNER RULE",
+        2,
+        Integer.MAX_VALUE,
+        FirewallAdoption.LISTS
+            + (verb.isEmpty()
+                ? ", and rules=, OPTION=, aliases.NAME=, ipsets.NAME= or groups.NAME=; null removes a value"
+                : ", and each rule in quotes" + (verb.equals("remove") ? ", or its number" : "")));
+    if (verb.equals("add")) {
+      options.value("--at", "NUMBER", "the position, from 1; moves a rule that is there already");
+    }
+    options.connection().manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    List<String> words = call.parsed().parameters();
+    List<String> typed = fields(call, words.subList(1, words.size()));
+    if (followed.proposals(call) == null) {
+      // Fails outside a manifest folder.
+      GuestManifests.of(call.workspace()).main();
+    }
+    var flow = new EditFlow(call, followed);
+    var fields = new LinkedHashMap<FirewallScope, List<String>>();
+    try (ClusterManager manager = flow.manager()) {
+      var edits = new FirewallAdoption(manager);
+      for (FirewallAdoption.RuleList list : edits.lists(words.getFirst())) {
+        if (list.owner().vmid() != 0
+            && manager.declared().guests().guest(list.owner().vmid()) == null) {
+          throw new PivmException(
+              ExitCode.FAILED,
+              "No manifest declares "
+                  + list.owner()
+                  + ". Import it first: pivm import "
+                  + list.owner().id());
+        }
+        fields.put(
+            list.owner(), edits.completed(list.owner(), typed.stream().map(list::field).toList()));
+      }
+    }
+    boolean ofGuests = fields.keySet().stream().anyMatch(owner -> owner.vmid() != 0);
+    if (ofGuests
+        && verb.equals("add")
+        && fields.values().stream().anyMatch(one -> one.contains("rules=[]"))) {
+      call.printProgress(
+          "note: a guest's first rule turns its firewall on, which drops other incoming traffic.");
+    }
+    return flow.save(
+        List.of(new ManifestChange.SetFirewalls(fields)),
+        PrintableText.line(call.parsed().command() + " " + String.join(" ", words)),
+        "Next: pivm apply " + (ofGuests ? words.getFirst() : ResourceKinds.FIREWALL.word()));
+  }
+
+  private List<String> fields(CommandCall call, List<String> words) {
+    if (!verb.equals("add")) {
+      return words.stream().map(word -> verb.isEmpty() ? word : verb + "=" + word).toList();
+    }
+    String at = call.parsed().given("--at");
+    if (at != null && !at.matches("[1-9]\\d{0,5}")) {
+      throw call.parsed().usage("--at is " + at + "; the first position is 1");
+    }
+    return List.of(
+        "add"
+            + (at == null ? "" : "." + at)
+            + "="
+            + String.join(words.getFirst().matches("\\S+") ? " " : "\n", words));
+  }
+}

@@ -1,0 +1,209 @@
+package pivm.engine.manager.edit;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.firewall.FirewallFacts;
+import pivm.engine.kinds.firewall.FirewallImport;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.firewall.FirewallConfig;
+import pivm.engine.model.firewall.FirewallParts;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.MaintainedSet;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DeclaredFirewall;
+import pivm.engine.model.manifest.DesiredFirewall;
+import pivm.engine.model.manifest.Promises;
+import pivm.engine.model.manifest.edit.FirewallAssignment;
+import pivm.engine.model.manifest.edit.LineList;
+import pivm.engine.observe.FirewallSource;
+import pivm.engine.observe.ObservationRequest;
+
+/** Completes edits of the firewall with what the cluster has. */
+public record FirewallAdoption(ClusterManager manager) {
+  /** The words that name a list of rules. */
+  public static final String LISTS = "cluster, node:NAME, vnet:NAME, group:NAME or a guest";
+
+  /**
+   * A list of rules.
+   *
+   * @param part {@code rules}, or {@code groups.NAME}
+   */
+  public record RuleList(FirewallScope owner, String part) {
+    /** Turns a field for the owner's own rules into one for this list. */
+    public String field(String typed) {
+      return part.equals(FirewallParts.RULES)
+          ? typed
+          : typed.replaceFirst("^rules\\b", part).replaceFirst("^(add|remove)\\b", part + ".$1");
+    }
+  }
+
+  /**
+   * @throws PivmException if the word names nothing
+   */
+  public List<RuleList> lists(String word) {
+    if (word.matches("group:[\\w-]+")) {
+      return List.of(
+          new RuleList(
+              FirewallScope.CLUSTER, FirewallParts.path(FirewallParts.GROUPS, word.substring(6))));
+    }
+    FirewallScope shared = word.isEmpty() ? FirewallScope.CLUSTER : FirewallScope.shared(word);
+    try {
+      return (shared != null
+              ? Stream.of(shared)
+              : manager.guests(List.of(word)).stream().map(FirewallScope::guest))
+          .map(owner -> new RuleList(owner, FirewallParts.RULES))
+          .toList();
+    } catch (PivmException unknown) {
+      throw new PivmException(
+          unknown.exit(),
+          Stream.concat(unknown.lines().stream(), Stream.of("Rules belong to " + LISTS + "."))
+              .toList(),
+          unknown);
+    }
+  }
+
+  public DesiredFirewall declared() {
+    return manager.declared().of(ResourceKinds.FIREWALL).with(manager.declared().guests());
+  }
+
+  private FirewallSource source() {
+    return new FirewallSource(manager.connection().proxmox(), manager.connection().observer());
+  }
+
+  /** Reads what {@link ManifestChange.AsItRuns} needs. */
+  public Inventory observe(ObservationRequest request) {
+    return source().observe(request, manager.declared().ifValid(ResourceKinds.GUESTS));
+  }
+
+  /** Reads the firewalls of the cluster, its nodes, its vnets and some guests. */
+  public List<FirewallImport> readAll(
+      Inventory seen, Collection<Integer> guests, Consumer<String> unread) {
+    Inventory inventory = source().withAllConfigs(seen, guests);
+    DesiredFirewall declared = declared();
+    List<FirewallImport> all = new ArrayList<>();
+    Stream.concat(
+            FirewallFacts.sharedOwners(inventory).stream(),
+            guests.stream().map(FirewallScope::guest))
+        .forEach(owner -> {
+          String reason = Objects.requireNonNull(inventory.firewall()).unread().get(owner);
+          if (reason == null) {
+            all.add(FirewallImport.of(owner, inventory, declared.of(owner)));
+          } else {
+            unread.accept("firewall of " + owner + ": " + reason);
+          }
+        });
+    return all;
+  }
+
+  /**
+   * @throws PivmException if the owner doesn't exist, or can't be read
+   */
+  public FirewallImport read(FirewallScope owner) {
+    Inventory inventory =
+        source()
+            .withConfigs(
+                manager
+                    .connection()
+                    .observer()
+                    .observe(ObservationRequest.of(new TreeSet<>(List.of(owner.vmid())))),
+                List.of(owner, MaintainedSet.keeper(owner)));
+    String reason =
+        owner.level() == FirewallScope.Level.NODE && inventory.node(owner.id()) == null
+            ? "there is no such node"
+            : owner.vmid() != 0
+                    && inventory.guest(owner.vmid()) == null
+                    && !inventory.wouldShow(owner.vmid())
+                ? "that needs VM.Audit"
+                : Objects.requireNonNull(inventory.firewall()).unread().get(owner);
+    if (reason != null) {
+      throw new PivmException(
+          ExitCode.FAILED, "The firewall of " + owner + " can't be read: " + reason + ".");
+    }
+    return FirewallImport.of(owner, inventory, declared().of(owner));
+  }
+
+  /**
+   * Imports an undeclared list before a line is added or removed, because a declared list is
+   * complete. A rule's number is replaced with the rule, so that the edit can be repeated.
+   *
+   * @throws PivmException if a field is malformed, or a line to remove isn't there
+   */
+  public List<String> completed(FirewallScope owner, List<String> fields) {
+    List<String> all = new ArrayList<>();
+    DeclaredFirewall declared = declared().of(owner);
+    Set<String> known = new HashSet<>(declared.parts());
+    for (String field : fields) {
+      FirewallAssignment edit = parsed(field, owner);
+      if (edit.verb().isEmpty() || edit.part().equals(Promises.LIST)) {
+        known.add(edit.part());
+        all.add(field);
+        continue;
+      }
+      FirewallImport present = declared.parts().contains(edit.part()) ? null : read(owner);
+      if (present != null && known.add(edit.part())) {
+        all.addAll(
+            FirewallParts.lines(present.config(), edit.part()).isEmpty()
+                ? List.of(edit.part() + "=[]")
+                : present.fields(
+                    Set.of(edit.part()),
+                    reason -> {
+                      throw ManifestTexts.refused(
+                          ExitCode.FAILED, "PIVM can't import the " + reason + ".", "");
+                    }));
+      }
+      all.add(
+          edit.verb().equals("add")
+              ? field
+              : removal(
+                  edit,
+                  present == null ? declared.config() : present.config(),
+                  fields.size() == 1));
+    }
+    return all;
+  }
+
+  private static FirewallAssignment parsed(String field, FirewallScope owner) {
+    try {
+      return FirewallAssignment.parse(field, owner.level());
+    } catch (IllegalArgumentException wrong) {
+      throw ManifestTexts.refused(ExitCode.WRONG_USAGE, wrong.getMessage() + ".", "");
+    }
+  }
+
+  /**
+   * @param alone true if no other edit can shift the lines
+   */
+  private static String removal(FirewallAssignment edit, FirewallConfig config, boolean alone) {
+    List<String> lines =
+        FirewallParts.lines(config, edit.part()).stream()
+            .skip(FirewallParts.isNamed(edit.part()) ? 1 : 0)
+            .toList();
+    int number =
+        edit.value().matches("\\d{1,6}") && !edit.part().startsWith(FirewallParts.IPSETS)
+            ? Integer.parseInt(edit.value())
+            : 0;
+    if (number >= 1 && number <= lines.size()) {
+      return edit.part() + ".remove" + (alone ? "." + number : "") + "=" + lines.get(number - 1);
+    }
+    if (!lines.stream()
+        .map(LineList::identity)
+        .toList()
+        .containsAll(edit.lines().stream().map(LineList::identity).toList())) {
+      throw ManifestTexts.refused(
+          ExitCode.FAILED,
+          "The list has no line " + edit.value() + ".",
+          "To see the rules: pivm firewall list");
+    }
+    return edit.part() + ".remove=" + edit.value();
+  }
+}
