@@ -1,5 +1,6 @@
 package pivm.cli.install;
 
+import pivm.cli.terminal.PersonalLogin;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package pivm.cli.install;
 
+import pivm.cli.terminal.PersonalLogin;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package pivm.cli.plan;
 
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.LoginNeed;
+import pivm.cli.terminal.PersonalLogin;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +54,7 @@ public final class ApplyFlow implements ApplyClient {
   private final CommandCall call;
   private final ClusterManager manager;
   private final Request request;
-  private @Nullable String awaited;
+  private @Nullable String awaited; private @Nullable AccessApproval approval;
   private Consumer<@Nullable PlanningResult> check = _ -> {};
   private boolean shows = true;
   private boolean printsResult = true;
@@ -121,7 +124,10 @@ public final class ApplyFlow implements ApplyClient {
     return this;
   }
 
-  /** Gives up if another run is in progress, as {@code --no-wait} does. */
+  /** Applies the changes to access that a person has just approved, without asking again. */
+ApplyFlow after(AccessApproval given) { approval = given; return this; }
+
+/** Gives up if another run is in progress, as {@code --no-wait} does. */
   public ApplyFlow impatient() {
     waits = false;
     return this;
@@ -200,8 +206,7 @@ public final class ApplyFlow implements ApplyClient {
             ? ExitCode.DONE
             : ExitCode.PARTLY_DONE);
     PlanningResult now = outcome.left();
-    if (now != null) {
-      ends.add(verify(now, run));
+    if (now != null && approval == null) { ends.add(verify(now, run));
     }
     return ExitCode.of(ends);
   }
@@ -227,7 +232,9 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   @Override
-  public PlanDecision decide(PreparedPlan prepared) {
+  public @Nullable OwnLogin login(LoginNeed need) { return approval == null ? PersonalLogin.find(call, need) : approval.login(); }
+
+@Override public PlanDecision decide(PreparedPlan prepared) { if (approval != null) { return approval.decide(prepared.planned()); }
     check.accept(prepared.planned());
     checkAwaited(prepared);
     PlanningResult planned = prepared.planned();

@@ -1,5 +1,11 @@
 package pivm.cli.plan;
 
+import pivm.engine.manager.assistant.UserRights;
+import pivm.engine.manager.LoginNeed;
+import pivm.engine.run.follow.StopSignal;
+import pivm.cli.terminal.PersonalLogin;
+import pivm.engine.run.progress.RunEvent;
+import pivm.engine.manager.connection.OwnLogin;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -96,7 +102,7 @@ final class AssistantApproval {
       }
       List<String> lasting = PlanNotes.permanent(draft);
       lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));
-      List<Answer> answers =
+      LoginNeed need = LoginNeed.of(manager, draft.prepared()); announce(call, need); List<Answer> answers =
           prompt.approve(
               draft.prepared().stream().map(PreparedPlan::planned).toList(), !lasting.isEmpty());
       if (answers == null) {
@@ -108,14 +114,14 @@ final class AssistantApproval {
             declined ? "Declined; the assistant will be notified." : "Nothing was approved.");
         return ExitCode.UNCONFIRMED;
       }
-      if (!draft.approve(storedPlan, call.caller().actor(), answers)) {
+      OwnLogin login = need.exists() ? need.checked(PersonalLogin.find(call, need)) : null; if (login != null) { checkRights(login, manager, draft); } if (!draft.approve(storedPlan, login == null ? call.caller().actor() : login.person(), answers)) {
         throw new PivmException(
             ExitCode.FAILED,
             "Plan "
                 + storedPlan.id()
                 + " has just been withdrawn, replaced or started. Nothing was approved.");
       }
-      timers =
+      if (login != null && need.sendsChanges()) { PlanRecord after = applyInPerson(call, manager, storedPlan, login); return after.isScheduled() ? schedule(call, prompt, workspace, after) : ExitCode.DONE; } timers =
           draft.orders().size() > 1 ? List.of() : draft.next().schedules().toEnable(draft.next());
     }
     if (storedPlan.orders().getLast().isScheduled()) {
@@ -150,7 +156,27 @@ final class AssistantApproval {
     PlanNotes.of(order).forEach(note -> call.output().text(note + "\n"));
   }
 
-  static ExitCode schedule(
+  /** Says beforehand if approving changes the cluster. */
+static void announce(CommandCall call, LoginNeed need) { if (need.sendsChanges()) { call.output().line("\n" + PlanNotes.AT_ONCE); } }
+
+/** An approval in a Proxmox user's name only counts if that user may do all of it. */
+private static void checkRights(OwnLogin login, ClusterManager manager, PlanDraft draft) {
+ String against = new UserRights(login.account(), login.rights(manager.connection().proxmox())).against(draft);
+ if (!against.isEmpty()) { throw new PivmException(ExitCode.NOT_PERMITTED, against + " Nothing was approved."); }
+}
+
+private static PlanRecord applyInPerson(CommandCall call, ClusterManager manager, PlanRecord plan, OwnLogin login) throws InterruptedException {
+ var stop = new StopSignal();
+ var observer = new RunObserver(stop, event -> { if (event instanceof RunEvent.Waiting wait) { call.printProgress("Waiting " + wait.reason()); } });
+ try (var _ = InterruptHandler.asking(stop, () -> {})) {
+  PlanRecord after = new PlanRun(manager, observer).runInPerson(plan, login);
+  after.resultText().lines().forEach(line -> call.output().line(PrintableText.line(line)));
+  call.output().line("Approved, and access was changed as " + login.account() + ".");
+  return after;
+ }
+}
+
+static ExitCode schedule(
       CommandCall call, Prompt prompt, Workspace workspace, PlanRecord storedPlan) {
     String timer = ScheduledPlans.timerToEnable(workspace, storedPlan);
     if (timer != null

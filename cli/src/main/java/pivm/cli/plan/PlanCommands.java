@@ -67,8 +67,8 @@ public final class PlanCommands {
         CommandEntry.of(
             "approve",
             "approve a plan so an assistant or timer can apply it",
-            "Only a person working in a terminal can approve a plan.",
-            ApproveCommand::new,
+            "Only a person working in a terminal can approve a plan. Changes to access are applied at once, with your own Proxmox login.",
+            () -> new ApproveCommand(followed),
             "pivm approve 7f3c2a9b01de",
             "show the plan and ask"),
         CommandEntry.of(

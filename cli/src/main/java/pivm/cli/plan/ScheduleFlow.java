@@ -1,5 +1,7 @@
 package pivm.cli.plan;
 
+import pivm.engine.manager.LoginNeed;
+import pivm.cli.terminal.PersonalLogin;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -96,8 +98,7 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
       call.printReason("Nothing was scheduled.");
       return ExitCode.UNCONFIRMED;
     }
-    PlanRecord kept = records.keep(plan);
-    if (!draft.approve(kept, plan.actor(), answers)) {
+    LoginNeed need = LoginNeed.of(manager, draft.prepared()); Actor approver = need.exists() ? need.checked(PersonalLogin.find(call, need)).person() : plan.actor(); PlanRecord kept = records.keep(plan); if (!draft.approve(kept, approver, answers)) {
       throw new PivmException(
           ExitCode.FAILED,
           "Plan " + plan.id() + " has just been cancelled or started. Nothing was scheduled.");

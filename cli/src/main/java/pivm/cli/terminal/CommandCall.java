@@ -1,5 +1,8 @@
 package pivm.cli.terminal;
 
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,7 +40,7 @@ public final class CommandCall {
   private final CommandEnvironment shell;
   private final ParsedArguments parsed;
   private final Format format;
-  private final Workspace workspace;
+  private final Workspace workspace; private @Nullable BufferedReader input;
   private final @Nullable Consumer<TextTable> tables;
 
   public CommandCall(CommandEnvironment shell, ParsedArguments parsed) {
@@ -87,7 +90,10 @@ public final class CommandCall {
     return shell;
   }
 
-  public ParsedArguments parsed() {
+  /** All prompts share one reader, because it may have read ahead. */
+BufferedReader input() { if (input == null) { input = new BufferedReader(new InputStreamReader(shell.in(), StandardCharsets.UTF_8)); } return input; }
+
+public ParsedArguments parsed() {
     return parsed;
   }
 

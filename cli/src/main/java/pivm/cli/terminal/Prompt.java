@@ -32,7 +32,7 @@ public final class Prompt {
 
   private final CommandCall call;
   private final boolean present;
-  private @Nullable BufferedReader in;
+  
   private boolean declined;
 
   public Prompt(CommandCall call) {
@@ -254,7 +254,7 @@ public final class Prompt {
   public void printApprovalHint(PlanningResult planned, Actor actor, boolean rest) {
     String begin = rest ? "\n" : "\nNothing was changed: ";
     String id = planned.plan().id();
-    if (actor instanceof Actor.Assistant) {
+    if (actor instanceof Actor.Assistant || (!(actor instanceof Actor.Human) && !planned.reviewed().personal().isEmpty())) {
       call.printReason(begin + "this needs a person's approval: pivm approve " + id);
       return;
     }
@@ -290,14 +290,7 @@ public final class Prompt {
     call.shell().err().print(before + question.substring(last));
     call.shell().err().flush();
     try {
-      BufferedReader reader = in;
-      if (reader == null) {
-        reader =
-            new BufferedReader(new InputStreamReader(call.shell().in(), StandardCharsets.UTF_8));
-        in = reader;
-      }
-      return reader.readLine();
-    } catch (IOException broken) {
+      return call.input().readLine();} catch (IOException broken) {
       throw new UncheckedIOException(broken);
     }
   }

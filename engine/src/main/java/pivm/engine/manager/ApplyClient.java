@@ -1,5 +1,7 @@
 package pivm.engine.manager;
 
+import pivm.engine.manager.connection.OwnLogin;
+import org.jspecify.annotations.Nullable;
 import java.util.List;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
@@ -25,7 +27,12 @@ public interface ApplyClient {
     return false;
   }
 
-  /** Shows a plan that an assistant may not apply; the reason follows as an error. */
+  /**
+ * Returns the login of the person who has just decided on changes to access; null if there is none.
+ */
+default @Nullable OwnLogin login(LoginNeed need) { return need.connected(); }
+
+/** Shows a plan that an assistant may not apply; the reason follows as an error. */
   default void refused(PreparedPlan prepared) {}
 
   /** Reports that another run has changed the plan since it was decided on. */

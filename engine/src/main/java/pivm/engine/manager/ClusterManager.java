@@ -289,7 +289,7 @@ public final class ClusterManager implements AutoCloseable {
         this::plan,
         own,
         gate,
-        this::checkSource,
+        this::checkSource, planned -> new LoginNeed(this, List.of(planned)),
         caller.hasTurn());
   }
 

@@ -1,5 +1,6 @@
 package pivm.engine.manager;
 
+import pivm.engine.rails.review.PersonalSteps;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -106,7 +107,7 @@ public final class PlanApprovals {
    * @throws IllegalArgumentException if the actor is not a person, or such an answer is missing
    */
   public void approve(PreparedPlan shown, List<Answer> answers) {
-    approve(questions(shown.planned()), answers, context.time().now());
+    PersonalSteps personal = shown.planned().reviewed().personal(); approve(questions(shown.planned()).stream().filter(one -> one.isAboutWholePlan() || !personal.runsAtOnce(one)).toList(), answers, context.time().now());
     approvePermissions(shown.planned(), context.actor());
   }
 
@@ -354,7 +355,7 @@ public final class PlanApprovals {
     List<Question> answered = planned.reviewed().usedAnswers();
     for (Answer approval : planned.request().approvals()) {
       // Users with a shell on this machine need no Proxmox account.
-      boolean account = approval.by().contains("@");
+      boolean account = approval.by().contains("@") && !approval.isInPerson();
       if (account && answered.stream().anyMatch(approval.question()::sameQuestion)) {
         String against = against(planned, approval);
         if (!against.isEmpty()) {

@@ -1,5 +1,14 @@
 package pivm.engine.manager;
 
+import pivm.engine.rails.AccessSteps;
+import pivm.engine.rails.review.Rails;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.rails.review.PersonalSteps;
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.Answer;
+import java.util.function.Function;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,7 +57,7 @@ record RequestApplier(
     Planner planning,
     AnswerStore answerStore,
     AssistantGate gate,
-    Consumer<Request> sourceCheck,
+    Consumer<Request> sourceCheck, Function<PlanningResult, LoginNeed> loginNeed,
     boolean hasTurn) {
 
   /** A plan that a person has looked at for longer is made again before it runs. */
@@ -83,7 +92,7 @@ record RequestApplier(
     if (!(decided.decision() instanceof PlanDecision.Run decision)) {
       return new ApplyOutcome(prepared, null, null);
     }
-    PreparedPlan approved = answered(prepared, decision, answers);
+    PreparedPlan approved = signed(answered(prepared, decision, answers), decided.login()); turn.sendAccessWith(decided.login());
     if (!approved.planned().plan().steps().isEmpty()) {
       // The cluster may have begun to follow git while this run waited.
       sourceCheck.accept(request);
@@ -185,7 +194,33 @@ record RequestApplier(
     }
   }
 
-  private record Decided(PreparedPlan plan, PlanDecision decision) {}
+  private record Decided(PreparedPlan plan, PlanDecision decision, @Nullable OwnLogin login) {}
+
+/**
+ * Returns the login for the changes to access that a decision allows; null if they need none.
+ *
+ * @throws PivmException if they need one that the client doesn't have
+ */
+private @Nullable OwnLogin login(PreparedPlan prepared, PlanDecision decision, ApplyClient client) {
+ if (!(decision instanceof PlanDecision.Run run) || prepared.planned().reviewed().personal().isEmpty()) { return null; }
+ PlanningResult chosen = prepared.planned().without(run.leftOut());
+ chosen = run.given().isEmpty() ? chosen : chosen.answering(run.given());
+ PersonalSteps personal = chosen.reviewed().personal();
+ // The rights of whoever approved a move in advance have been checked already.
+ Set<String> answeredNow = chosen.request().given().stream().flatMap(one -> one.question().steps().stream()).collect(Collectors.toSet());
+ if (chosen.reviewed().runnable().stream().noneMatch(step -> personal.includes(step) && (AccessSteps.isWrite(step) || answeredNow.contains(step.id())))) { return null; }
+ LoginNeed need = loginNeed.apply(chosen.without(chosen.reviewed().unconfirmedSteps()));
+ return need.checked(client.login(need));
+}
+
+/** Names the login's person as the approver, so that what narrows their access runs last. */
+private static PreparedPlan signed(PreparedPlan approved, @Nullable OwnLogin login) {
+ if (login == null) { return approved; }
+ PlanningResult planned = approved.planned();
+ Stream<Answer> own = planned.reviewed().usedAnswers().stream().filter(planned.reviewed().personal()::runsAtOnce).map(one -> Answer.approval(one, login.person(), planned.request().now()).inPerson());
+ ReviewRequest request = planned.request().withApprovals(Stream.concat(own, planned.request().approvals().stream()).toList());
+ return approved.with(planned.withReview(request, Rails.review(request)));
+}
 
   /**
    * Plans and asks without holding up other runs, then waits for the turn. If another run has come
@@ -209,12 +244,12 @@ record RequestApplier(
         turn.close();
       }
       Instant shown = parts.context().time().now();
-      PlanDecision decision = client.decide(prepared);
+      PlanDecision decision = client.decide(prepared); OwnLogin login = login(prepared, decision, client);
       // A run on another machine leaves no journal here.
       boolean aged = parts.context().time().now().isAfter(shown.plus(FRESH));
       if (!(decision instanceof PlanDecision.Run run)
           || prepared.planned().plan().steps().isEmpty()) {
-        return new Decided(prepared, decision);
+        return new Decided(prepared, decision, login);
       }
       turn.take();
       boolean overtaken = !store.journals().equals(runs);
@@ -222,14 +257,14 @@ record RequestApplier(
         settled(turn, client);
       }
       if (!turn.lockCluster() && !overtaken && !aged) {
-        return new Decided(prepared, decision);
+        return new Decided(prepared, decision, login);
       }
       runs = store.journals();
       declared.forget();
       PreparedPlan again = planned(request, answers);
       PlanDecision.Run renewed = run.renewed(prepared.planned(), again.planned());
       if (renewed != null) {
-        return new Decided(again, renewed);
+        return new Decided(again, renewed, login);
       }
       client.planChanged();
       prepared = again;

@@ -1,5 +1,6 @@
 package pivm.engine.manager;
 
+import pivm.engine.manager.connection.OwnLogin;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ final class Turn implements AutoCloseable {
   private final boolean given;
   private @Nullable PlanApplier applier;
   private volatile boolean started;
-  private @Nullable Runnable last;
+  private @Nullable Runnable last; private @Nullable OwnLogin login;
 
   /** The cluster's lock, if it was acquired for a run that hasn't begun yet. */
   private ClusterLock.@Nullable Held ahead;
@@ -201,8 +202,7 @@ final class Turn implements AutoCloseable {
               planned -> {
                 answers.use(planned);
                 return approved.renewal().renew(planned);
-              },
-              commit);
+              }, commit, login);
       answers.ended(result);
       approved.renewal().ended(result);
       return result;
@@ -213,7 +213,10 @@ final class Turn implements AutoCloseable {
     }
   }
 
-  /** Sets what is done just before the next run may begin. */
+  /** Sets the login that sends the changes to access; null for none. */
+void sendAccessWith(@Nullable OwnLogin person) { login = person; }
+
+/** Sets what is done just before the next run may begin. */
   void atEnd(Runnable action) {
     last = action;
   }

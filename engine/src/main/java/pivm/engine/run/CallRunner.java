@@ -72,8 +72,7 @@ final class CallRunner {
               .runPart(new StepAttempts(step.on(node), call, options));
         };
     return new WorkContext(
-        step.id(),
-        run.connection().proxmox(),
+        step.id(), AccessWrites.of(step, run),
         run.connection().observer(),
         recorder,
         parts.waits(),

@@ -1,5 +1,7 @@
 package pivm.engine.run;
 
+import java.util.function.Consumer;
+import pivm.proxmox.Proxmox;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -19,7 +21,18 @@ public interface StepGuard {
    */
   List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest);
 
-  /** Releases the resources of an accepted step. */
+  /** Returns the connection for a step's writes below {@code /access}; null if it may send none. */
+default @Nullable Proxmox accessSender(Step step) { return null; }
+
+/**
+ * Compares the result of a successful step with what was predicted for it.
+ *
+ * @param remarks is told what couldn't be compared
+ * @return the difference; null if none was found
+ */
+default @Nullable String verify(Step step, Consumer<String> remarks) { return null; }
+
+/** Releases the resources of an accepted step. */
   void ended(Step step, boolean done);
 
   /**

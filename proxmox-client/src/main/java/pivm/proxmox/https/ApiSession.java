@@ -55,7 +55,7 @@ sealed interface ApiSession {
 
     /** Calls that Proxmox answers without a login. */
     private static final Set<String> PUBLIC_PATHS =
-        Set.of(PATH, "/access/domains", "/access/openid/auth-url", "/access/openid/login");
+        Set.of(PATH, "/access/openid/auth-url", "/access/openid/login");
 
     private record CachedTicket(String ticket, String csrf, Instant since) {}
 
@@ -73,7 +73,7 @@ sealed interface ApiSession {
 
     @Override
     public void sign(HttpRequest request, ApiCall call) {
-      if (PUBLIC_PATHS.contains(call.path())) {
+      if (PUBLIC_PATHS.contains(call.path()) || (call.isRead() && call.path().equals("/access/domains"))) {
         return;
       }
       CachedTicket current = current();

@@ -119,8 +119,8 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     this.visitors = new UserLookup(nodes, time, neighbours, managers, cache);
     this.index = new ClusterIndex(cache, new BackgroundReadings(cache, time, changes), tracker);
     this.proposals = new ProposalApi(visitors, cache, index);
-    this.starter = new RunStarter(managers, cache, tracker, proposals);
-    this.timer = new MaintenanceTimer(cache, starter, tracker, time);
+    this.starter = new RunStarter(managers, cache, tracker, proposals, visitors);
+    this.timer = new MaintenanceTimer(cache, starter, time);
     this.plans = new PlanApi(managers, visitors, cache, index.commits(), starter, time);
     this.runs = new RunApi(visitors, cache, index, tracker, starter);
     this.guests = new GuestApi(managers, visitors, cache, index, proposals, nodes, time);
@@ -129,7 +129,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     this.networks = new NetworkApi(managers, cache, time);
     this.updates = new UpdateApi(cache, time);
     this.history = new HistoryApi(cache, index.commits(), time);
-    this.assistants = new AssistantPlans(managers);
+    this.assistants = new AssistantPlans(managers, visitors, starter);
   }
 
   /** Errors from planning and from Proxmox may be about any guest. */

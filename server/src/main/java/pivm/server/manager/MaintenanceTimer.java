@@ -32,7 +32,7 @@ final class MaintenanceTimer implements AutoCloseable {
 
   private final ClusterCache cache;
   private final RunStarter starter;
-  private final RunTracker tracker;
+  
   private final TimeSource time;
 
   /** Also reaches a run that is still being planned, which the board can't stop. */
@@ -41,11 +41,11 @@ final class MaintenanceTimer implements AutoCloseable {
   private volatile @Nullable MaintenanceSchedule schedule;
   private volatile @Nullable Thread thread;
 
-  MaintenanceTimer(ClusterCache cache, RunStarter starter, RunTracker tracker, TimeSource time) {
+  MaintenanceTimer(ClusterCache cache, RunStarter starter,  TimeSource time) {
 
     this.cache = cache;
     this.starter = starter;
-    this.tracker = tracker;
+    
     this.time = time;
   }
 
@@ -103,18 +103,9 @@ final class MaintenanceTimer implements AutoCloseable {
       throws InterruptedException {
     var stop = new StopSignal();
     closing.forwardTo(stop);
-    tracker.begin(stop);
-    plans.run(manager, due, new RunObserver(stop, tracker::on, this::announce));
-  }
+    plans.run(manager, due, starter.observer(stop)); }
 
-  private void announce(PreparedPlan prepared) {
-    PlanningResult planned = prepared.planned();
-    tracker.announce(
-        NextChanges.report(planned),
-        new DateText(ZoneId.systemDefault(), planned.request().now(), false));
-  }
-
-  @Override
+@Override
   public void close() {
     closing.ask();
     Thread running = thread;

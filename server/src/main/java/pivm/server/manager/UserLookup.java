@@ -1,5 +1,8 @@
 package pivm.server.manager;
 
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -149,7 +152,17 @@ public final class UserLookup {
                 + (last == null ? "no node was specified" : last.getMessage()));
   }
 
-  private HttpsProxmox client(String user, String password) {
+  /**
+ * Returns the session's login, for changes to access.
+ *
+ * @throws PivmException if another cluster has issued it
+ */
+public OwnLogin ownLogin(LoggedInUser visitor) {
+ if (neighbours.isForeign(visitor.home())) { throw new PivmException(ExitCode.NOT_PERMITTED, "Nothing was changed: changes to access take your own login to this cluster, but yours is from " + visitor.home() + ". Log out, and log in to this cluster."); }
+ return OwnLogin.ofTicket(nodes, visitor.user(), visitor.ticket());
+}
+
+private HttpsProxmox client(String user, String password) {
     return new HttpsProxmox(HttpsSettings.of(nodes, new Credentials.Login(user, password)));
   }
 

@@ -1,5 +1,8 @@
 package pivm.engine.rails.review;
 
+import pivm.engine.model.plan.Plan;
+import pivm.engine.rails.Rail;
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +23,7 @@ final class ClusterReview {
   /** The consequences that blocked steps would have had. */
   private final List<Consequence> prevented = new ArrayList<>();
 
-  private ClusterConsequences possible;
+  private ClusterConsequences possible; private @Nullable AccessOrder order;
 
   ClusterReview(ReviewRequest request) {
     this.request = request;
@@ -33,26 +36,37 @@ final class ClusterReview {
    * @return the verdicts that block further steps, one for each change and reason
    */
   List<Verdict> refusals(List<Step> steps) {
-    possible = new ClusterConsequences(request, steps);
+    possible = new ClusterConsequences(request, order(steps).in(steps));
     var verdicts = new LinkedHashMap<String, Verdict>();
     for (Consequence one : possible.all()) {
       Consequence.Refusal refusal = one.refusal();
       if (refusal != null) {
         prevented.add(one);
         for (Step step : possible.causes(one)) {
-          String subject =
-              step.operation() instanceof Work work && !step.onGuest()
-                  ? work.subject()
-                  : request.subject(step.vmid());
           verdicts.putIfAbsent(
               step.unit() + " " + refusal.effect(),
-              Verdict.blocked(refusal.rail(), step.id(), subject, "would " + refusal.effect())
+              Verdict.blocked(refusal.rail(), step.id(), subject(step), "would " + refusal.effect())
                   .advising(refusal.advice()));
         }
       }
     }
-    return List.copyOf(verdicts.values());
-  }
+    return verdicts.isEmpty() ? order(steps).unsafe().stream().map(this::unordered).toList() : List.copyOf(verdicts.values()); }
+
+private Verdict unordered(Step step) {
+ return Verdict.blocked(Rail.PLAN, step.id(), subject(step), "has no safe place in the order of the changes: for a moment, somebody could do more than before and after them, or nobody would be administrator").advising("take the old access away in one apply, and grant the new access in the next");
+}
+
+private String subject(Step step) { return step.operation() instanceof Work work && !step.onGuest() ? work.subject() : request.subject(step.vmid()); }
+
+private AccessOrder order(List<Step> steps) {
+ if (order == null || !order.isOf(steps)) { order = new AccessOrder(request, steps); }
+ return order;
+}
+
+/** Orders the changes to access among the steps that aren't idle. */
+Plan ordered(Plan plan, Set<String> idle) {
+ return request.inventory().access() == null ? plan : plan.withSteps(order(plan.steps().stream().filter(step -> !idle.contains(step.id())).toList()).in(plan.steps()));
+}
 
   /** Returns the consequences of the steps that were last compared. */
   ClusterConsequences possible() {
@@ -74,7 +88,7 @@ final class ClusterReview {
         possible.all().stream()
             .flatMap(one -> Stream.ofNullable(one.approval()))
             .collect(Collectors.toSet());
-    var partial = new ClusterConsequences(request, runnable);
+    var partial = new ClusterConsequences(request, order(runnable).in(runnable));
     return partial.all().stream()
         .filter(one -> one.refusal() != null || !shown.contains(one.approval()))
         .flatMap(one -> partial.causes(one).stream())

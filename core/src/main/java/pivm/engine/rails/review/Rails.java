@@ -52,7 +52,7 @@ public final class Rails {
 
   /** Reviews a plan, and inserts the steps that protect its guests. */
   public static ReviewedPlan review(ReviewRequest request) {
-    return new PlanReview(request, request.inventory().rights().isReadOnly()).review();
+    return new PlanReview(request, new RightsRail(request.inventory().rights().isReadOnly())).review();
   }
 
   /**
@@ -60,7 +60,7 @@ public final class Rails {
    * privilege is reported, even if the user has no privileges at all.
    */
   public static ReviewedPlan reviewFor(ReviewRequest person) {
-    return new PlanReview(person, false).review();
+    return new PlanReview(person, RightsRail.ofPerson()).review();
   }
 
   /**

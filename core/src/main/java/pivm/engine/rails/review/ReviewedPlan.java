@@ -40,7 +40,7 @@ public final class ReviewedPlan {
   private final SortedMap<Integer, QuestionBinding> bindings;
   private final List<Consequence> consequences;
   private final boolean stopped;
-  private final String grant;
+  private final String grant; private final PersonalSteps personal;
 
   ReviewedPlan(
       ReviewRequest request,
@@ -53,7 +53,7 @@ public final class ReviewedPlan {
       Set<String> unconfirmed,
       SortedMap<Integer, QuestionBinding> bindings,
       List<Consequence> consequences,
-      String grant) {
+      String grant, PersonalSteps personal) { this.personal = personal;
     this.consequences = List.copyOf(consequences);
     this.grant = grant;
     this.request = request;
@@ -147,7 +147,9 @@ public final class ReviewedPlan {
     return consequences;
   }
 
-  public Actor actor() {
+  public PersonalSteps personal() { return personal; }
+
+public Actor actor() {
     return request.actor();
   }
 

@@ -1,5 +1,6 @@
 package pivm.engine.rails.rule;
 
+import pivm.engine.rails.AccessSteps;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -47,7 +48,7 @@ public final class RightsRail implements RailRule {
   /** What to do about work that needs a root shell. */
   public static final String AS_ROOT = "run this as root on a node of the cluster";
 
-  private final boolean readOnly;
+  private final boolean readOnly; private final boolean ofPerson;
   private final Map<Verdict, List<RequiredPrivileges>> lacking = new HashMap<>();
 
   /**
@@ -55,8 +56,14 @@ public final class RightsRail implements RailRule {
    *     privileges are not a problem
    */
   public RightsRail(boolean readOnly) {
-    this.readOnly = readOnly;
-  }
+    this(readOnly, false); }
+
+private RightsRail(boolean readOnly, boolean ofPerson) { this.readOnly = readOnly; this.ofPerson = ofPerson; }
+
+/** Also checks changes to access. The connection needs no privileges for these: a person sends them. */
+public static RightsRail ofPerson() { return new RightsRail(false, true); }
+
+public boolean isReadOnly() { return readOnly; }
 
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {
@@ -74,7 +81,7 @@ public final class RightsRail implements RailRule {
               .advising(AS_ROOT));
     }
     AccessRights seen = before.inventory().rights();
-    if (seen.everything()) {
+    if (seen.everything() || (!ofPerson && AccessSteps.isWrite(step))) {
       return verdicts;
     }
     int vmid = step.vmid();

@@ -80,6 +80,6 @@ public final class Reviews {
         unconfirmed,
         new TreeMap<>(),
         List.of(),
-        "");
+        "", PersonalSteps.NONE);
   }
 }

@@ -1,5 +1,7 @@
 package pivm.engine.manager.order;
 
+import java.util.Objects;
+import pivm.engine.manager.connection.OwnLogin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -42,7 +44,7 @@ public final class PlanRun {
   private final PlanRecords records;
   private final RunObserver observer;
   private volatile WatchedRun watched;
-  private volatile @Nullable String failure;
+  private volatile @Nullable String failure; private @Nullable OwnLogin login;
 
   /**
    * @param manager only provides the workspace and the store
@@ -94,7 +96,28 @@ public final class PlanRun {
     }
   }
 
-  private Instant now() {
+  /**
+ * Runs a plan that a person has just approved, and sends its changes to access with their login.
+ * The approval ends with this run, unless the rest of the plan has a start time.
+ *
+ * @return the plan afterwards
+ * @throws PivmException if the plan wasn't applied in full
+ */
+public PlanRecord runInPerson(PlanRecord plan, OwnLogin approver) throws InterruptedException {
+ login = approver;
+ try { run(plan); } finally {
+  login = null;
+  if (!records.current(plan).isScheduled()) { records.withdrawApproval(plan); }
+ }
+ PlanRecord after = records.current(plan);
+ if (after.state() != State.DONE && !after.isScheduled()) {
+  String why = after.state() == State.OPEN ? "needs a new approval. " + Objects.toString(failure, "") : "was not applied in full. " + after.resultText();
+  throw new PivmException(ExitCode.FAILED, ("Plan " + plan.id() + " " + why).strip().lines().toList(), null);
+ }
+ return after;
+}
+
+private Instant now() {
     return manager.context().time().now();
   }
 
@@ -112,7 +135,7 @@ public final class PlanRun {
     }
     PlanDraft draft;
     try {
-      draft = PlanDraft.of(manager, plan);
+      draft = PlanDraft.of(manager, plan, login);
     } catch (PivmException impossible) {
       if (impossible.exit() == ExitCode.UNREACHABLE) {
         throw impossible;
@@ -137,7 +160,7 @@ public final class PlanRun {
             && draft.next().mayClearUp()) {
           return delay(plan, why);
         }
-        return plan.isScheduled() && records.expire(plan, why);
+        if (login != null) { failure = why; } return plan.isScheduled() && records.expire(plan, why);
       }
       if (!AssistantGate.begin(records, plan, draft.grants(plan), now())) {
         return false;
@@ -239,7 +262,7 @@ public final class PlanRun {
       return new RunWords(State.DONE, "", "The manifests are updated.", false);
     }
     Request request = prepared.request();
-    watched.restrictTo(draft);
+    watched.restrictTo(draft, login);
     try (ClusterManager own = ClusterManager.open(draft.workspace(), caller)) {
       Instant began = now();
       ApplyOutcome outcome = own.apply(request, List.of(), watched);

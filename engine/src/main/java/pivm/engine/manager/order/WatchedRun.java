@@ -1,5 +1,7 @@
 package pivm.engine.manager.order;
 
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.LoginNeed;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +26,7 @@ import pivm.engine.run.progress.RunEvent;
 final class WatchedRun implements ApplyClient {
 
   private final RunObserver observer;
-  private @Nullable OrderDraft checked;
+  private @Nullable OrderDraft checked; private @Nullable OwnLogin login;
   private volatile String waitsFor = "";
   private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
   private volatile String run = "";
@@ -39,9 +41,10 @@ final class WatchedRun implements ApplyClient {
     this.observer = observer;
   }
 
-  void restrictTo(OrderDraft draft) {
-    checked = draft;
-  }
+  /** @param approver null if the approver isn't present */
+void restrictTo(OrderDraft draft, @Nullable OwnLogin approver) { checked = draft; login = approver; }
+
+@Override public @Nullable OwnLogin login(LoginNeed need) { return login; }
 
   PlanRuns.Status status() {
     return new PlanRuns.Status(done.get(), total, waitsFor);

@@ -1,5 +1,7 @@
 package pivm.engine.manager.pipeline;
 
+import pivm.proxmox.Proxmox;
+import pivm.engine.manager.connection.OwnLogin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -102,7 +104,7 @@ public final class PlanApplier implements AutoCloseable {
    */
   public RunResult run(PlanningResult planned, StopSignal stop, RunEventListener listener)
       throws InterruptedException {
-    return run(planned, stop, listener, PlanRenewal.none(), null);
+    return run(planned, stop, listener, PlanRenewal.none(), null, null);
   }
 
   /**
@@ -110,18 +112,17 @@ public final class PlanApplier implements AutoCloseable {
    *
    * @param renewal updates the plan once the cluster's lock is held
    * @param commit the commit whose manifests the plan applies; null if there is none
+ * @param login sends the changes to access; null if no person is logged in
    */
   public RunResult run(
       PlanningResult planned,
       StopSignal stop,
       RunEventListener listener,
       PlanRenewal renewal,
-      @Nullable String commit)
-      throws InterruptedException {
-    try (ClusterLock.Held held =
+      @Nullable String commit, @Nullable OwnLogin login) throws InterruptedException { try (Proxmox person = login == null ? null : login.opener().get();ClusterLock.Held held =
         pipelineContext.clusterLock().takeToChange(waiting(stop, listener))) {
       PlanningResult now = renewal.renew(planned);
-      return run(now, stop, listener, held, commit);
+      return run(now, stop, listener, held, commit, person);
     }
   }
 
@@ -144,7 +145,7 @@ public final class PlanApplier implements AutoCloseable {
       StopSignal stop,
       RunEventListener listener,
       ClusterLock.Held held,
-      @Nullable String commit) {
+      @Nullable String commit, @Nullable Proxmox person) {
     var guard =
         new RailGuard(
             pipelineContext, planned.reviewed(), planned.request().holds(), new MemoryLedger());
@@ -159,8 +160,7 @@ public final class PlanApplier implements AutoCloseable {
               pipelineContext.settings(),
               pipelineContext.services(),
               pipelineContext.time(),
-              journal,
-              guard,
+              journal, new AccessGuard(pipelineContext, planned, guard, person),
               stop,
               held);
       new DueSetups(pipelineContext.store()).expect(planned.reviewed().runnable());

@@ -280,7 +280,7 @@ final class PatchingWorld {
             told::addAll);
     try (PlanApplier applier = PlanApplier.begin(context, "test")) {
       RunResult result =
-          applier.run(planned, new StopSignal(), RunEventListener.none(), renewal, null);
+          applier.run(planned, new StopSignal(), RunEventListener.none(), renewal, null, null);
       return new Overtaken(result, told, prepared[0].left());
     }
   }

@@ -1,5 +1,9 @@
 package pivm.server.manager.assistant;
 
+import pivm.engine.manager.LoginNeed;
+import pivm.server.manager.UserLookup;
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.server.manager.run.RunStarter;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -52,7 +56,7 @@ import pivm.server.service.RequestResult;
  * recomputed before it is shown and again before it is approved, so that an approval covers exactly
  * what was shown.
  */
-public record AssistantPlans(ManagerFactory managers) {
+public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunStarter starter) {
   private static final int DIGITS = 12;
   private static final String CUT_OFF =
       "This plan was started, but its run is no longer active. The history shows which changes were made.";
@@ -128,7 +132,7 @@ public record AssistantPlans(ManagerFactory managers) {
         (manager, records, stored) -> {
           if (stored.state() != State.OPEN || stored.approved()) {
             boolean ended = stored.state() == State.RUNNING && manager.changing() == null;
-            return view(stored, ended ? CUT_OFF : state(stored), null);
+            if (starter.isQueued(stored.id()) && stored.state() == State.OPEN) { return view(stored, "It is being applied.", null); } return view(stored, ended ? CUT_OFF : state(stored), null);
           }
           try (PlanDraft draft = PlanDraft.toApprove(manager, stored)) {
             String why = draft.whyChanged(stored);
@@ -216,8 +220,7 @@ public record AssistantPlans(ManagerFactory managers) {
         consequences,
         lines,
         PlanNotes.permanent(draft),
-        notes,
-        PlanNotes.onceApproved(stored.workspace(manager.workspace()), stored),
+        notes, LoginNeed.of(manager, prepared).sendsChanges() ? PlanNotes.AT_ONCE : PlanNotes.onceApproved(stored.workspace(manager.workspace()), stored),
         questions,
         lost(prepared),
         backup(prepared),
@@ -348,17 +351,17 @@ public record AssistantPlans(ManagerFactory managers) {
                       + missing.name()
                       + " to approve the loss of its data. Nothing was approved.");
             }
-            return draft.approve(stored, person.actor(), answers)
-                ? new RequestResult(
-                    true, PlanNotes.onceApproved(stored.workspace(manager.workspace()), stored))
-                : new RequestResult(
-                    false,
-                    "The plan has just been withdrawn, replaced or started. Nothing was approved.");
-          }
-        });
-  }
+            return approve(manager, draft, stored, person, answers); } }); }
 
-  /**
+private RequestResult approve(ClusterManager manager, PlanDraft draft, PlanRecord stored, Person person, List<Answer> answers) {
+ OwnLogin login = LoginNeed.of(manager, draft.prepared()).sendsChanges() ? visitors.ownLogin(person.visitor()) : null;
+ if (!draft.approve(stored, person.actor(), answers)) { return new RequestResult(false, "The plan has just been withdrawn, replaced or started. Nothing was approved."); }
+ if (login == null) { return new RequestResult(true, PlanNotes.onceApproved(stored.workspace(manager.workspace()), stored)); }
+ starter.startInPerson(stored, login);
+ return new RequestResult(true, PlanNotes.AT_ONCE);
+}
+
+/**
    * Declines a plan, or cancels it if it is scheduled. Declining an unanswered plan is harmless, so
    * everyone who can see it may do so. Cancelling overrules an approval, so it requires the same
    * permissions as approving.

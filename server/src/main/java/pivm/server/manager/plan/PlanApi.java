@@ -178,7 +178,7 @@ public final class PlanApi implements PlanService {
       // While the maintenance window is closed, no step counts as runnable, so the permissions are
       // checked for all steps instead.
       PlanningResult chosen = answered(userPlan, choice);
-      wrong = against(userPlan.permissionCheck(chosen), chosen.plan().steps());
+      wrong = chosen.reviewed().personal().writes().isEmpty() ? against(userPlan.permissionCheck(chosen), chosen.plan().steps()) : "Changes to access can't be approved for later, because your login isn't stored. Apply them now, or leave them out. Nothing was approved.";
       wrong = wrong.isEmpty() ? lockOut(visitor, userPlan, choice) : wrong;
     }
     if (!wrong.isEmpty()) {

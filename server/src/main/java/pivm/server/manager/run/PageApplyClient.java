@@ -1,5 +1,8 @@
 package pivm.server.manager.run;
 
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.LoginNeed;
+import java.util.function.Supplier;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +34,10 @@ record PageApplyClient(
     PlanSelection choice,
     RunTracker tracker,
     Function<PlanningResult, String> against,
-    Consumer<RunResult> afterwards)
-    implements ApplyClient {
+    Consumer<RunResult> afterwards, Supplier<OwnLogin> session) implements ApplyClient {
+
+@Override public OwnLogin login(LoginNeed need) { return session.get(); }
+
 
   @Override
   public void settled(List<RunResumer.Report> reports) {

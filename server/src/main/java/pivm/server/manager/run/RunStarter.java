@@ -1,5 +1,13 @@
 package pivm.server.manager.run;
 
+import pivm.engine.run.follow.StopSignal;
+import pivm.server.manager.plan.NextChanges;
+import pivm.engine.manager.order.RunObserver;
+import java.time.ZoneId;
+import pivm.server.manager.UserLookup;
+import pivm.engine.manager.order.PlanRun;
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.order.PlanRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -40,7 +48,7 @@ public final class RunStarter {
   private final ManagerFactory managers;
   private final ClusterCache cache;
   private final RunTracker tracker;
-  private final ProposalApi proposals;
+  private final ProposalApi proposals; private final UserLookup visitors;
   private final ExecutorService runs =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("run").factory());
 
@@ -68,7 +76,7 @@ public final class RunStarter {
       Function<PlanningResult, String> against) {}
 
   public RunStarter(
-      ManagerFactory managers, ClusterCache cache, RunTracker tracker, ProposalApi proposals) {
+      ManagerFactory managers, ClusterCache cache, RunTracker tracker, ProposalApi proposals, UserLookup visitors) { this.visitors = visitors;
     this.managers = managers;
     this.cache = cache;
     this.tracker = tracker;
@@ -96,7 +104,18 @@ public final class RunStarter {
         true, waits ? "It starts when the run in progress has finished." : "The run has started.");
   }
 
-  /** The work of a run. */
+  /** Queues a stored plan that a user has just approved, and whose changes to access their login sends. */
+public void startInPerson(PlanRecord plan, OwnLogin login) {
+ start(plan.id(), login.person().user(), manager -> new PlanRun(manager, observer(new StopSignal())).runInPerson(plan, login));
+}
+
+/** Shows a stored plan's run on the page. */
+public RunObserver observer(StopSignal stop) {
+ tracker.begin(stop);
+ return new RunObserver(stop, tracker::on, prepared -> tracker.announce(NextChanges.report(prepared.planned()), new DateText(ZoneId.systemDefault(), prepared.planned().request().now(), false)));
+}
+
+/** The work of a run. */
   public interface Job {
     void run(ClusterManager manager) throws InterruptedException;
   }
@@ -120,7 +139,10 @@ public final class RunStarter {
     });
   }
 
-  public boolean isBusy() {
+  /** True if the job with this key is waiting or running. */
+public boolean isQueued(Object key) { return accepted.contains(key); }
+
+public boolean isBusy() {
     return !accepted.isEmpty();
   }
 
@@ -135,7 +157,7 @@ public final class RunStarter {
             runOrder.holds().stream()
                 .filter(one -> one.isDue(run))
                 .forEach(one -> manager.answers().hold(one.hold()));
-    var client = new PageApplyClient(runOrder.choice(), tracker, runOrder.against(), afterwards);
+    var client = new PageApplyClient(runOrder.choice(), tracker, runOrder.against(), afterwards, () -> visitors.ownLogin(runOrder.visitor()));
     ApplyOutcome outcome = manager.apply(runOrder.request(), List.of(), client);
     if (runOrder.request() instanceof Request.Undo && proposals.followed()) {
       proposeUndone(manager, person, outcome);

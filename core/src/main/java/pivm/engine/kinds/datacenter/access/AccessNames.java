@@ -1,5 +1,6 @@
 package pivm.engine.kinds.datacenter.access;
 
+import pivm.proxmox.json.Json;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.model.access.AccessHolder;
 
@@ -47,4 +48,7 @@ public final class AccessNames {
   static boolean isConnected(String id, ObjectReader reader) {
     return id.equals(reader.identity()) || id.equals(user(reader.identity()));
   }
+
+/** True for a listed user whose tokens PIVM itself works with. */
+public static boolean isPivms(Json.Obj user) { return user.text("userid", "").equals("pivm@pve") || user.text("comment", "").startsWith(SETUP_COMMENT); }
 }

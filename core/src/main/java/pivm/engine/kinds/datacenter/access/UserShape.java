@@ -22,7 +22,7 @@ final class UserShape extends KeyedShape {
     for (Json.Obj user : reader.call(ApiCall.get("/access/users").with("full", true)).objects()) {
       String id = user.text("userid", "");
       boolean own =
-          id.equals("pivm@pve") || user.text("comment", "").startsWith(AccessNames.SETUP_COMMENT);
+          AccessNames.isPivms(user);
       users.put(id, Expiry.read(user).without("userid").with(AccessNames.PROVIDED, Json.of(own)));
     }
     return users;

@@ -1,10 +1,10 @@
-package pivm.cli.install;
+package pivm.cli.terminal;
 
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.LoginNeed;
+import pivm.engine.model.settings.Settings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import pivm.cli.terminal.CommandCall;
-import pivm.cli.terminal.CommandOptions;
-import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
@@ -20,18 +20,33 @@ import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
 
 /** An interactive login to Proxmox VE, including two-factor authentication. */
-final class PersonalLogin {
+public final class PersonalLogin {
   private final CommandCall call;
   private final Prompt prompt;
   private final String user;
 
-  PersonalLogin(CommandCall call, Prompt prompt) {
+  public PersonalLogin(CommandCall call, Prompt prompt) { this(call, prompt, call.parsed().text("--login", "root@pam")); }
+
+private PersonalLogin(CommandCall call, Prompt prompt, String user) {
     this.call = call;
     this.prompt = prompt;
-    this.user = call.parsed().text("--login", "root@pam");
-  }
+    this.user = user; }
 
-  static void declare(CommandOptions options) {
+/**
+ * Finds the login for changes to access. Asks for one if the connection isn't the person's own, or
+ * lacks the privileges.
+ *
+ * @return null if there is none
+ */
+public static @Nullable OwnLogin find(CommandCall call, LoginNeed need) {
+ var prompt = new Prompt(call);
+ OwnLogin connected = need.connected();
+ String against = connected == null ? "This change to access takes your own Proxmox login, not PIVM's token." : need.against(connected);
+ String user = against.isEmpty() ? null : prompt.answer("\n" + against + "\nLog in as (USER@REALM), or press Enter to cancel: ");
+ return user == null || user.isEmpty() ? connected : new PersonalLogin(call, prompt, user).logIn(need.manager().workspace().settings(), "USER@REALM");
+}
+
+  public static void declare(CommandOptions options) {
     options
         .value("--login", "USER", "user who creates the tokens (default: root@pam)")
         .value(
@@ -43,8 +58,10 @@ final class PersonalLogin {
   /**
    * @throws PivmException if the login fails
    */
-  Proxmox connect() {
-    List<Endpoint> nodes = ConfiguredEndpoints.named(call.settings());
+  public Proxmox connect() { return logIn(call.settings(), "--login USER@REALM").opener().get(); }
+
+/** @param form how the user is named, for errors */
+private OwnLogin logIn(Settings settings, String form) { List<Endpoint> nodes = ConfiguredEndpoints.named(settings);
     if (nodes.isEmpty()) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -63,11 +80,11 @@ final class PersonalLogin {
           ExitCode.NOT_PERMITTED,
           List.of(
               "Proxmox VE rejected the login of " + user + ".",
-              "Check the user (--login USER@REALM), the password, and the second factor if there is"
+              "Check the user (" + form + "), the password, and the second factor if there is"
                   + " one."),
           refused);
     }
-    return new HttpsProxmox(HttpsSettings.of(nodes, login(ticket)));
+    return OwnLogin.ofTicket(nodes, user, ticket);
   }
 
   private Credentials.Login login(String password) {

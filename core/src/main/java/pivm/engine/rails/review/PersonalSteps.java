@@ -1,0 +1,74 @@
+package pivm.engine.rails.review;
+
+import pivm.engine.rails.Question;
+import pivm.engine.rails.consequence.Consequence;
+import java.util.Collections;
+import java.util.List;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.Answer;
+import pivm.engine.model.access.AccessDraft;
+import pivm.engine.rails.Actor;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.rails.consequence.ClusterConsequences;
+import pivm.engine.rails.AccessSteps;
+import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.Set;
+/**
+ * The steps that only a person who is logged in to Proxmox VE can approve.
+ *
+ * @param writes ids of the writes below {@code /access} that may widen access, change a realm, or
+ *     exceed the connection's privileges. That person's own login sends them
+ * @param moves ids of the moves between pools that widen access. PIVM's connection sends them
+ */
+public record PersonalSteps(Set<String> writes, Set<String> moves) {
+  public static final PersonalSteps NONE = new PersonalSteps(Set.of(), Set.of());
+
+  static final String REMARK = "it waits for a person, and is sent with that person's own login";
+
+  static PersonalSteps of(ReviewRequest request, List<Step> steps, ClusterConsequences consequences) {
+    Set<String> widening = consequences.all().stream()
+        .filter(one -> one.topic() == Consequence.Topic.ACCESS && (one.direction() == Consequence.Direction.WIDER || one.direction() == Consequence.Direction.UNKNOWN))
+        .flatMap(one -> consequences.causes(one).stream()).map(Step::id).collect(Collectors.toSet());
+    var found = new PersonalSteps(new TreeSet<>(), new TreeSet<>());
+    for (Step step : AccessSteps.changing(steps)) {
+      if (AccessSteps.isWrite(step) && (widening.contains(step.id()) || isReserved(step, request.inventory()))) {
+        found.writes().add(step.id());
+      } else if (widening.contains(step.id())) {
+        found.moves().add(step.id());
+      }
+    }
+    return found;
+  }
+
+  private static boolean isReserved(Step step, Inventory inventory) {
+    var write = (ObjectOperation) step.operation();
+    return inventory.access() == null || AccessDraft.realmOf(write.call()) != null || !write.needs().stream().allMatch(one -> one.holds(inventory.rights()));
+  }
+
+  public boolean isEmpty() {
+    return writes.isEmpty() && moves.isEmpty();
+  }
+
+  public boolean includes(Step step) {
+    return writes.contains(step.id()) || moves.contains(step.id());
+  }
+
+  /** True if a question's steps run when it is answered, or not at all. */
+  public boolean runsAtOnce(Question question) {
+    return !Collections.disjoint(writes, question.steps());
+  }
+
+  /** Explains why an otherwise valid answer doesn't count; empty if it does. */
+  String against(Answer answer, Question asked, Actor actor) {
+    if (answer.isInPerson() || (!answer.isApproval() && actor instanceof Actor.Human)) {
+      return "";
+    }
+    if (runsAtOnce(asked)) {
+      return "an earlier approval doesn't count for a change to access";
+    }
+    return Collections.disjoint(moves, asked.steps()) || answer.by().contains("@") ? "" : "this move needs the approval of a Proxmox user who may make it";
+  }
+}
