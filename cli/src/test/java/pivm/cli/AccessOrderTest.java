@@ -1,5 +1,19 @@
 package pivm.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
+import java.util.Random;
+import pivm.engine.ExitCode;
+import java.util.function.Function;
+import java.util.TreeSet;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Test;
+import pivm.simulator.api.call.SimRequest;
+import pivm.proxmox.json.JsonText;
+import pivm.proxmox.ApiCall;
+import java.util.concurrent.ConcurrentHashMap;
+import pivm.simulator.api.call.SimResponse;
+import java.util.Set;
 /** No state during a run allows more than the old and the new one, as the simulator sees it. */
 class AccessOrderTest extends GrantingFixture {
   private static final String YES = "yes\n".repeat(20);

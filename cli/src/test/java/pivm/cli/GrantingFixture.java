@@ -1,5 +1,21 @@
 package pivm.cli;
 
+import java.util.Map;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.CopyOnWriteArrayList;
+import pivm.cli.terminal.Terminal;
+import java.util.function.BiConsumer;
+import pivm.engine.ExitCode;
+import java.util.function.Function;
+import pivm.simulator.api.call.SimRequest;
+import static org.assertj.core.api.Assertions.assertThat;
+import pivm.proxmox.ApiCall;
+import pivm.simulator.api.call.SimResponse;
+import java.util.HashMap;
+import java.util.Set;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 /** PIVM's own token may do everything but manage access. Maria has no permissions yet. */
 abstract class GrantingFixture extends AccessFixture {
   static final String PASSWORD = "correct-horse";

@@ -1,5 +1,6 @@
 package pivm.cli.install;
 
+import pivm.cli.terminal.PersonalLogin;
 import java.util.List;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
