@@ -65,7 +65,9 @@ class OwnLoginTest extends GrantingFixture {
   }
 
   private Workspace workspace() {
-    return new Workspace(folder, folder, folder, service("human").environment(), Map.of(), _ -> {});
+    return workspace(Map.of()); }
+
+private Workspace workspace(Map<String, String> more) { var variables = new HashMap<>(service("human").environment()); variables.putAll(more); return new Workspace(folder, folder, folder, variables, Map.of(), _ -> {});
   }
 
   private ClusterApi page(Workspace workspace) {
@@ -112,8 +114,8 @@ class OwnLoginTest extends GrantingFixture {
         ended(ExitCode.NOT_PERMITTED, person("yes\notto@pve\n" + PASSWORD + "\n", "approve", id));
         ended(ExitCode.DONE, person("yes\n" + AS_EVA, "approve", id));
       }
-      assertThat(tool(tools, "apply_plan", plan)).contains("applied").doesNotContain("needs:");
-      assertThat(tool(tools, "show_plan", plan)).contains("applied");
+      assertThat(tool(tools, "apply_plan", plan)).contains(id + ": done").doesNotContain("needs:");
+      assertThat(tool(tools, "show_plan", plan)).contains(id + ": done");
     }
     assertThat(writes).containsExactly("eva@pve POST /access/roles", GRANT);
     assertThat(privileges("maria@pve", "/vms/101")).containsOnly("VM.Audit", "VM.PowerMgmt");
@@ -171,7 +173,7 @@ class OwnLoginTest extends GrantingFixture {
   void aTimerNarrowsAccessIfItsTokenMayButNeverUndoesThat() throws Exception {
     declare("users", "{'id': 'anna@pve', 'groups': []}");
     InProcess timer = service("timer:nightly");
-    assertThat(ended(ExitCode.UNCONFIRMED, timer.run("apply", "--yes"))).contains("waits for a person").doesNotContain("pveum", "--confirm");
+    assertThat(ended(ExitCode.UNCONFIRMED, timer.run("apply", "--yes"))).contains("waits for a person").doesNotContain("pveum");
     grant("pivm@pve", "Administrator", "/");
     writes.clear();
     applied(timer.run("apply", "--yes"));
@@ -248,11 +250,20 @@ class OwnLoginTest extends GrantingFixture {
       agent.run("gitops", "run", "--once");
     }
     if (route.equals("page")) {
-      applyOnPage(FollowedManifests.shown(workspace(), FileStores.all(folder.resolve("state")).getFirst()));
+      applyOnPage(FollowedManifests.shown(workspace(Map.of("PIVM_GIT_URL", git.folder().toString())), FileStores.all(folder.resolve("state")).getFirst()));
     } else {
       ended(ExitCode.DONE, person("yes\n" + AS_EVA, "approve", AssistantScene.plan(status)));
     }
     assertThat(writes).isEqualTo(route.equals("reverted") ? List.of() : List.of(GRANT));
     ended(ExitCode.DONE, agent.run("gitops", "run", "--once"));
   }
+
+@Test void anApproverNarrowsTheirOwnAccessOnThePage() throws Exception {
+declare("permissions", "{'path': '/vms/102', 'user': 'eva@pve', 'roles': ['PVEAuditor']}"); applyOnPage(workspace()); assertThat(writes).containsExactly(GRANT); }
+
+@Test void approvingWithAPersonalTokenSendsWhatTheTimersTokenCannot() throws Exception {
+InProcess ben = as("ben@pve"); writes.clear();
+declare("users", "{'id': 'anna@pve', 'groups': []}");
+applied(typing(ben, "yes\n", "approve", AssistantScene.plan(text(service("timer:nightly").run("apply", "--yes")))));
+assertThat(writes).containsExactly("ben@pve!cli PUT /access/users/anna@pve"); }
 }

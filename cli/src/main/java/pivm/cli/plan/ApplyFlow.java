@@ -508,4 +508,6 @@ ApplyFlow after(AccessApproval given) { approval = given; return this; }
       call.output().line(sentence);
     }
   }
+
+@Override public boolean isLoggedIn() { return approval != null; }
 }

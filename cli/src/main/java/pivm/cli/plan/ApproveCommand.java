@@ -298,8 +298,7 @@ OwnLogin login = need.checked(PersonalLogin.find(call, need));
 var caller = new ManagerCaller(login.person(), CommandCall.version(), call.caller().confirmation());
 try (ClusterManager own = ClusterManager.open(manager.workspace(), caller)) {
  own.approvals().approve(prepared, answers);
- return need.sendsChanges() ? applyAccess(call, own, prepared, login) : approvedForLater(call);
-} }
+ } return need.sendsChanges() ? applyAccess(call, manager, prepared, login) : approvedForLater(call); }
 
 private static ExitCode applyAccess(CommandCall call, ClusterManager manager, PreparedPlan shown, OwnLogin login) throws InterruptedException {
  ApplyFlow flow = new ApplyFlow(call, manager, shown.request()).after(new AccessApproval(shown.planned(), login));

@@ -32,6 +32,9 @@ public interface ApplyClient {
  */
 default @Nullable OwnLogin login(LoginNeed need) { return need.connected(); }
 
+/** True if the approver has logged in already. That login then sends all changes to access. */
+default boolean isLoggedIn() { return false; }
+
 /** Shows a plan that an assistant may not apply; the reason follows as an error. */
   default void refused(PreparedPlan prepared) {}
 

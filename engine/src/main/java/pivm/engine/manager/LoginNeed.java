@@ -26,12 +26,12 @@ public record LoginNeed(ClusterManager manager, List<PlanningResult> plans) {
   }
 
   public boolean exists() {
-    return plans.stream().anyMatch(one -> !one.reviewed().personal().isEmpty());
+    return sendsChanges() || plans.stream().anyMatch(one -> !one.reviewed().personal().isEmpty());
   }
 
-  /** True if the login has to send changes, so that an approval can't be kept for later. */
+  /** True if the login has to send changes, so that an approval can't be kept for later. That includes those that narrow access: a later run's token may have fewer privileges than this one. */
   public boolean sendsChanges() {
-    return plans.stream().anyMatch(one -> !one.reviewed().personal().writes().isEmpty());
+    return plans.stream().anyMatch(one -> one.reviewed().writesAccess());
   }
 
   /** Returns the login that the approver has without a password; null if there is none. */

@@ -202,13 +202,13 @@ record RequestApplier(
  * @throws PivmException if they need one that the client doesn't have
  */
 private @Nullable OwnLogin login(PreparedPlan prepared, PlanDecision decision, ApplyClient client) {
- if (!(decision instanceof PlanDecision.Run run) || prepared.planned().reviewed().personal().isEmpty()) { return null; }
+ if (!(decision instanceof PlanDecision.Run run) || !loginNeed.apply(prepared.planned()).exists()) { return null; }
  PlanningResult chosen = prepared.planned().without(run.leftOut());
  chosen = run.given().isEmpty() ? chosen : chosen.answering(run.given());
  PersonalSteps personal = chosen.reviewed().personal();
  // The rights of whoever approved a move in advance have been checked already.
  Set<String> answeredNow = chosen.request().given().stream().flatMap(one -> one.question().steps().stream()).collect(Collectors.toSet());
- if (chosen.reviewed().runnable().stream().noneMatch(step -> personal.includes(step) && (AccessSteps.isWrite(step) || answeredNow.contains(step.id())))) { return null; }
+ if (chosen.reviewed().runnable().stream().noneMatch(step -> AccessSteps.isWrite(step) ? personal.includes(step) || client.isLoggedIn() : personal.includes(step) && answeredNow.contains(step.id()))) { return null; }
  LoginNeed need = loginNeed.apply(chosen.without(chosen.reviewed().unconfirmedSteps()));
  return need.checked(client.login(need));
 }

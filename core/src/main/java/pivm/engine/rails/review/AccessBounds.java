@@ -1,5 +1,6 @@
 package pivm.engine.rails.review;
 
+import pivm.engine.model.access.AccessObjects;
 import pivm.engine.model.access.AccessEvaluator;
 import pivm.engine.model.access.Administrators;
 import pivm.engine.rails.AccessSteps;

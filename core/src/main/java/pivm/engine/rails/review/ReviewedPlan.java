@@ -147,7 +147,10 @@ public final class ReviewedPlan {
     return consequences;
   }
 
-  public PersonalSteps personal() { return personal; }
+  /** True if a step that isn't blocked writes below {@code /access}. */
+public boolean writesAccess() { return plan.steps().stream().anyMatch(step -> AccessSteps.isWrite(step) && !blockedSteps.contains(step.id())); }
+
+public PersonalSteps personal() { return personal; }
 
 public Actor actor() {
     return request.actor();

@@ -164,7 +164,7 @@ private static final String FEATURES = "options.features";
     if (refused != null) {
       return refused;
     }
-    if (prepared != null && !reviewed(prepared).personal().writes().isEmpty()) {
+    if (prepared != null && reviewed(prepared).writesAccess()) {
  if (order.start() != null) { return new ApprovalNeed(Needs.RETRY, "This change to access can't have a start time: it is sent with the approver's own login, which isn't stored."); }
  if (!plan.approved()) { return new ApprovalNeed(Needs.PERSON, "It changes access, so it is applied as soon as a person approves it, with that person's own login."); }
  if (asks && isBeingHandedOver(prepared, records, now)) { return new ApprovalNeed(Needs.PERSON, WITH_APPROVER); }

@@ -145,4 +145,6 @@ void restrictTo(OrderDraft draft, @Nullable OwnLogin approver) { checked = draft
       }
     };
   }
+
+@Override public boolean isLoggedIn() { return login != null; }
 }
