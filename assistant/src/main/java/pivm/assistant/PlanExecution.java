@@ -72,11 +72,17 @@ record PlanExecution(
   }
 
   private ToolAnswer awaitApprover(PlanRecord plan) throws InterruptedException {
- for (PlanRecord now = plan; now.approved() && (now.state() == State.OPEN || now.state() == State.RUNNING) && time.now().isBefore(end); now = records().current(plan)) { time.sleep(POLL_INTERVAL); }
- return status.show(plan.id(), false);
-}
+    for (PlanRecord now = plan;
+        now.approved()
+            && (now.state() == State.OPEN || now.state() == State.RUNNING)
+            && time.now().isBefore(end);
+        now = records().current(plan)) {
+      time.sleep(POLL_INTERVAL);
+    }
+    return status.show(plan.id(), false);
+  }
 
-/** Returns why a plan can't be applied now; null if it can. */
+  /** Returns why a plan can't be applied now; null if it can. */
   private @Nullable ToolAnswer refusal(PlanDraft draft, PlanRecord storedPlan)
       throws InterruptedException {
     String changed = draft.whyChanged(storedPlan);
@@ -94,7 +100,10 @@ record PlanExecution(
                   + " for that client. Make your own plan.")
           .with(PlanData.of(storedPlan, Needs.RETRY, ""));
     }
-    if (verdict.isWithApprover()) { return awaitApprover(storedPlan); } return verdict.needs() == Needs.NOTHING
+    if (verdict.isWithApprover()) {
+      return awaitApprover(storedPlan);
+    }
+    return verdict.needs() == Needs.NOTHING
         ? null
         : new ToolAnswer(
             "Plan "

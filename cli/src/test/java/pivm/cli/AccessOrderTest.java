@@ -1,33 +1,53 @@
 package pivm.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import pivm.engine.ExitCode;
-import java.util.function.Function;
-import java.util.TreeSet;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
-import pivm.simulator.api.call.SimRequest;
-import pivm.proxmox.json.JsonText;
-import pivm.proxmox.ApiCall;
-import java.util.concurrent.ConcurrentHashMap;
-import pivm.simulator.api.call.SimResponse;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import pivm.engine.ExitCode;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.JsonText;
+import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.api.call.SimResponse;
+
 /** No state during a run allows more than the old and the new one, as the simulator sees it. */
 class AccessOrderTest extends GrantingFixture {
   private static final String YES = "yes\n".repeat(20);
 
   private static String entry(String holder, String path, String role) {
-    return "{'path': '%s', '%s': '%s', 'roles': ['%s']}".formatted(path, holder.contains("@") ? "user" : "group", holder, role);
+    return "{'path': '%s', '%s': '%s', 'roles': ['%s']}"
+        .formatted(path, holder.contains("@") ? "user" : "group", holder, role);
   }
 
   private static Set<String> allowed(Function<SimRequest, SimResponse> proxmox) {
     Set<String> all = new TreeSet<>();
     for (String user : List.of("anna@pve", "maria@pve")) {
       for (String path : List.of("/vms/101", "/vms/102", "/vms/999")) {
-        String body = proxmox.apply(SimRequest.of("GET", "/access/permissions").with("userid", user).with("path", path).root()).bodyText();
-        JsonText.read(body).asObject().get("data").asObject().get(path).asObject().members().keySet().stream().filter(one -> one.startsWith("VM.")).forEach(one -> all.add(user + " " + path + " " + one));
+        String body =
+            proxmox
+                .apply(
+                    SimRequest.of("GET", "/access/permissions")
+                        .with("userid", user)
+                        .with("path", path)
+                        .root())
+                .bodyText();
+        JsonText.read(body)
+            .asObject()
+            .get("data")
+            .asObject()
+            .get(path)
+            .asObject()
+            .members()
+            .keySet()
+            .stream()
+            .filter(one -> one.startsWith("VM."))
+            .forEach(one -> all.add(user + " " + path + " " + one));
       }
     }
     return all;
@@ -45,7 +65,11 @@ class AccessOrderTest extends GrantingFixture {
 
   @Test
   void aRestrictionIsWrittenBeforeTheGrantAboveIt() throws Exception {
-    declare("permissions", entry("maria@pve", "/vms", "PVEVMAdmin") + "," + entry("maria@pve", "/vms/102", "NoAccess"));
+    declare(
+        "permissions",
+        entry("maria@pve", "/vms", "PVEVMAdmin")
+            + ","
+            + entry("maria@pve", "/vms/102", "NoAccess"));
     applied(applyWithinBounds());
   }
 
@@ -57,11 +81,15 @@ class AccessOrderTest extends GrantingFixture {
       List<String> entries = new ArrayList<>();
       for (String holder : List.of("ops", "maria@pve")) {
         for (String path : List.of("/vms", "/vms/102", "/pool/shop")) {
-          entries.add(entry(holder, path, roles.get(random.nextInt(roles.size()))).replace("'roles': ['']", "'state': 'absent'"));
+          entries.add(
+              entry(holder, path, roles.get(random.nextInt(roles.size())))
+                  .replace("'roles': ['']", "'state': 'absent'"));
         }
       }
       declare("permissions", String.join(",", entries));
-      declare("users", "{'id': 'maria@pve', 'groups': [" + (random.nextBoolean() ? "'ops'" : "") + "]}");
+      declare(
+          "users",
+          "{'id': 'maria@pve', 'groups': [" + (random.nextBoolean() ? "'ops'" : "") + "]}");
       guests(existing(102, "'pool': " + (random.nextBoolean() ? "'shop'" : "null")));
       InProcess.Result result = applyWithinBounds();
       if (!text(result).contains("no safe place")) {
@@ -76,13 +104,18 @@ class AccessOrderTest extends GrantingFixture {
     api(ApiCall.post("/access/groups").with("groupid", "dev"));
     api(ApiCall.put("/access/users/maria@pve").with("groups", "dev"));
     List<String> privileges = List.of("Console", "Backup", "Clone", "Migrate");
-    privileges.forEach(one -> api(ApiCall.post("/access/roles").with("roleid", one).with("privs", "VM." + one)));
+    privileges.forEach(
+        one -> api(ApiCall.post("/access/roles").with("roleid", one).with("privs", "VM." + one)));
     grant("group:ops", "Console", "/vms/102");
     grant("group:dev", "Backup", "/vms/102");
     writes.clear();
-    declare("users", "{'id': 'anna@pve', 'groups': ['dev']}, {'id': 'maria@pve', 'groups': ['ops']}");
-    declare("permissions", entry("ops", "/vms/102", "Clone") + "," + entry("dev", "/vms/102", "Migrate"));
-    assertThat(ended(ExitCode.BLOCKED, typing(here(), YES, "apply"))).contains("no safe place", "take the old access away");
+    declare(
+        "users", "{'id': 'anna@pve', 'groups': ['dev']}, {'id': 'maria@pve', 'groups': ['ops']}");
+    declare(
+        "permissions",
+        entry("ops", "/vms/102", "Clone") + "," + entry("dev", "/vms/102", "Migrate"));
+    assertThat(ended(ExitCode.BLOCKED, typing(here(), YES, "apply")))
+        .contains("no safe place", "take the old access away");
     assertThat(writes).isEmpty();
   }
 
@@ -102,15 +135,30 @@ class AccessOrderTest extends GrantingFixture {
   @Test
   void anApprovalLapsesIfTheGroupGainsAMemberBeforeTheWrite() throws Exception {
     declare("permissions", entry("ops", "/vms/102", "PVEVMAdmin"));
-    afterWrite = (_, proxmox) -> proxmox.apply(SimRequest.of("PUT", "/access/users/maria@pve").with("groups", "ops").root());
-    assertThat(text(typing(here(), "yes\n", "apply"))).contains("give maria@pve VM.Allocate on /vms/102, which nobody has approved");
+    afterWrite =
+        (_, proxmox) ->
+            proxmox.apply(
+                SimRequest.of("PUT", "/access/users/maria@pve").with("groups", "ops").root());
+    assertThat(text(typing(here(), "yes\n", "apply")))
+        .contains("give maria@pve VM.Allocate on /vms/102, which nobody has approved");
     assertThat(writes).isEmpty();
   }
 
   @Test
   void aResultThatDiffersFromThePredictionFailsTheRun() throws Exception {
     declare("permissions", MARIA);
-    afterWrite = (_, proxmox) -> { if (!writes.isEmpty()) { proxmox.apply(SimRequest.of("PUT", "/access/acl").with("path", "/vms").with("users", "maria@pve").with("roles", "PVETemplateUser").root()); } };
-    assertThat(ended(ExitCode.FAILED, typing(here(), YES, "apply"))).contains("contrary to the plan", "maria@pve has VM.Clone");
+    afterWrite =
+        (_, proxmox) -> {
+          if (!writes.isEmpty()) {
+            proxmox.apply(
+                SimRequest.of("PUT", "/access/acl")
+                    .with("path", "/vms")
+                    .with("users", "maria@pve")
+                    .with("roles", "PVETemplateUser")
+                    .root());
+          }
+        };
+    assertThat(ended(ExitCode.FAILED, typing(here(), YES, "apply")))
+        .contains("contrary to the plan", "maria@pve has VM.Clone");
   }
 }

@@ -1,21 +1,23 @@
 package pivm.cli;
 
-import java.util.Map;
-import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.CopyOnWriteArrayList;
-import pivm.cli.terminal.Terminal;
-import java.util.function.BiConsumer;
-import pivm.engine.ExitCode;
-import java.util.function.Function;
-import pivm.simulator.api.call.SimRequest;
 import static org.assertj.core.api.Assertions.assertThat;
-import pivm.proxmox.ApiCall;
-import pivm.simulator.api.call.SimResponse;
-import java.util.HashMap;
-import java.util.Set;
+
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
+import pivm.cli.terminal.Terminal;
+import pivm.engine.ExitCode;
+import pivm.proxmox.ApiCall;
+import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.api.call.SimResponse;
+
 /** PIVM's own token may do everything but manage access. Maria has no permissions yet. */
 abstract class GrantingFixture extends AccessFixture {
   static final String PASSWORD = "correct-horse";
@@ -24,6 +26,7 @@ abstract class GrantingFixture extends AccessFixture {
 
   /** The writes below /access, each after the login under which it arrived. */
   final List<String> writes = new CopyOnWriteArrayList<>();
+
   volatile BiConsumer<SimRequest, Function<SimRequest, SimResponse>> afterWrite = (_, _) -> {};
   private Map<String, String> service;
 
@@ -37,21 +40,27 @@ abstract class GrantingFixture extends AccessFixture {
     grant("pivm@pve", "PVEAuditor,PVEVMAdmin,PVEPoolAdmin,PVEDatastoreAdmin", "/");
     service = new HashMap<>(as("pivm@pve").environment());
     service.put("PATH", System.getenv("PATH"));
-    simulation.cluster().intercept((request, answer) -> {
-      SimResponse response = answer.apply(request);
-      if (request.isWrite() && !request.path().equals("/access/ticket")) {
-        if (request.path().startsWith("/access/")) {
-          writes.add(sender(request) + " " + request.method() + " " + request.path());
-        }
-        afterWrite.accept(request, answer);
-      }
-      return response;
-    });
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          SimResponse response = answer.apply(request);
+          if (request.isWrite() && !request.path().equals("/access/ticket")) {
+            if (request.path().startsWith("/access/")) {
+              writes.add(sender(request) + " " + request.method() + " " + request.path());
+            }
+            afterWrite.accept(request, answer);
+          }
+          return response;
+        });
   }
 
   private static String sender(SimRequest request) {
-    String header = request.headers().getOrDefault("authorization", request.headers().getOrDefault("cookie", "root"));
-    return URLDecoder.decode(header, StandardCharsets.UTF_8).replaceFirst("^\\w+=(?:PVE:)?([^=:]+).*", "$1");
+    String header =
+        request
+            .headers()
+            .getOrDefault("authorization", request.headers().getOrDefault("cookie", "root"));
+    return URLDecoder.decode(header, StandardCharsets.UTF_8)
+        .replaceFirst("^\\w+=(?:PVE:)?([^=:]+).*", "$1");
   }
 
   /** Connects with PIVM's own token. */
@@ -62,7 +71,9 @@ abstract class GrantingFixture extends AccessFixture {
   }
 
   InProcess.Result typing(InProcess connection, String typed, String... words) {
-    return new InProcess(folder, connection.environment(), new Terminal(true, true, true, 200, false), typed).run(words);
+    return new InProcess(
+            folder, connection.environment(), new Terminal(true, true, true, 200, false), typed)
+        .run(words);
   }
 
   static String ended(ExitCode exit, InProcess.Result result) {
@@ -71,6 +82,11 @@ abstract class GrantingFixture extends AccessFixture {
   }
 
   Set<String> privileges(String user, String path) {
-    return api(ApiCall.get("/access/permissions").with("userid", user).with("path", path)).asObject().get(path).asObject().members().keySet();
+    return api(ApiCall.get("/access/permissions").with("userid", user).with("path", path))
+        .asObject()
+        .get(path)
+        .asObject()
+        .members()
+        .keySet();
   }
 }

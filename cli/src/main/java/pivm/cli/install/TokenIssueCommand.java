@@ -1,12 +1,12 @@
 package pivm.cli.install;
 
-import pivm.cli.terminal.PersonalLogin;
 import java.util.List;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;

@@ -1,12 +1,12 @@
 package pivm.cli.install;
 
-import pivm.cli.terminal.PersonalLogin;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;

@@ -1,21 +1,22 @@
 package pivm.cli.plan;
 
-import pivm.engine.rails.AccessSteps;
-import java.util.stream.Collectors;
-import java.util.TreeSet;
-import pivm.engine.model.plan.Fingerprint;
-import pivm.engine.PivmException;
-import java.util.Set;
-import pivm.engine.rails.Question;
 import java.util.HashSet;
-import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.connection.OwnLogin;
 import java.util.List;
-import pivm.engine.ExitCode;
-import pivm.engine.rails.Answer;
-import pivm.engine.manager.PlanDecision;
-import pivm.engine.model.plan.Step;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.PlanDecision;
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.plan.Fingerprint;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.AccessSteps;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.Question;
+
 /** A person's approval of a plan whose changes to access can't wait for the next apply. */
 record AccessApproval(PlanningResult shown, OwnLogin login) {
 
@@ -26,11 +27,18 @@ record AccessApproval(PlanningResult shown, OwnLogin login) {
    * @throws PivmException if the plan is no longer the one that was shown, or can't run
    */
   PlanDecision decide(PlanningResult whole) {
-Set<Fingerprint> known = shown.request().plan().steps().stream().map(Fingerprint::of).collect(Collectors.toSet());
-List<String> unseen = whole.request().plan().steps().stream().filter(step -> !known.contains(Fingerprint.of(step))).map(Step::id).toList();
-PlanningResult now = whole.without(unseen);
-if (questions(now).size() != questions(shown).size() || !wereShown(questions(now))) {
-      throw new PivmException(ExitCode.UNCONFIRMED, "Nothing was changed: the plan has changed since it was shown. Run the command again.");
+    Set<Fingerprint> known =
+        shown.request().plan().steps().stream().map(Fingerprint::of).collect(Collectors.toSet());
+    List<String> unseen =
+        whole.request().plan().steps().stream()
+            .filter(step -> !known.contains(Fingerprint.of(step)))
+            .map(Step::id)
+            .toList();
+    PlanningResult now = whole.without(unseen);
+    if (questions(now).size() != questions(shown).size() || !wereShown(questions(now))) {
+      throw new PivmException(
+          ExitCode.UNCONFIRMED,
+          "Nothing was changed: the plan has changed since it was shown. Run the command again.");
     }
     SortedSet<String> others = others(now.request().plan().steps());
     List<Question> alone = questions(now.without(others));
@@ -40,9 +48,12 @@ if (questions(now).size() != questions(shown).size() || !wereShown(questions(now
     PlanningResult chosen = now.without(others);
     List<Answer> answers = questions(chosen).stream().map(Answer::now).toList();
     if (chosen.answering(answers).reviewed().runnable().isEmpty()) {
-      throw new PivmException(ExitCode.BLOCKED, "Nothing was changed: the changes to access are blocked or waiting, as the plan shows.");
+      throw new PivmException(
+          ExitCode.BLOCKED,
+          "Nothing was changed: the changes to access are blocked or waiting, as the plan shows.");
     }
-    others.addAll(unseen); return new PlanDecision.Run(answers, others);
+    others.addAll(unseen);
+    return new PlanDecision.Run(answers, others);
   }
 
   private boolean wereShown(List<Question> questions) {
@@ -51,16 +62,27 @@ if (questions(now).size() != questions(shown).size() || !wereShown(questions(now
   }
 
   private static List<Question> questions(PlanningResult planned) {
-    return planned.reviewed().openConfirmations().stream().filter(planned.reviewed().personal()::runsAtOnce).toList();
+    return planned.reviewed().openConfirmations().stream()
+        .filter(planned.reviewed().personal()::runsAtOnce)
+        .toList();
   }
 
   /** A guest is changed completely or not at all. */
   private static SortedSet<String> others(List<Step> steps) {
-    Set<String> units = AccessSteps.changing(steps).stream().map(Step::unit).collect(Collectors.toCollection(HashSet::new));
+    Set<String> units =
+        AccessSteps.changing(steps).stream()
+            .map(Step::unit)
+            .collect(Collectors.toCollection(HashSet::new));
     Set<String> needed = new HashSet<>();
     do {
-      steps.stream().filter(step -> units.contains(step.unit())).forEach(step -> needed.addAll(step.after()));
-    } while (units.addAll(steps.stream().filter(step -> needed.contains(step.id())).map(Step::unit).toList()));
-    return steps.stream().filter(step -> !units.contains(step.unit())).map(Step::id).collect(Collectors.toCollection(TreeSet::new));
+      steps.stream()
+          .filter(step -> units.contains(step.unit()))
+          .forEach(step -> needed.addAll(step.after()));
+    } while (units.addAll(
+        steps.stream().filter(step -> needed.contains(step.id())).map(Step::unit).toList()));
+    return steps.stream()
+        .filter(step -> !units.contains(step.unit()))
+        .map(Step::id)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 }

@@ -1,8 +1,5 @@
 package pivm.cli.plan;
 
-import pivm.engine.manager.connection.OwnLogin;
-import pivm.engine.manager.LoginNeed;
-import pivm.cli.terminal.PersonalLogin;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,14 +10,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -54,7 +54,8 @@ public final class ApplyFlow implements ApplyClient {
   private final CommandCall call;
   private final ClusterManager manager;
   private final Request request;
-  private @Nullable String awaited; private @Nullable AccessApproval approval;
+  private @Nullable String awaited;
+  private @Nullable AccessApproval approval;
   private Consumer<@Nullable PlanningResult> check = _ -> {};
   private boolean shows = true;
   private boolean printsResult = true;
@@ -125,9 +126,12 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   /** Applies the changes to access that a person has just approved, without asking again. */
-ApplyFlow after(AccessApproval given) { approval = given; return this; }
+  ApplyFlow after(AccessApproval given) {
+    approval = given;
+    return this;
+  }
 
-/** Gives up if another run is in progress, as {@code --no-wait} does. */
+  /** Gives up if another run is in progress, as {@code --no-wait} does. */
   public ApplyFlow impatient() {
     waits = false;
     return this;
@@ -206,7 +210,8 @@ ApplyFlow after(AccessApproval given) { approval = given; return this; }
             ? ExitCode.DONE
             : ExitCode.PARTLY_DONE);
     PlanningResult now = outcome.left();
-    if (now != null && approval == null) { ends.add(verify(now, run));
+    if (now != null && approval == null) {
+      ends.add(verify(now, run));
     }
     return ExitCode.of(ends);
   }
@@ -232,9 +237,15 @@ ApplyFlow after(AccessApproval given) { approval = given; return this; }
   }
 
   @Override
-  public @Nullable OwnLogin login(LoginNeed need) { return approval == null ? PersonalLogin.find(call, need) : approval.login(); }
+  public @Nullable OwnLogin login(LoginNeed need) {
+    return approval == null ? PersonalLogin.find(call, need) : approval.login();
+  }
 
-@Override public PlanDecision decide(PreparedPlan prepared) { if (approval != null) { return approval.decide(prepared.planned()); }
+  @Override
+  public PlanDecision decide(PreparedPlan prepared) {
+    if (approval != null) {
+      return approval.decide(prepared.planned());
+    }
     check.accept(prepared.planned());
     checkAwaited(prepared);
     PlanningResult planned = prepared.planned();
@@ -509,5 +520,8 @@ ApplyFlow after(AccessApproval given) { approval = given; return this; }
     }
   }
 
-@Override public boolean isLoggedIn() { return approval != null; }
+  @Override
+  public boolean isLoggedIn() {
+    return approval != null;
+  }
 }

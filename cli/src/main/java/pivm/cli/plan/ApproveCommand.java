@@ -1,11 +1,5 @@
 package pivm.cli.plan;
 
-import pivm.engine.manager.GitSource;
-import pivm.cli.terminal.PersonalLogin;
-import pivm.engine.manager.connection.OwnLogin;
-import pivm.engine.manager.ManagerCaller;
-import pivm.engine.workspace.Workspace;
-import pivm.engine.manager.LoginNeed;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -18,12 +12,17 @@ import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.GitSource;
+import pivm.engine.manager.LoginNeed;
+import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.request.Request;
@@ -35,14 +34,17 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
+import pivm.engine.workspace.Workspace;
 
 /** {@code pivm approve ID}: approves a plan that an assistant or a timer will apply. */
 public final class ApproveCommand implements Command {
   private static final int SHORTEST_ID = 6;
 
-private final FollowedCluster followed;
+  private final FollowedCluster followed;
 
-public ApproveCommand(FollowedCluster followed) { this.followed = followed; }
+  public ApproveCommand(FollowedCluster followed) {
+    this.followed = followed;
+  }
 
   @Override
   public void declare(CommandOptions options) {
@@ -108,21 +110,34 @@ public ApproveCommand(FollowedCluster followed) { this.followed = followed; }
         ClusterManager.open(storedPlan.workspace(call.workspace()), call.caller())) {
       PreparedPlan prepared = manager.plan(Objects.requireNonNull(storedPlan.order().request()));
       // Access changes at once, so it must follow the current commit, under the agent's limits.
-Workspace commit = LoginNeed.of(manager, List.of(prepared)).sendsChanges() && isOfCommit(storedPlan, manager) ? followed.applied(call) : null;
-if (commit == null) { return answer(call, manager, storedPlan, prepared); }
-try (ClusterManager current = ClusterManager.open(commit, call.caller())) { return answer(call, current, storedPlan, current.plan(prepared.request())); }
-} }
-
-private static boolean isOfCommit(PlanRecord plan, ClusterManager manager) {
- GitSource source = manager.source();
- return plan.actor() instanceof Actor.Commit || (source != null && source.pauseAt(manager.context().time().now()) == null);
-}
-
-private static ExitCode answer(CommandCall call, ClusterManager manager, PlanRecord storedPlan, PreparedPlan prepared) throws InterruptedException { if (!prepared.planned().plan().id().equals(storedPlan.id())) {
-        call.printProgress(
-            "Plan " + storedPlan.id() + " is out of date. This is the current plan:");
+      Workspace commit =
+          LoginNeed.of(manager, List.of(prepared)).sendsChanges() && isOfCommit(storedPlan, manager)
+              ? followed.applied(call)
+              : null;
+      if (commit == null) {
+        return answer(call, manager, storedPlan, prepared);
       }
-      return call.parsed().text("--decline") == null ? approve(call, manager, withoutDeclined(prepared)) : decline(call, manager, prepared);
+      try (ClusterManager current = ClusterManager.open(commit, call.caller())) {
+        return answer(call, current, storedPlan, current.plan(prepared.request()));
+      }
+    }
+  }
+
+  private static boolean isOfCommit(PlanRecord plan, ClusterManager manager) {
+    GitSource source = manager.source();
+    return plan.actor() instanceof Actor.Commit
+        || (source != null && source.pauseAt(manager.context().time().now()) == null);
+  }
+
+  private static ExitCode answer(
+      CommandCall call, ClusterManager manager, PlanRecord storedPlan, PreparedPlan prepared)
+      throws InterruptedException {
+    if (!prepared.planned().plan().id().equals(storedPlan.id())) {
+      call.printProgress("Plan " + storedPlan.id() + " is out of date. This is the current plan:");
+    }
+    return call.parsed().text("--decline") == null
+        ? approve(call, manager, withoutDeclined(prepared))
+        : decline(call, manager, prepared);
   }
 
   /** A declined change is only asked about again if the plan has no other question. */
@@ -271,7 +286,9 @@ private static ExitCode answer(CommandCall call, ClusterManager manager, PlanRec
     return plan;
   }
 
-  private static ExitCode approve(CommandCall call, ClusterManager manager, PreparedPlan prepared) throws InterruptedException { PlanPrinter.show(call, prepared.planned());
+  private static ExitCode approve(CommandCall call, ClusterManager manager, PreparedPlan prepared)
+      throws InterruptedException {
+    PlanPrinter.show(call, prepared.planned());
     if (prepared.planned().plan().steps().isEmpty()) {
       return ExitCode.DONE;
     }
@@ -283,7 +300,9 @@ private static ExitCode answer(CommandCall call, ClusterManager manager, PlanRec
       permissions.forEach(one ->
           call.output().line("  " + one.subject() + ": " + PrintableText.text(one.question())));
     }
-    LoginNeed need = LoginNeed.of(manager, List.of(prepared)); AssistantApproval.announce(call, need); var prompt = new Prompt(call);
+    LoginNeed need = LoginNeed.of(manager, List.of(prepared));
+    AssistantApproval.announce(call, need);
+    var prompt = new Prompt(call);
     List<Answer> answers = prompt.approve(List.of(prepared.planned()), !permissions.isEmpty());
     if (answers == null) {
       if (prompt.declined()) {
@@ -293,24 +312,43 @@ private static ExitCode answer(CommandCall call, ClusterManager manager, PlanRec
       }
       return ExitCode.UNCONFIRMED;
     }
-    if (!need.exists()) { manager.approvals().approve(prepared, answers); return approvedForLater(call); }
-OwnLogin login = need.checked(PersonalLogin.find(call, need));
-var caller = new ManagerCaller(login.person(), CommandCall.version(), call.caller().confirmation());
-try (ClusterManager own = ClusterManager.open(manager.workspace(), caller)) {
- own.approvals().approve(prepared, answers);
- } return need.sendsChanges() ? applyAccess(call, manager, prepared, login) : approvedForLater(call); }
+    if (!need.exists()) {
+      manager.approvals().approve(prepared, answers);
+      return approvedForLater(call);
+    }
+    OwnLogin login = need.checked(PersonalLogin.find(call, need));
+    var caller =
+        new ManagerCaller(login.person(), CommandCall.version(), call.caller().confirmation());
+    try (ClusterManager own = ClusterManager.open(manager.workspace(), caller)) {
+      own.approvals().approve(prepared, answers);
+    }
+    return need.sendsChanges()
+        ? applyAccess(call, manager, prepared, login)
+        : approvedForLater(call);
+  }
 
-private static ExitCode applyAccess(CommandCall call, ClusterManager manager, PreparedPlan shown, OwnLogin login) throws InterruptedException {
- ApplyFlow flow = new ApplyFlow(call, manager, shown.request()).after(new AccessApproval(shown.planned(), login));
- ExitCode exit = flow.apply();
- if (exit == ExitCode.DONE) {
-  boolean rest = flow.outcome().prepared().planned().plan().steps().size() < shown.planned().plan().steps().size();
-  call.output().line("Approved, and access was changed as " + login.account() + "." + (rest ? " The other changes are approved for the next apply." : ""));
- }
- return exit;
-}
+  private static ExitCode applyAccess(
+      CommandCall call, ClusterManager manager, PreparedPlan shown, OwnLogin login)
+      throws InterruptedException {
+    ApplyFlow flow =
+        new ApplyFlow(call, manager, shown.request())
+            .after(new AccessApproval(shown.planned(), login));
+    ExitCode exit = flow.apply();
+    if (exit == ExitCode.DONE) {
+      boolean rest =
+          flow.outcome().prepared().planned().plan().steps().size()
+              < shown.planned().plan().steps().size();
+      call.output()
+          .line(
+              "Approved, and access was changed as "
+                  + login.account()
+                  + "."
+                  + (rest ? " The other changes are approved for the next apply." : ""));
+    }
+    return exit;
+  }
 
-private static ExitCode approvedForLater(CommandCall call) {
+  private static ExitCode approvedForLater(CommandCall call) {
     call.output()
         .line(
             "Approved for the next apply. The approval is valid for 7 days, as long as the changes and any data loss match what is shown here.");

@@ -1,21 +1,19 @@
 package pivm.cli.plan;
 
-import pivm.engine.manager.assistant.UserRights;
-import pivm.engine.manager.LoginNeed;
-import pivm.engine.run.follow.StopSignal;
-import pivm.cli.terminal.PersonalLogin;
-import pivm.engine.run.progress.RunEvent;
-import pivm.engine.manager.connection.OwnLogin;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import pivm.cli.install.TimerSwitch;
 import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.assistant.UserRights;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.AssistantPlanDecline;
 import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanDraft;
@@ -29,6 +27,8 @@ import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.PrintableText;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.progress.RunEvent;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -102,7 +102,9 @@ final class AssistantApproval {
       }
       List<String> lasting = PlanNotes.permanent(draft);
       lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));
-      LoginNeed need = LoginNeed.of(manager, draft.prepared()); announce(call, need); List<Answer> answers =
+      LoginNeed need = LoginNeed.of(manager, draft.prepared());
+      announce(call, need);
+      List<Answer> answers =
           prompt.approve(
               draft.prepared().stream().map(PreparedPlan::planned).toList(), !lasting.isEmpty());
       if (answers == null) {
@@ -114,14 +116,23 @@ final class AssistantApproval {
             declined ? "Declined; the assistant will be notified." : "Nothing was approved.");
         return ExitCode.UNCONFIRMED;
       }
-      OwnLogin login = need.exists() ? need.checked(PersonalLogin.find(call, need)) : null; if (login != null) { checkRights(login, manager, draft); } if (!draft.approve(storedPlan, login == null ? call.caller().actor() : login.person(), answers)) {
+      OwnLogin login = need.exists() ? need.checked(PersonalLogin.find(call, need)) : null;
+      if (login != null) {
+        checkRights(login, manager, draft);
+      }
+      if (!draft.approve(
+          storedPlan, login == null ? call.caller().actor() : login.person(), answers)) {
         throw new PivmException(
             ExitCode.FAILED,
             "Plan "
                 + storedPlan.id()
                 + " has just been withdrawn, replaced or started. Nothing was approved.");
       }
-      if (login != null && need.sendsChanges()) { PlanRecord after = applyInPerson(call, manager, storedPlan, login); return after.isScheduled() ? schedule(call, prompt, workspace, after) : ExitCode.DONE; } timers =
+      if (login != null && need.sendsChanges()) {
+        PlanRecord after = applyInPerson(call, manager, storedPlan, login);
+        return after.isScheduled() ? schedule(call, prompt, workspace, after) : ExitCode.DONE;
+      }
+      timers =
           draft.orders().size() > 1 ? List.of() : draft.next().schedules().toEnable(draft.next());
     }
     if (storedPlan.orders().getLast().isScheduled()) {
@@ -157,26 +168,43 @@ final class AssistantApproval {
   }
 
   /** Says beforehand if approving changes the cluster. */
-static void announce(CommandCall call, LoginNeed need) { if (need.sendsChanges()) { call.output().line("\n" + PlanNotes.AT_ONCE); } }
+  static void announce(CommandCall call, LoginNeed need) {
+    if (need.sendsChanges()) {
+      call.output().line("\n" + PlanNotes.AT_ONCE);
+    }
+  }
 
-/** An approval in a Proxmox user's name only counts if that user may do all of it. */
-private static void checkRights(OwnLogin login, ClusterManager manager, PlanDraft draft) {
- String against = new UserRights(login.account(), login.rights(manager.connection().proxmox())).against(draft);
- if (!against.isEmpty()) { throw new PivmException(ExitCode.NOT_PERMITTED, against + " Nothing was approved."); }
-}
+  /** An approval in a Proxmox user's name only counts if that user may do all of it. */
+  private static void checkRights(OwnLogin login, ClusterManager manager, PlanDraft draft) {
+    String against =
+        new UserRights(login.account(), login.rights(manager.connection().proxmox()))
+            .against(draft);
+    if (!against.isEmpty()) {
+      throw new PivmException(ExitCode.NOT_PERMITTED, against + " Nothing was approved.");
+    }
+  }
 
-private static PlanRecord applyInPerson(CommandCall call, ClusterManager manager, PlanRecord plan, OwnLogin login) throws InterruptedException {
- var stop = new StopSignal();
- var observer = new RunObserver(stop, event -> { if (event instanceof RunEvent.Waiting wait) { call.printProgress("Waiting " + wait.reason()); } });
- try (var _ = InterruptHandler.asking(stop, () -> {})) {
-  PlanRecord after = new PlanRun(manager, observer).runInPerson(plan, login);
-  after.resultText().lines().forEach(line -> call.output().line(PrintableText.line(line)));
-  call.output().line("Approved, and access was changed as " + login.account() + ".");
-  return after;
- }
-}
+  private static PlanRecord applyInPerson(
+      CommandCall call, ClusterManager manager, PlanRecord plan, OwnLogin login)
+      throws InterruptedException {
+    var stop = new StopSignal();
+    var observer =
+        new RunObserver(
+            stop,
+            event -> {
+              if (event instanceof RunEvent.Waiting wait) {
+                call.printProgress("Waiting " + wait.reason());
+              }
+            });
+    try (var _ = InterruptHandler.asking(stop, () -> {})) {
+      PlanRecord after = new PlanRun(manager, observer).runInPerson(plan, login);
+      after.resultText().lines().forEach(line -> call.output().line(PrintableText.line(line)));
+      call.output().line("Approved, and access was changed as " + login.account() + ".");
+      return after;
+    }
+  }
 
-static ExitCode schedule(
+  static ExitCode schedule(
       CommandCall call, Prompt prompt, Workspace workspace, PlanRecord storedPlan) {
     String timer = ScheduledPlans.timerToEnable(workspace, storedPlan);
     if (timer != null

@@ -1,16 +1,16 @@
 package pivm.cli.plan;
 
-import pivm.engine.manager.LoginNeed;
-import pivm.cli.terminal.PersonalLogin;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.assistant.AssistantGate;
@@ -98,7 +98,11 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
       call.printReason("Nothing was scheduled.");
       return ExitCode.UNCONFIRMED;
     }
-    LoginNeed need = LoginNeed.of(manager, draft.prepared()); Actor approver = need.exists() ? need.checked(PersonalLogin.find(call, need)).person() : plan.actor(); PlanRecord kept = records.keep(plan); if (!draft.approve(kept, approver, answers)) {
+    LoginNeed need = LoginNeed.of(manager, draft.prepared());
+    Actor approver =
+        need.exists() ? need.checked(PersonalLogin.find(call, need)).person() : plan.actor();
+    PlanRecord kept = records.keep(plan);
+    if (!draft.approve(kept, approver, answers)) {
       throw new PivmException(
           ExitCode.FAILED,
           "Plan " + plan.id() + " has just been cancelled or started. Nothing was scheduled.");

@@ -1,9 +1,9 @@
 package pivm.cli.terminal;
 
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +40,8 @@ public final class CommandCall {
   private final CommandEnvironment shell;
   private final ParsedArguments parsed;
   private final Format format;
-  private final Workspace workspace; private @Nullable BufferedReader input;
+  private final Workspace workspace;
+  private @Nullable BufferedReader input;
   private final @Nullable Consumer<TextTable> tables;
 
   public CommandCall(CommandEnvironment shell, ParsedArguments parsed) {
@@ -91,9 +92,14 @@ public final class CommandCall {
   }
 
   /** All prompts share one reader, because it may have read ahead. */
-BufferedReader input() { if (input == null) { input = new BufferedReader(new InputStreamReader(shell.in(), StandardCharsets.UTF_8)); } return input; }
+  BufferedReader input() {
+    if (input == null) {
+      input = new BufferedReader(new InputStreamReader(shell.in(), StandardCharsets.UTF_8));
+    }
+    return input;
+  }
 
-public ParsedArguments parsed() {
+  public ParsedArguments parsed() {
     return parsed;
   }
 

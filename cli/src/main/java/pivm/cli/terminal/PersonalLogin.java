@@ -1,15 +1,15 @@
 package pivm.cli.terminal;
 
-import pivm.engine.manager.connection.OwnLogin;
-import pivm.engine.manager.LoginNeed;
-import pivm.engine.model.settings.Settings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.connection.LoginTicket;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.settings.Settings;
 import pivm.engine.secret.SecretSource;
 import pivm.engine.secret.SecretUnavailable;
 import pivm.proxmox.Proxmox;
@@ -25,26 +25,39 @@ public final class PersonalLogin {
   private final Prompt prompt;
   private final String user;
 
-  public PersonalLogin(CommandCall call, Prompt prompt) { this(call, prompt, call.parsed().text("--login", "root@pam")); }
+  public PersonalLogin(CommandCall call, Prompt prompt) {
+    this(call, prompt, call.parsed().text("--login", "root@pam"));
+  }
 
-private PersonalLogin(CommandCall call, Prompt prompt, String user) {
+  private PersonalLogin(CommandCall call, Prompt prompt, String user) {
     this.call = call;
     this.prompt = prompt;
-    this.user = user; }
+    this.user = user;
+  }
 
-/**
- * Finds the login for changes to access. Asks for one if the connection isn't the person's own, or
- * lacks the privileges.
- *
- * @return null if there is none
- */
-public static @Nullable OwnLogin find(CommandCall call, LoginNeed need) {
- var prompt = new Prompt(call);
- OwnLogin connected = need.connected();
- String against = connected == null ? "This change to access takes your own Proxmox login, not PIVM's token." : need.against(connected);
- String user = against.isEmpty() ? null : prompt.answer("\n" + against + "\nLog in as (USER@REALM), or press Enter to cancel: ");
- return user == null || user.isEmpty() ? connected : new PersonalLogin(call, prompt, user).logIn(need.manager().workspace().settings(), "USER@REALM");
-}
+  /**
+   * Finds the login for changes to access. Asks for one if the connection isn't the person's own,
+   * or lacks the privileges.
+   *
+   * @return null if there is none
+   */
+  public static @Nullable OwnLogin find(CommandCall call, LoginNeed need) {
+    var prompt = new Prompt(call);
+    OwnLogin connected = need.connected();
+    String against =
+        connected == null
+            ? "This change to access takes your own Proxmox login, not PIVM's token."
+            : need.against(connected);
+    String user =
+        against.isEmpty()
+            ? null
+            : prompt.answer(
+                "\n" + against + "\nLog in as (USER@REALM), or press Enter to cancel: ");
+    return user == null || user.isEmpty()
+        ? connected
+        : new PersonalLogin(call, prompt, user)
+            .logIn(need.manager().workspace().settings(), "USER@REALM");
+  }
 
   public static void declare(CommandOptions options) {
     options
@@ -58,10 +71,15 @@ public static @Nullable OwnLogin find(CommandCall call, LoginNeed need) {
   /**
    * @throws PivmException if the login fails
    */
-  public Proxmox connect() { return logIn(call.settings(), "--login USER@REALM").opener().get(); }
+  public Proxmox connect() {
+    return logIn(call.settings(), "--login USER@REALM").opener().get();
+  }
 
-/** @param form how the user is named, for errors */
-private OwnLogin logIn(Settings settings, String form) { List<Endpoint> nodes = ConfiguredEndpoints.named(settings);
+  /**
+   * @param form how the user is named, for errors
+   */
+  private OwnLogin logIn(Settings settings, String form) {
+    List<Endpoint> nodes = ConfiguredEndpoints.named(settings);
     if (nodes.isEmpty()) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -80,7 +98,9 @@ private OwnLogin logIn(Settings settings, String form) { List<Endpoint> nodes = 
           ExitCode.NOT_PERMITTED,
           List.of(
               "Proxmox VE rejected the login of " + user + ".",
-              "Check the user (" + form + "), the password, and the second factor if there is"
+              "Check the user ("
+                  + form
+                  + "), the password, and the second factor if there is"
                   + " one."),
           refused);
     }

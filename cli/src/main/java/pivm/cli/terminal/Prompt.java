@@ -1,10 +1,7 @@
 package pivm.cli.terminal;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +29,7 @@ public final class Prompt {
 
   private final CommandCall call;
   private final boolean present;
-  
+
   private boolean declined;
 
   public Prompt(CommandCall call) {
@@ -254,7 +251,8 @@ public final class Prompt {
   public void printApprovalHint(PlanningResult planned, Actor actor, boolean rest) {
     String begin = rest ? "\n" : "\nNothing was changed: ";
     String id = planned.plan().id();
-    if (actor instanceof Actor.Assistant || (!(actor instanceof Actor.Human) && !planned.reviewed().personal().isEmpty())) {
+    if (actor instanceof Actor.Assistant
+        || (!(actor instanceof Actor.Human) && !planned.reviewed().personal().isEmpty())) {
       call.printReason(begin + "this needs a person's approval: pivm approve " + id);
       return;
     }
@@ -290,7 +288,8 @@ public final class Prompt {
     call.shell().err().print(before + question.substring(last));
     call.shell().err().flush();
     try {
-      return call.input().readLine();} catch (IOException broken) {
+      return call.input().readLine();
+    } catch (IOException broken) {
       throw new UncheckedIOException(broken);
     }
   }

@@ -41,9 +41,11 @@ public record Answer(
      * guest next restarts.
      */
     LATER,
-    /** The answer applies to the current run, which has the approver's login. It can't be stored. */
-IN_PERSON,
-/** The answer applies to the next run that contains the change. */
+    /**
+     * The answer applies to the current run, which has the approver's login. It can't be stored.
+     */
+    IN_PERSON,
+    /** The answer applies to the next run that contains the change. */
     NEXT_RUN,
     /** The answer applies to the next run during a maintenance window. */
     WINDOW,
@@ -163,12 +165,17 @@ IN_PERSON,
 
   /** True if the answer is an advance approval. */
   public boolean isApproval() {
-    return when == When.NEXT_RUN || when == When.WINDOW || isInPerson(); }
+    return when == When.NEXT_RUN || when == When.WINDOW || isInPerson();
+  }
 
-public boolean isInPerson() { return when == When.IN_PERSON; }
+  public boolean isInPerson() {
+    return when == When.IN_PERSON;
+  }
 
-/** Returns a copy of this approval for a run that has the approver's login. */
-public Answer inPerson() { return new Answer(question, When.IN_PERSON, by, at, backup); }
+  /** Returns a copy of this approval for a run that has the approver's login. */
+  public Answer inPerson() {
+    return new Answer(question, When.IN_PERSON, by, at, backup);
+  }
 
   public boolean isStanding() {
     return when == When.STANDING;

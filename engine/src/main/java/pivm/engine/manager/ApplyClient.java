@@ -1,8 +1,8 @@
 package pivm.engine.manager;
 
-import pivm.engine.manager.connection.OwnLogin;
-import org.jspecify.annotations.Nullable;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
@@ -28,14 +28,19 @@ public interface ApplyClient {
   }
 
   /**
- * Returns the login of the person who has just decided on changes to access; null if there is none.
- */
-default @Nullable OwnLogin login(LoginNeed need) { return need.connected(); }
+   * Returns the login of the person who has just decided on changes to access; null if there is
+   * none.
+   */
+  default @Nullable OwnLogin login(LoginNeed need) {
+    return need.connected();
+  }
 
-/** True if the approver has logged in already. That login then sends all changes to access. */
-default boolean isLoggedIn() { return false; }
+  /** True if the approver has logged in already. That login then sends all changes to access. */
+  default boolean isLoggedIn() {
+    return false;
+  }
 
-/** Shows a plan that an assistant may not apply; the reason follows as an error. */
+  /** Shows a plan that an assistant may not apply; the reason follows as an error. */
   default void refused(PreparedPlan prepared) {}
 
   /** Reports that another run has changed the plan since it was decided on. */

@@ -289,7 +289,8 @@ public final class ClusterManager implements AutoCloseable {
         this::plan,
         own,
         gate,
-        this::checkSource, planned -> new LoginNeed(this, List.of(planned)),
+        this::checkSource,
+        planned -> new LoginNeed(this, List.of(planned)),
         caller.hasTurn());
   }
 

@@ -1,19 +1,20 @@
 package pivm.engine.manager;
 
-import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.connection.OwnLogin;
 import java.util.List;
-import pivm.engine.ExitCode;
-import pivm.engine.rails.review.ReviewedPlan;
-import pivm.engine.rails.Actor;
-import pivm.engine.model.plan.Step;
-import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.manager.query.PermissionCheck;
-import pivm.engine.rails.AccessSteps;
-import java.util.stream.Collectors;
-import pivm.engine.PivmException;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.PermissionCheck;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.AccessSteps;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.review.ReviewedPlan;
+
 /**
  * Tells whether approving some plans takes a person's own login, and whether a login will do.
  *
@@ -29,35 +30,62 @@ public record LoginNeed(ClusterManager manager, List<PlanningResult> plans) {
     return sendsChanges() || plans.stream().anyMatch(one -> !one.reviewed().personal().isEmpty());
   }
 
-  /** True if the login has to send changes, so that an approval can't be kept for later. That includes those that narrow access: a later run's token may have fewer privileges than this one. */
+  /**
+   * True if the login has to send changes, so that an approval can't be kept for later. That
+   * includes those that narrow access: a later run's token may have fewer privileges than this one.
+   */
   public boolean sendsChanges() {
     return plans.stream().anyMatch(one -> one.reviewed().writesAccess());
   }
 
   /** Returns the login that the approver has without a password; null if there is none. */
   public @Nullable OwnLogin connected() {
-    return manager.context().actor() instanceof Actor.Human ? OwnLogin.connected(manager.connection(), manager.workspace()) : null;
+    return manager.context().actor() instanceof Actor.Human
+        ? OwnLogin.connected(manager.connection(), manager.workspace())
+        : null;
   }
 
   /** Says why Proxmox wouldn't let a person make the changes to access; empty if it would. */
   public String against(OwnLogin login) {
     AccessRights rights = login.rights(manager.connection().proxmox());
-    return plans.stream().map(one -> PermissionCheck.of(one.request(), rights).against(login.account(), steps(one.reviewed())))
-        .filter(why -> !why.isEmpty()).findFirst().orElse("");
+    return plans.stream()
+        .map(one ->
+            PermissionCheck.of(one.request(), rights)
+                .against(login.account(), steps(one.reviewed())))
+        .filter(why -> !why.isEmpty())
+        .findFirst()
+        .orElse("");
   }
 
   private static Set<String> steps(ReviewedPlan reviewed) {
-    return reviewed.plan().steps().stream().filter(step -> reviewed.personal().includes(step) || (AccessSteps.isWrite(step) && !reviewed.blockedSteps().contains(step.id()))).map(Step::id).collect(Collectors.toSet());
+    return reviewed.plan().steps().stream()
+        .filter(step ->
+            reviewed.personal().includes(step)
+                || (AccessSteps.isWrite(step) && !reviewed.blockedSteps().contains(step.id())))
+        .map(Step::id)
+        .collect(Collectors.toSet());
   }
 
-  /** @throws PivmException if there is no login, or its person may not make the changes */
+  /**
+   * @throws PivmException if there is no login, or its person may not make the changes
+   */
   public OwnLogin checked(@Nullable OwnLogin login) {
     if (login == null) {
-      throw new PivmException(ExitCode.UNCONFIRMED, List.of("Nothing was changed: this change to access takes a person's own login to this cluster, not PIVM's token.", "Run the command in a terminal, where it asks for your login, or set PIVM_TOKEN to a token of your own."), null);
+      throw new PivmException(
+          ExitCode.UNCONFIRMED,
+          List.of(
+              "Nothing was changed: this change to access takes a person's own login to this cluster, not PIVM's token.",
+              "Run the command in a terminal, where it asks for your login, or set PIVM_TOKEN to a token of your own."),
+          null);
     }
     String against = against(login);
     if (!against.isEmpty()) {
-      throw new PivmException(ExitCode.NOT_PERMITTED, List.of("Nothing was changed: " + against, "Ask somebody who has these privileges to approve it."), null);
+      throw new PivmException(
+          ExitCode.NOT_PERMITTED,
+          List.of(
+              "Nothing was changed: " + against,
+              "Ask somebody who has these privileges to approve it."),
+          null);
     }
     return login;
   }

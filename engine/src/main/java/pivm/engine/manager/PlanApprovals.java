@@ -1,6 +1,5 @@
 package pivm.engine.manager;
 
-import pivm.engine.rails.review.PersonalSteps;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,6 +27,7 @@ import pivm.engine.observe.UserPermissions;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
+import pivm.engine.rails.review.PersonalSteps;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
@@ -107,7 +107,13 @@ public final class PlanApprovals {
    * @throws IllegalArgumentException if the actor is not a person, or such an answer is missing
    */
   public void approve(PreparedPlan shown, List<Answer> answers) {
-    PersonalSteps personal = shown.planned().reviewed().personal(); approve(questions(shown.planned()).stream().filter(one -> one.isAboutWholePlan() || !personal.runsAtOnce(one)).toList(), answers, context.time().now());
+    PersonalSteps personal = shown.planned().reviewed().personal();
+    approve(
+        questions(shown.planned()).stream()
+            .filter(one -> one.isAboutWholePlan() || !personal.runsAtOnce(one))
+            .toList(),
+        answers,
+        context.time().now());
     approvePermissions(shown.planned(), context.actor());
   }
 

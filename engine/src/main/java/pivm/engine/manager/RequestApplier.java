@@ -1,14 +1,5 @@
 package pivm.engine.manager;
 
-import pivm.engine.rails.AccessSteps;
-import pivm.engine.rails.review.Rails;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import pivm.engine.rails.review.PersonalSteps;
-import pivm.engine.manager.connection.OwnLogin;
-import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.Answer;
-import java.util.function.Function;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,7 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
@@ -26,6 +20,7 @@ import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.assistant.AssistantEdits;
 import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.edit.ManifestEdits;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
@@ -36,8 +31,13 @@ import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.AccessSteps;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.review.PersonalSteps;
+import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.Run;
@@ -57,7 +57,8 @@ record RequestApplier(
     Planner planning,
     AnswerStore answerStore,
     AssistantGate gate,
-    Consumer<Request> sourceCheck, Function<PlanningResult, LoginNeed> loginNeed,
+    Consumer<Request> sourceCheck,
+    Function<PlanningResult, LoginNeed> loginNeed,
     boolean hasTurn) {
 
   /** A plan that a person has looked at for longer is made again before it runs. */
@@ -92,7 +93,8 @@ record RequestApplier(
     if (!(decided.decision() instanceof PlanDecision.Run decision)) {
       return new ApplyOutcome(prepared, null, null);
     }
-    PreparedPlan approved = signed(answered(prepared, decision, answers), decided.login()); turn.sendAccessWith(decided.login());
+    PreparedPlan approved = signed(answered(prepared, decision, answers), decided.login());
+    turn.sendAccessWith(decided.login());
     if (!approved.planned().plan().steps().isEmpty()) {
       // The cluster may have begun to follow git while this run waited.
       sourceCheck.accept(request);
@@ -196,31 +198,52 @@ record RequestApplier(
 
   private record Decided(PreparedPlan plan, PlanDecision decision, @Nullable OwnLogin login) {}
 
-/**
- * Returns the login for the changes to access that a decision allows; null if they need none.
- *
- * @throws PivmException if they need one that the client doesn't have
- */
-private @Nullable OwnLogin login(PreparedPlan prepared, PlanDecision decision, ApplyClient client) {
- if (!(decision instanceof PlanDecision.Run run) || !loginNeed.apply(prepared.planned()).exists()) { return null; }
- PlanningResult chosen = prepared.planned().without(run.leftOut());
- chosen = run.given().isEmpty() ? chosen : chosen.answering(run.given());
- PersonalSteps personal = chosen.reviewed().personal();
- // The rights of whoever approved a move in advance have been checked already.
- Set<String> answeredNow = chosen.request().given().stream().flatMap(one -> one.question().steps().stream()).collect(Collectors.toSet());
- if (chosen.reviewed().runnable().stream().noneMatch(step -> AccessSteps.isWrite(step) ? personal.includes(step) || client.isLoggedIn() : personal.includes(step) && answeredNow.contains(step.id()))) { return null; }
- LoginNeed need = loginNeed.apply(chosen.without(chosen.reviewed().unconfirmedSteps()));
- return need.checked(client.login(need));
-}
+  /**
+   * Returns the login for the changes to access that a decision allows; null if they need none.
+   *
+   * @throws PivmException if they need one that the client doesn't have
+   */
+  private @Nullable OwnLogin login(
+      PreparedPlan prepared, PlanDecision decision, ApplyClient client) {
+    if (!(decision instanceof PlanDecision.Run run)
+        || !loginNeed.apply(prepared.planned()).exists()) {
+      return null;
+    }
+    PlanningResult chosen = prepared.planned().without(run.leftOut());
+    chosen = run.given().isEmpty() ? chosen : chosen.answering(run.given());
+    PersonalSteps personal = chosen.reviewed().personal();
+    // The rights of whoever approved a move in advance have been checked already.
+    Set<String> answeredNow =
+        chosen.request().given().stream()
+            .flatMap(one -> one.question().steps().stream())
+            .collect(Collectors.toSet());
+    if (chosen.reviewed().runnable().stream()
+        .noneMatch(step ->
+            AccessSteps.isWrite(step)
+                ? personal.includes(step) || client.isLoggedIn()
+                : personal.includes(step) && answeredNow.contains(step.id()))) {
+      return null;
+    }
+    LoginNeed need = loginNeed.apply(chosen.without(chosen.reviewed().unconfirmedSteps()));
+    return need.checked(client.login(need));
+  }
 
-/** Names the login's person as the approver, so that what narrows their access runs last. */
-private static PreparedPlan signed(PreparedPlan approved, @Nullable OwnLogin login) {
- if (login == null) { return approved; }
- PlanningResult planned = approved.planned();
- Stream<Answer> own = planned.reviewed().usedAnswers().stream().filter(planned.reviewed().personal()::runsAtOnce).map(one -> Answer.approval(one, login.person(), planned.request().now()).inPerson());
- ReviewRequest request = planned.request().withApprovals(Stream.concat(own, planned.request().approvals().stream()).toList());
- return approved.with(planned.withReview(request, Rails.review(request)));
-}
+  /** Names the login's person as the approver, so that what narrows their access runs last. */
+  private static PreparedPlan signed(PreparedPlan approved, @Nullable OwnLogin login) {
+    if (login == null) {
+      return approved;
+    }
+    PlanningResult planned = approved.planned();
+    Stream<Answer> own =
+        planned.reviewed().usedAnswers().stream()
+            .filter(planned.reviewed().personal()::runsAtOnce)
+            .map(one -> Answer.approval(one, login.person(), planned.request().now()).inPerson());
+    ReviewRequest request =
+        planned
+            .request()
+            .withApprovals(Stream.concat(own, planned.request().approvals().stream()).toList());
+    return approved.with(planned.withReview(request, Rails.review(request)));
+  }
 
   /**
    * Plans and asks without holding up other runs, then waits for the turn. If another run has come
@@ -244,7 +267,8 @@ private static PreparedPlan signed(PreparedPlan approved, @Nullable OwnLogin log
         turn.close();
       }
       Instant shown = parts.context().time().now();
-      PlanDecision decision = client.decide(prepared); OwnLogin login = login(prepared, decision, client);
+      PlanDecision decision = client.decide(prepared);
+      OwnLogin login = login(prepared, decision, client);
       // A run on another machine leaves no journal here.
       boolean aged = parts.context().time().now().isAfter(shown.plus(FRESH));
       if (!(decision instanceof PlanDecision.Run run)

@@ -1,12 +1,12 @@
 package pivm.engine.manager;
 
-import pivm.engine.manager.connection.OwnLogin;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.request.Request;
@@ -39,7 +39,8 @@ final class Turn implements AutoCloseable {
   private final boolean given;
   private @Nullable PlanApplier applier;
   private volatile boolean started;
-  private @Nullable Runnable last; private @Nullable OwnLogin login;
+  private @Nullable Runnable last;
+  private @Nullable OwnLogin login;
 
   /** The cluster's lock, if it was acquired for a run that hasn't begun yet. */
   private ClusterLock.@Nullable Held ahead;
@@ -202,7 +203,9 @@ final class Turn implements AutoCloseable {
               planned -> {
                 answers.use(planned);
                 return approved.renewal().renew(planned);
-              }, commit, login);
+              },
+              commit,
+              login);
       answers.ended(result);
       approved.renewal().ended(result);
       return result;
@@ -214,9 +217,11 @@ final class Turn implements AutoCloseable {
   }
 
   /** Sets the login that sends the changes to access; null for none. */
-void sendAccessWith(@Nullable OwnLogin person) { login = person; }
+  void sendAccessWith(@Nullable OwnLogin person) {
+    login = person;
+  }
 
-/** Sets what is done just before the next run may begin. */
+  /** Sets what is done just before the next run may begin. */
   void atEnd(Runnable action) {
     last = action;
   }

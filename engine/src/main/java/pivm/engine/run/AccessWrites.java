@@ -1,16 +1,16 @@
 package pivm.engine.run;
 
-import pivm.proxmox.ApiCall;
-import pivm.engine.model.plan.Step;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.ReattachOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.AccessSteps;
+import pivm.engine.run.lock.LockedProxmox;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.FileUpload;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
-import pivm.engine.rails.AccessSteps;
 
-import pivm.engine.run.lock.LockedProxmox;
-import java.util.function.Consumer;
-import pivm.engine.model.operation.ReattachOperation;
-import pivm.proxmox.FileUpload;
 /**
  * A step's connection, which only passes writes below {@code /access} on to the sender that is
  * allowed for that step.
@@ -23,7 +23,9 @@ record AccessWrites(Proxmox proxmox, @Nullable Proxmox sender) implements Proxmo
   static Proxmox of(Step step, RunContext run) {
     Proxmox usual = run.connection().proxmox();
     Proxmox sender = run.guard().accessSender(step);
-    return step.operation() instanceof ReattachOperation ? usual : new AccessWrites(usual, sender == null ? null : LockedProxmox.under(run.lock(), sender));
+    return step.operation() instanceof ReattachOperation
+        ? usual
+        : new AccessWrites(usual, sender == null ? null : LockedProxmox.under(run.lock(), sender));
   }
 
   private Proxmox route(ApiCall call) {
@@ -31,16 +33,29 @@ record AccessWrites(Proxmox proxmox, @Nullable Proxmox sender) implements Proxmo
       return proxmox;
     }
     if (sender == null) {
-      throw new ProxmoxException.Forbidden(call, "only a person's own login may send this change to access", false);
+      throw new ProxmoxException.Forbidden(
+          call, "only a person's own login may send this change to access", false);
     }
     return sender;
   }
 
-  @Override public Response answer(ApiCall call) { return route(call).answer(call); }
+  @Override
+  public Response answer(ApiCall call) {
+    return route(call).answer(call);
+  }
 
-  @Override public Response answer(ApiCall call, Consumer<String> lines) { return route(call).answer(call, lines); }
+  @Override
+  public Response answer(ApiCall call, Consumer<String> lines) {
+    return route(call).answer(call, lines);
+  }
 
-  @Override public Response upload(ApiCall call, FileUpload file) { return route(call).upload(call, file); }
+  @Override
+  public Response upload(ApiCall call, FileUpload file) {
+    return route(call).upload(call, file);
+  }
 
-  @Override public void close() { proxmox.close(); }
+  @Override
+  public void close() {
+    proxmox.close();
+  }
 }

@@ -72,7 +72,8 @@ final class CallRunner {
               .runPart(new StepAttempts(step.on(node), call, options));
         };
     return new WorkContext(
-        step.id(), AccessWrites.of(step, run),
+        step.id(),
+        AccessWrites.of(step, run),
         run.connection().observer(),
         recorder,
         parts.waits(),

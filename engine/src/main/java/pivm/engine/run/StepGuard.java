@@ -1,12 +1,12 @@
 package pivm.engine.run;
 
-import java.util.function.Consumer;
-import pivm.proxmox.Proxmox;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Verdict;
+import pivm.proxmox.Proxmox;
 
 /** Checks a step against the safety rails just before it is sent. Thread-safe. */
 public interface StepGuard {
@@ -22,17 +22,21 @@ public interface StepGuard {
   List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest);
 
   /** Returns the connection for a step's writes below {@code /access}; null if it may send none. */
-default @Nullable Proxmox accessSender(Step step) { return null; }
+  default @Nullable Proxmox accessSender(Step step) {
+    return null;
+  }
 
-/**
- * Compares the result of a successful step with what was predicted for it.
- *
- * @param remarks is told what couldn't be compared
- * @return the difference; null if none was found
- */
-default @Nullable String verify(Step step, Consumer<String> remarks) { return null; }
+  /**
+   * Compares the result of a successful step with what was predicted for it.
+   *
+   * @param remarks is told what couldn't be compared
+   * @return the difference; null if none was found
+   */
+  default @Nullable String verify(Step step, Consumer<String> remarks) {
+    return null;
+  }
 
-/** Releases the resources of an accepted step. */
+  /** Releases the resources of an accepted step. */
   void ended(Step step, boolean done);
 
   /**

@@ -54,7 +54,14 @@ final class StepRunner {
           StepAttempt.unsettled(
               end.message() + "; the container is stopped: pivm resume starts it");
     }
-    String difference = end.status() == StepStatus.DONE ? context.guard().verify(step, remark -> recorder.remark(step.id(), remark)) : null; if (difference != null) { end = StepAttempt.failed(difference, end.log()); } StepResult result =
+    String difference =
+        end.status() == StepStatus.DONE
+            ? context.guard().verify(step, remark -> recorder.remark(step.id(), remark))
+            : null;
+    if (difference != null) {
+      end = StepAttempt.failed(difference, end.log());
+    }
+    StepResult result =
         new StepResult(
             step.id(),
             end.status(),

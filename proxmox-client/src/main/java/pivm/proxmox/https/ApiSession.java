@@ -73,7 +73,8 @@ sealed interface ApiSession {
 
     @Override
     public void sign(HttpRequest request, ApiCall call) {
-      if (PUBLIC_PATHS.contains(call.path()) || (call.isRead() && call.path().equals("/access/domains"))) {
+      if (PUBLIC_PATHS.contains(call.path())
+          || (call.isRead() && call.path().equals("/access/domains"))) {
         return;
       }
       CachedTicket current = current();

@@ -2,24 +2,17 @@ package pivm.server.manager;
 
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.order.MaintenanceSchedule;
 import pivm.engine.manager.order.PlanRecord;
-import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
-import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.report.DateText;
 import pivm.engine.run.follow.StopSignal;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.cache.ClusterCache;
-import pivm.server.manager.plan.NextChanges;
 import pivm.server.manager.run.RunStarter;
-import pivm.server.manager.run.RunTracker;
 import pivm.server.service.ServiceUnavailable;
 
 /** Starts scheduled plans once they are due. */
@@ -32,7 +25,7 @@ final class MaintenanceTimer implements AutoCloseable {
 
   private final ClusterCache cache;
   private final RunStarter starter;
-  
+
   private final TimeSource time;
 
   /** Also reaches a run that is still being planned, which the board can't stop. */
@@ -41,11 +34,11 @@ final class MaintenanceTimer implements AutoCloseable {
   private volatile @Nullable MaintenanceSchedule schedule;
   private volatile @Nullable Thread thread;
 
-  MaintenanceTimer(ClusterCache cache, RunStarter starter,  TimeSource time) {
+  MaintenanceTimer(ClusterCache cache, RunStarter starter, TimeSource time) {
 
     this.cache = cache;
     this.starter = starter;
-    
+
     this.time = time;
   }
 
@@ -103,9 +96,10 @@ final class MaintenanceTimer implements AutoCloseable {
       throws InterruptedException {
     var stop = new StopSignal();
     closing.forwardTo(stop);
-    plans.run(manager, due, starter.observer(stop)); }
+    plans.run(manager, due, starter.observer(stop));
+  }
 
-@Override
+  @Override
   public void close() {
     closing.ask();
     Thread running = thread;

@@ -1,8 +1,5 @@
 package pivm.server.manager;
 
-import pivm.engine.manager.connection.OwnLogin;
-import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,9 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.LoginTicket;
 import pivm.engine.manager.connection.OpenIdLogin;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.observe.Observer;
@@ -153,16 +153,22 @@ public final class UserLookup {
   }
 
   /**
- * Returns the session's login, for changes to access.
- *
- * @throws PivmException if another cluster has issued it
- */
-public OwnLogin ownLogin(LoggedInUser visitor) {
- if (neighbours.isForeign(visitor.home())) { throw new PivmException(ExitCode.NOT_PERMITTED, "Nothing was changed: changes to access take your own login to this cluster, but yours is from " + visitor.home() + ". Log out, and log in to this cluster."); }
- return OwnLogin.ofTicket(nodes, visitor.user(), visitor.ticket());
-}
+   * Returns the session's login, for changes to access.
+   *
+   * @throws PivmException if another cluster has issued it
+   */
+  public OwnLogin ownLogin(LoggedInUser visitor) {
+    if (neighbours.isForeign(visitor.home())) {
+      throw new PivmException(
+          ExitCode.NOT_PERMITTED,
+          "Nothing was changed: changes to access take your own login to this cluster, but yours is from "
+              + visitor.home()
+              + ". Log out, and log in to this cluster.");
+    }
+    return OwnLogin.ofTicket(nodes, visitor.user(), visitor.ticket());
+  }
 
-private HttpsProxmox client(String user, String password) {
+  private HttpsProxmox client(String user, String password) {
     return new HttpsProxmox(HttpsSettings.of(nodes, new Credentials.Login(user, password)));
   }
 

@@ -66,11 +66,15 @@ public record Step(
   }
 
   /** Returns a copy that only runs if the given steps succeed too. */
-public Step requiring(Collection<String> steps) {
- var all = new TreeSet<>(after); all.addAll(steps); var optional = new TreeSet<>(despite); optional.removeAll(steps);
- return new Step(id, all, operation, node, effect, memory, lanes, stage, optional); }
+  public Step requiring(Collection<String> steps) {
+    var all = new TreeSet<>(after);
+    all.addAll(steps);
+    var optional = new TreeSet<>(despite);
+    optional.removeAll(steps);
+    return new Step(id, all, operation, node, effect, memory, lanes, stage, optional);
+  }
 
-/** True if the step's operation is work with the given trait. */
+  /** True if the step's operation is work with the given trait. */
   public boolean has(WorkDescription.Trait trait) {
     return operation instanceof Work work && work.has(trait);
   }

@@ -1,25 +1,26 @@
 package pivm.engine.rails.review;
 
-import pivm.engine.model.access.AccessObjects;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.access.AccessDraft;
 import pivm.engine.model.access.AccessEvaluator;
-import pivm.engine.model.access.Administrators;
-import pivm.engine.rails.AccessSteps;
+import pivm.engine.model.access.AccessObjects;
+import pivm.engine.model.access.AccessPaths;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.access.AccessTransition;
-import java.util.stream.Stream;
-import java.util.Set;
-import java.util.Objects;
-import pivm.engine.rails.prediction.PredictedState;
-import pivm.engine.rails.ReviewRequest;
-import pivm.proxmox.ApiCall;
-import pivm.engine.model.plan.Step;
+import pivm.engine.model.access.Administrators;
 import pivm.engine.model.inventory.Inventory;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.LinkedHashSet;
-import pivm.engine.model.access.AccessDraft;
-import pivm.engine.model.access.AccessPaths;
-import java.time.Instant;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.AccessSteps;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.prediction.PredictedState;
+import pivm.proxmox.ApiCall;
+
 /**
  * What may be true of access during a run: nobody may do what both the old and the new state
  * forbid, and an administrator remains. It judges the order of the steps, and each step again right
@@ -47,13 +48,19 @@ public final class AccessBounds {
     // These steps may run before or after those that create and destroy guests.
     var alone = new AccessDraft(before);
     steps.forEach(step -> AccessSteps.calls(step).forEach(alone::apply));
-    allowed = List.of(old, new AccessEvaluator(alone.state()), new AccessEvaluator(Objects.requireNonNull(inventory.access())));
+    allowed =
+        List.of(
+            old,
+            new AccessEvaluator(alone.state()),
+            new AccessEvaluator(Objects.requireNonNull(inventory.access())));
   }
 
   /** Returns null if the steps don't change access, or if it can't be compared. */
   public static @Nullable AccessBounds of(ReviewRequest request, List<Step> steps) {
     AccessState state = request.inventory().access();
-    return state == null || !state.isComparable() || AccessSteps.changing(steps).isEmpty() ? null : new AccessBounds(request, steps, state);
+    return state == null || !state.isComparable() || AccessSteps.changing(steps).isEmpty()
+        ? null
+        : new AccessBounds(request, steps, state);
   }
 
   /** Returns the steps that change access. */
@@ -73,7 +80,14 @@ public final class AccessBounds {
     for (ApiCall call : AccessSteps.calls(step)) {
       draft.apply(call);
       var after = new AccessEvaluator(draft.state());
-      var change = new AccessTransition(before, after, AccessDraft.holdersOf(call), objects(step, before, after), allowed, now);
+      var change =
+          new AccessTransition(
+              before,
+              after,
+              AccessDraft.holdersOf(call),
+              objects(step, before, after),
+              allowed,
+              now);
       violation = violation == null ? violation(change, before, after) : violation;
       trial = new Trial(after, change, violation);
     }
@@ -85,12 +99,19 @@ public final class AccessBounds {
       return new AccessObjects(List.of(AccessPaths.guest(step.vmid())), inventory);
     }
     Set<String> paths = new LinkedHashSet<>();
-    Stream.of(after, before, allowed.getLast()).forEach(one -> paths.addAll(AccessObjects.everything(inventory, one.state())));
+    Stream.of(after, before, allowed.getLast())
+        .forEach(one -> paths.addAll(AccessObjects.everything(inventory, one.state())));
     return new AccessObjects(paths, inventory);
   }
 
-  private @Nullable String violation(AccessTransition change, AccessEvaluator before, AccessEvaluator after) {
-    boolean demotes = change.shifts().stream().anyMatch(one -> one.before().contains(Administrators.GRANTS));
-    return demotes && new Administrators(after).active(now).isEmpty() && !new Administrators(before).active(now).isEmpty() ? "leave no administrator who can log in" : change.gainBeyond(allowed);
+  private @Nullable String violation(
+      AccessTransition change, AccessEvaluator before, AccessEvaluator after) {
+    boolean demotes =
+        change.shifts().stream().anyMatch(one -> one.before().contains(Administrators.GRANTS));
+    return demotes
+            && new Administrators(after).active(now).isEmpty()
+            && !new Administrators(before).active(now).isEmpty()
+        ? "leave no administrator who can log in"
+        : change.gainBeyond(allowed);
   }
 }

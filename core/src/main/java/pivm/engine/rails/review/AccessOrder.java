@@ -1,30 +1,42 @@
 package pivm.engine.rails.review;
 
-import pivm.engine.rails.ReviewRequest;
-import pivm.engine.model.plan.Step;
-import java.util.LinkedHashMap;
 import java.util.Collections;
-import java.util.List;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import pivm.engine.rails.Answer;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.model.access.AccessEvaluator;
 import pivm.engine.model.access.Administrators;
+import pivm.engine.model.plan.Step;
 import pivm.engine.rails.AccessSteps;
-import java.util.stream.Stream;
-import java.util.TreeSet;
-import java.util.HashSet;
-import java.util.Set;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.ReviewRequest;
+
 /** Finds an order for the changes to access that stays within the {@link AccessBounds}. */
 final class AccessOrder {
   /** The privileges that changes to access need. */
-  private static final Set<String> MANAGING = Set.of(Administrators.GRANTS, "User.Modify", "Group.Allocate", "Realm.Allocate", "Sys.Modify", "Sys.Audit");
+  private static final Set<String> MANAGING =
+      Set.of(
+          Administrators.GRANTS,
+          "User.Modify",
+          "Group.Allocate",
+          "Realm.Allocate",
+          "Sys.Modify",
+          "Sys.Audit");
 
   /** A step is only taken if there is no safe step of an earlier rank. */
-  private enum Rank { USUAL, NARROWS_CALLER, DISABLES_CALLER }
+  private enum Rank {
+    USUAL,
+    NARROWS_CALLER,
+    DISABLES_CALLER
+  }
 
   private final List<Step> all;
   private final Set<String> callers;
@@ -32,13 +44,16 @@ final class AccessOrder {
   private final SequencedMap<String, Step> left = new LinkedHashMap<>();
   private final Set<Step> unsafe = new LinkedHashSet<>();
 
-  /** @param steps each after its dependencies */
+  /**
+   * @param steps each after its dependencies
+   */
   AccessOrder(ReviewRequest request, List<Step> steps) {
     all = steps;
     callers = new HashSet<>(request.actor().people());
     Stream.ofNullable(request.access().identity()).forEach(callers::add);
     request.approvals().stream().filter(Answer::isInPerson).forEach(one -> callers.add(one.by()));
-    AccessBounds bounds = steps.stream().anyMatch(AccessSteps::isWrite) ? AccessBounds.of(request, steps) : null;
+    AccessBounds bounds =
+        steps.stream().anyMatch(AccessSteps::isWrite) ? AccessBounds.of(request, steps) : null;
     if (bounds != null) {
       search(bounds);
     }
@@ -84,7 +99,9 @@ final class AccessOrder {
 
   private Rank rank(AccessBounds.Trial trial) {
     Set<String> lost = trial.change().lostBy(callers);
-    return lost.isEmpty() ? Rank.USUAL : Collections.disjoint(lost, MANAGING) ? Rank.NARROWS_CALLER : Rank.DISABLES_CALLER;
+    return lost.isEmpty()
+        ? Rank.USUAL
+        : Collections.disjoint(lost, MANAGING) ? Rank.NARROWS_CALLER : Rank.DISABLES_CALLER;
   }
 
   boolean isOf(List<Step> steps) {
@@ -97,9 +114,9 @@ final class AccessOrder {
   }
 
   /**
-   * Lets each change wait for the one before it. It is checked again before it is sent, so it needn't
-   * depend on that one's success. What narrows the caller's access waits for all other steps, and
-   * needs them to succeed: afterwards, the caller may be unable to repeat them.
+   * Lets each change wait for the one before it. It is checked again before it is sent, so it
+   * needn't depend on that one's success. What narrows the caller's access waits for all other
+   * steps, and needs them to succeed: afterwards, the caller may be unable to repeat them.
    */
   List<Step> in(List<Step> steps) {
     if (taken.isEmpty() && left.isEmpty()) {
@@ -110,10 +127,16 @@ final class AccessOrder {
     List<String> ids = Stream.concat(taken.keySet().stream(), left.keySet().stream()).toList();
     for (int i = 1; i < ids.size(); i++) {
       String previous = ids.get(i - 1);
-      byId.computeIfPresent(ids.get(i), (_, step) -> step.after().contains(previous) ? step : step.following(List.of(previous)));
+      byId.computeIfPresent(
+          ids.get(i),
+          (_, step) -> step.after().contains(previous) ? step : step.following(List.of(previous)));
     }
-    Set<String> own = ids.stream().filter(id -> taken.getOrDefault(id, Rank.USUAL) != Rank.USUAL).collect(Collectors.toSet());
-    SortedSet<String> others = all.stream().map(Step::id).collect(Collectors.toCollection(TreeSet::new));
+    Set<String> own =
+        ids.stream()
+            .filter(id -> taken.getOrDefault(id, Rank.USUAL) != Rank.USUAL)
+            .collect(Collectors.toSet());
+    SortedSet<String> others =
+        all.stream().map(Step::id).collect(Collectors.toCollection(TreeSet::new));
     others.removeAll(StepOrder.withDependents(StepOrder.sorted(List.copyOf(byId.values())), own));
     own.forEach(id -> byId.computeIfPresent(id, (_, step) -> step.requiring(others)));
     return StepOrder.sorted(List.copyOf(byId.values()));

@@ -1,16 +1,16 @@
 package pivm.engine.rails.review;
 
-import pivm.engine.model.plan.Plan;
-import pivm.engine.rails.Rail;
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.consequence.ClusterConsequences;
@@ -23,7 +23,8 @@ final class ClusterReview {
   /** The consequences that blocked steps would have had. */
   private final List<Consequence> prevented = new ArrayList<>();
 
-  private ClusterConsequences possible; private @Nullable AccessOrder order;
+  private ClusterConsequences possible;
+  private @Nullable AccessOrder order;
 
   ClusterReview(ReviewRequest request) {
     this.request = request;
@@ -50,23 +51,41 @@ final class ClusterReview {
         }
       }
     }
-    return verdicts.isEmpty() ? order(steps).unsafe().stream().map(this::unordered).toList() : List.copyOf(verdicts.values()); }
+    return verdicts.isEmpty()
+        ? order(steps).unsafe().stream().map(this::unordered).toList()
+        : List.copyOf(verdicts.values());
+  }
 
-private Verdict unordered(Step step) {
- return Verdict.blocked(Rail.PLAN, step.id(), subject(step), "has no safe place in the order of the changes: for a moment, somebody could do more than before and after them, or nobody would be administrator").advising("take the old access away in one apply, and grant the new access in the next");
-}
+  private Verdict unordered(Step step) {
+    return Verdict.blocked(
+            Rail.PLAN,
+            step.id(),
+            subject(step),
+            "has no safe place in the order of the changes: for a moment, somebody could do more than before and after them, or nobody would be administrator")
+        .advising("take the old access away in one apply, and grant the new access in the next");
+  }
 
-private String subject(Step step) { return step.operation() instanceof Work work && !step.onGuest() ? work.subject() : request.subject(step.vmid()); }
+  private String subject(Step step) {
+    return step.operation() instanceof Work work && !step.onGuest()
+        ? work.subject()
+        : request.subject(step.vmid());
+  }
 
-private AccessOrder order(List<Step> steps) {
- if (order == null || !order.isOf(steps)) { order = new AccessOrder(request, steps); }
- return order;
-}
+  private AccessOrder order(List<Step> steps) {
+    if (order == null || !order.isOf(steps)) {
+      order = new AccessOrder(request, steps);
+    }
+    return order;
+  }
 
-/** Orders the changes to access among the steps that aren't idle. */
-Plan ordered(Plan plan, Set<String> idle) {
- return request.inventory().access() == null ? plan : plan.withSteps(order(plan.steps().stream().filter(step -> !idle.contains(step.id())).toList()).in(plan.steps()));
-}
+  /** Orders the changes to access among the steps that aren't idle. */
+  Plan ordered(Plan plan, Set<String> idle) {
+    return request.inventory().access() == null
+        ? plan
+        : plan.withSteps(
+            order(plan.steps().stream().filter(step -> !idle.contains(step.id())).toList())
+                .in(plan.steps()));
+  }
 
   /** Returns the consequences of the steps that were last compared. */
   ClusterConsequences possible() {

@@ -1,21 +1,22 @@
 package pivm.engine.rails.review;
 
-import pivm.engine.rails.Question;
-import pivm.engine.rails.consequence.Consequence;
 import java.util.Collections;
 import java.util.List;
-import pivm.engine.model.operation.ObjectOperation;
-import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.Answer;
-import pivm.engine.model.access.AccessDraft;
-import pivm.engine.rails.Actor;
-import pivm.engine.model.plan.Step;
-import pivm.engine.model.inventory.Inventory;
-import pivm.engine.rails.consequence.ClusterConsequences;
-import pivm.engine.rails.AccessSteps;
-import java.util.stream.Collectors;
-import java.util.TreeSet;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import pivm.engine.model.access.AccessDraft;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.AccessSteps;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.Question;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.consequence.ClusterConsequences;
+import pivm.engine.rails.consequence.Consequence;
+
 /**
  * The steps that only a person who is logged in to Proxmox VE can approve.
  *
@@ -28,13 +29,21 @@ public record PersonalSteps(Set<String> writes, Set<String> moves) {
 
   static final String REMARK = "it waits for a person, and is sent with that person's own login";
 
-  static PersonalSteps of(ReviewRequest request, List<Step> steps, ClusterConsequences consequences) {
-    Set<String> widening = consequences.all().stream()
-        .filter(one -> one.topic() == Consequence.Topic.ACCESS && (one.direction() == Consequence.Direction.WIDER || one.direction() == Consequence.Direction.UNKNOWN))
-        .flatMap(one -> consequences.causes(one).stream()).map(Step::id).collect(Collectors.toSet());
+  static PersonalSteps of(
+      ReviewRequest request, List<Step> steps, ClusterConsequences consequences) {
+    Set<String> widening =
+        consequences.all().stream()
+            .filter(one ->
+                one.topic() == Consequence.Topic.ACCESS
+                    && (one.direction() == Consequence.Direction.WIDER
+                        || one.direction() == Consequence.Direction.UNKNOWN))
+            .flatMap(one -> consequences.causes(one).stream())
+            .map(Step::id)
+            .collect(Collectors.toSet());
     var found = new PersonalSteps(new TreeSet<>(), new TreeSet<>());
     for (Step step : AccessSteps.changing(steps)) {
-      if (AccessSteps.isWrite(step) && (widening.contains(step.id()) || isReserved(step, request.inventory()))) {
+      if (AccessSteps.isWrite(step)
+          && (widening.contains(step.id()) || isReserved(step, request.inventory()))) {
         found.writes().add(step.id());
       } else if (widening.contains(step.id())) {
         found.moves().add(step.id());
@@ -45,7 +54,9 @@ public record PersonalSteps(Set<String> writes, Set<String> moves) {
 
   private static boolean isReserved(Step step, Inventory inventory) {
     var write = (ObjectOperation) step.operation();
-    return inventory.access() == null || AccessDraft.realmOf(write.call()) != null || !write.needs().stream().allMatch(one -> one.holds(inventory.rights()));
+    return inventory.access() == null
+        || AccessDraft.realmOf(write.call()) != null
+        || !write.needs().stream().allMatch(one -> one.holds(inventory.rights()));
   }
 
   public boolean isEmpty() {
@@ -69,6 +80,8 @@ public record PersonalSteps(Set<String> writes, Set<String> moves) {
     if (runsAtOnce(asked)) {
       return "an earlier approval doesn't count for a change to access";
     }
-    return Collections.disjoint(moves, asked.steps()) || answer.by().contains("@") ? "" : "this move needs the approval of a Proxmox user who may make it";
+    return Collections.disjoint(moves, asked.steps()) || answer.by().contains("@")
+        ? ""
+        : "this move needs the approval of a Proxmox user who may make it";
   }
 }

@@ -48,7 +48,8 @@ final class PlanQuestions {
    */
   private final List<Verdict> verdicts;
 
-  private final Set<String> inserted; private final PersonalSteps personal;
+  private final Set<String> inserted;
+  private final PersonalSteps personal;
   private final List<Question> open = new ArrayList<>();
   private final List<Question> answered = new ArrayList<>();
 
@@ -67,7 +68,13 @@ final class PlanQuestions {
   /**
    * @param inserted the ids of steps that protect others
    */
-  PlanQuestions(ReviewRequest request, Plan plan, List<Verdict> verdicts, Set<String> inserted, PersonalSteps personal) { this.personal = personal;
+  PlanQuestions(
+      ReviewRequest request,
+      Plan plan,
+      List<Verdict> verdicts,
+      Set<String> inserted,
+      PersonalSteps personal) {
+    this.personal = personal;
     this.request = request;
     this.plan = plan;
     this.verdicts = verdicts;
@@ -334,7 +341,12 @@ final class PlanQuestions {
 
   /** Explains why an answer doesn't count; empty if it does. */
   private String whyInvalid(Answer answer, Question asked) {
-    String impersonal = asked.isAboutWholePlan() ? "" : personal.against(answer, asked, request.actor()); if (!impersonal.isEmpty()) { return impersonal; } String invalid = answer.whyInvalid(asked, request.now());
+    String impersonal =
+        asked.isAboutWholePlan() ? "" : personal.against(answer, asked, request.actor());
+    if (!impersonal.isEmpty()) {
+      return impersonal;
+    }
+    String invalid = answer.whyInvalid(asked, request.now());
     if (answer.isApproval()) {
       return invalid.isEmpty()
           ? ""

@@ -68,7 +68,9 @@ final class PlanReview {
   private SortedMap<Integer, List<PlanQuestions.PendingStep>> asked = new TreeMap<>();
   private SortedMap<String, List<PlanQuestions.PendingStep>> askedOfNodes = new TreeMap<>();
 
-  PlanReview(ReviewRequest request, RightsRail rights) { this.readOnly = rights.isReadOnly(); this.rights = rights;
+  PlanReview(ReviewRequest request, RightsRail rights) {
+    this.readOnly = rights.isReadOnly();
+    this.rights = rights;
     rules = new ArrayList<>(Rails.rules(rights, false));
     workRules = Rails.workRules(rights);
     guarded = ProtectedPlan.of(request);
@@ -94,7 +96,9 @@ final class PlanReview {
               ? List.of(readOnlyVerdict(request.access().identity()))
               : new OtherManagersRail().check(new ProjectedCluster(request)));
     }
-    PersonalSteps personal = askForPerson(); var questions = new PlanQuestions(request, plan, verdicts, guarded.inserted().keySet(), personal);
+    PersonalSteps personal = askForPerson();
+    var questions =
+        new PlanQuestions(request, plan, verdicts, guarded.inserted().keySet(), personal);
     questions.askGuests(asked);
     questions.askNodes(askedOfNodes);
     questions.askAboutBlastRadius();
@@ -109,7 +113,8 @@ final class PlanReview {
     SortedSet<String> unconfirmed = unconfirmed(open);
     var idle = new TreeSet<>(blocked);
     idle.addAll(unconfirmed);
-    Plan ordered = EssentialGuestsLast.of(cluster.ordered(plan, idle), new ProjectedCluster(request), idle);
+    Plan ordered =
+        EssentialGuestsLast.of(cluster.ordered(plan, idle), new ProjectedCluster(request), idle);
     return new ReviewedPlan(
         request,
         ordered,
@@ -121,22 +126,31 @@ final class PlanReview {
         unconfirmed,
         questions.bindings(),
         Stream.concat(cluster.prevented().stream(), consequences.found().stream()).toList(),
-        rights.grant(verdicts, request), personal); }
-
-/** Makes sure that each change which a person has to send has a question. */
-private PersonalSteps askForPerson() {
- if (plan.steps().isEmpty()) { return PersonalSteps.NONE; }
- PersonalSteps personal = PersonalSteps.of(request, possibleSteps(), cluster.possible());
- var start = new ProjectedCluster(request);
- for (Step step : plan.steps()) {
-  if (personal.writes().contains(step.id())) {
-   List<PlanQuestions.PendingStep> pending = pending(step, start);
-   if (pending.stream().noneMatch(one -> one.step().id().equals(step.id()))) { pending.add(new PlanQuestions.PendingStep(step, DestructiveActions.of(step, start))); }
-   verdicts.add(Verdict.confirm(Rail.DESTRUCTIVE, step.id(), start.subject(step) + ": " + PersonalSteps.REMARK).with(new VerdictDetail.Disruption(List.of(PersonalSteps.REMARK), List.of())));
+        rights.grant(verdicts, request),
+        personal);
   }
- }
- return personal;
-}
+
+  /** Makes sure that each change which a person has to send has a question. */
+  private PersonalSteps askForPerson() {
+    if (plan.steps().isEmpty()) {
+      return PersonalSteps.NONE;
+    }
+    PersonalSteps personal = PersonalSteps.of(request, possibleSteps(), cluster.possible());
+    var start = new ProjectedCluster(request);
+    for (Step step : plan.steps()) {
+      if (personal.writes().contains(step.id())) {
+        List<PlanQuestions.PendingStep> pending = pending(step, start);
+        if (pending.stream().noneMatch(one -> one.step().id().equals(step.id()))) {
+          pending.add(new PlanQuestions.PendingStep(step, DestructiveActions.of(step, start)));
+        }
+        verdicts.add(
+            Verdict.confirm(
+                    Rail.DESTRUCTIVE, step.id(), start.subject(step) + ": " + PersonalSteps.REMARK)
+                .with(new VerdictDetail.Disruption(List.of(PersonalSteps.REMARK), List.of())));
+      }
+    }
+    return personal;
+  }
 
   /** Returns the steps that are asked about together with a step. */
   private List<PlanQuestions.PendingStep> pending(Step step, ProjectedCluster situation) {

@@ -52,7 +52,8 @@ public final class Rails {
 
   /** Reviews a plan, and inserts the steps that protect its guests. */
   public static ReviewedPlan review(ReviewRequest request) {
-    return new PlanReview(request, new RightsRail(request.inventory().rights().isReadOnly())).review();
+    return new PlanReview(request, new RightsRail(request.inventory().rights().isReadOnly()))
+        .review();
   }
 
   /**

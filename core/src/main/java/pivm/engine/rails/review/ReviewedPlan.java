@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.AccessSteps;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
@@ -40,7 +41,8 @@ public final class ReviewedPlan {
   private final SortedMap<Integer, QuestionBinding> bindings;
   private final List<Consequence> consequences;
   private final boolean stopped;
-  private final String grant; private final PersonalSteps personal;
+  private final String grant;
+  private final PersonalSteps personal;
 
   ReviewedPlan(
       ReviewRequest request,
@@ -53,7 +55,9 @@ public final class ReviewedPlan {
       Set<String> unconfirmed,
       SortedMap<Integer, QuestionBinding> bindings,
       List<Consequence> consequences,
-      String grant, PersonalSteps personal) { this.personal = personal;
+      String grant,
+      PersonalSteps personal) {
+    this.personal = personal;
     this.consequences = List.copyOf(consequences);
     this.grant = grant;
     this.request = request;
@@ -148,11 +152,16 @@ public final class ReviewedPlan {
   }
 
   /** True if a step that isn't blocked writes below {@code /access}. */
-public boolean writesAccess() { return plan.steps().stream().anyMatch(step -> AccessSteps.isWrite(step) && !blockedSteps.contains(step.id())); }
+  public boolean writesAccess() {
+    return plan.steps().stream()
+        .anyMatch(step -> AccessSteps.isWrite(step) && !blockedSteps.contains(step.id()));
+  }
 
-public PersonalSteps personal() { return personal; }
+  public PersonalSteps personal() {
+    return personal;
+  }
 
-public Actor actor() {
+  public Actor actor() {
     return request.actor();
   }
 

@@ -1,6 +1,5 @@
 package pivm.engine.rails.rule;
 
-import pivm.engine.rails.AccessSteps;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,6 +22,7 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.AccessSteps;
 import pivm.engine.rails.PivmRole;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
@@ -48,7 +48,8 @@ public final class RightsRail implements RailRule {
   /** What to do about work that needs a root shell. */
   public static final String AS_ROOT = "run this as root on a node of the cluster";
 
-  private final boolean readOnly; private final boolean ofPerson;
+  private final boolean readOnly;
+  private final boolean ofPerson;
   private final Map<Verdict, List<RequiredPrivileges>> lacking = new HashMap<>();
 
   /**
@@ -56,14 +57,25 @@ public final class RightsRail implements RailRule {
    *     privileges are not a problem
    */
   public RightsRail(boolean readOnly) {
-    this(readOnly, false); }
+    this(readOnly, false);
+  }
 
-private RightsRail(boolean readOnly, boolean ofPerson) { this.readOnly = readOnly; this.ofPerson = ofPerson; }
+  private RightsRail(boolean readOnly, boolean ofPerson) {
+    this.readOnly = readOnly;
+    this.ofPerson = ofPerson;
+  }
 
-/** Also checks changes to access. The connection needs no privileges for these: a person sends them. */
-public static RightsRail ofPerson() { return new RightsRail(false, true); }
+  /**
+   * Also checks changes to access. The connection needs no privileges for these: a person sends
+   * them.
+   */
+  public static RightsRail ofPerson() {
+    return new RightsRail(false, true);
+  }
 
-public boolean isReadOnly() { return readOnly; }
+  public boolean isReadOnly() {
+    return readOnly;
+  }
 
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {

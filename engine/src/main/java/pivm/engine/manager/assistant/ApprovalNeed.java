@@ -1,7 +1,6 @@
 package pivm.engine.manager.assistant;
 
 import java.time.Duration;
-import pivm.engine.rails.Answer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,6 +34,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.review.ReviewedPlan;
@@ -48,12 +48,13 @@ import pivm.engine.rails.review.ReviewedPlan;
 public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
   private static final String MORE_THAN_APPROVED =
       "The plan would now stop or destroy more than when it was approved.";
-  private static final String WITH_APPROVER = "The person who approved it is applying it, with their own login.";
+  private static final String WITH_APPROVER =
+      "The person who approved it is applying it, with their own login.";
 
-/** How long the run of a person who has approved changes to access may take to begin. */
-private static final Duration HANDOVER = Duration.ofMinutes(1);
+  /** How long the run of a person who has approved changes to access may take to begin. */
+  private static final Duration HANDOVER = Duration.ofMinutes(1);
 
-private static final String FEATURES = "options.features";
+  private static final String FEATURES = "options.features";
 
   /**
    * The fields of a new guest that an assistant may set without approval. The remaining fields
@@ -165,10 +166,21 @@ private static final String FEATURES = "options.features";
       return refused;
     }
     if (prepared != null && reviewed(prepared).writesAccess()) {
- if (order.start() != null) { return new ApprovalNeed(Needs.RETRY, "This change to access can't have a start time: it is sent with the approver's own login, which isn't stored."); }
- if (!plan.approved()) { return new ApprovalNeed(Needs.PERSON, "It changes access, so it is applied as soon as a person approves it, with that person's own login."); }
- if (asks && isBeingHandedOver(prepared, records, now)) { return new ApprovalNeed(Needs.PERSON, WITH_APPROVER); }
-} if (plan.approved()) {
+      if (order.start() != null) {
+        return new ApprovalNeed(
+            Needs.RETRY,
+            "This change to access can't have a start time: it is sent with the approver's own login, which isn't stored.");
+      }
+      if (!plan.approved()) {
+        return new ApprovalNeed(
+            Needs.PERSON,
+            "It changes access, so it is applied as soon as a person approves it, with that person's own login.");
+      }
+      if (asks && isBeingHandedOver(prepared, records, now)) {
+        return new ApprovalNeed(Needs.PERSON, WITH_APPROVER);
+      }
+    }
+    if (plan.approved()) {
       return asks
           ? new ApprovalNeed(Needs.PERSON, MORE_THAN_APPROVED)
           : new ApprovalNeed(Needs.NOTHING, "");
@@ -184,15 +196,20 @@ private static final String FEATURES = "options.features";
         : new ApprovalNeed(Needs.NOTHING, "");
   }
 
-  private static boolean isBeingHandedOver(PreparedPlan prepared, PlanRecords records, Instant now) {
- List<Answer> approvals = prepared.planned().request().approvals();
- return approvals.stream().noneMatch(Answer::isInPerson) && (records.store().holder() != null || approvals.stream().anyMatch(one -> one.at().plus(HANDOVER).isAfter(now)));
-}
+  private static boolean isBeingHandedOver(
+      PreparedPlan prepared, PlanRecords records, Instant now) {
+    List<Answer> approvals = prepared.planned().request().approvals();
+    return approvals.stream().noneMatch(Answer::isInPerson)
+        && (records.store().holder() != null
+            || approvals.stream().anyMatch(one -> one.at().plus(HANDOVER).isAfter(now)));
+  }
 
-/** True if the approver's own run is about to apply the plan. */
-public boolean isWithApprover() { return why.equals(WITH_APPROVER); }
+  /** True if the approver's own run is about to apply the plan. */
+  public boolean isWithApprover() {
+    return why.equals(WITH_APPROVER);
+  }
 
-/** Returns the need of a plan from those of its orders. */
+  /** Returns the need of a plan from those of its orders. */
   public static ApprovalNeed ofAll(List<ApprovalNeed> needs) {
     List<Needs> worstFirst =
         List.of(Needs.RIGHT, Needs.RETRY, Needs.WINDOW, Needs.PERSON, Needs.NOTHING);

@@ -1,28 +1,29 @@
 package pivm.engine.manager.connection;
 
-import pivm.proxmox.https.Endpoint;
-import pivm.engine.observe.UserPermissions;
-import java.util.function.Supplier;
-import pivm.proxmox.https.Credentials;
-import pivm.engine.ExitCode;
-import pivm.proxmox.https.HttpsSettings;
-import pivm.engine.workspace.Workspace;
-import pivm.engine.model.settings.GitKeys;
-import pivm.proxmox.ApiCall;
-import org.jspecify.annotations.Nullable;
-import pivm.proxmox.Proxmox;
 import java.util.List;
-import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.rails.Actor;
-import pivm.proxmox.https.HttpsProxmox;
-import pivm.engine.model.access.AccessHolder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.datacenter.access.AccessNames;
+import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.AccessState;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.UserPermissions;
+import pivm.engine.rails.Actor;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.https.Credentials;
+import pivm.proxmox.https.Endpoint;
+import pivm.proxmox.https.HttpsProxmox;
+import pivm.proxmox.https.HttpsSettings;
+
 /**
- * A person's own login to Proxmox VE, with which Proxmox checks and logs their changes to access. It
- * only exists in memory.
+ * A person's own login to Proxmox VE, with which Proxmox checks and logs their changes to access.
+ * It only exists in memory.
  *
  * @param account {@code USER@REALM}, or the person's own token
  * @param opener opens a new connection, which the caller closes
@@ -30,7 +31,8 @@ import pivm.engine.observe.Observer;
 public record OwnLogin(String account, Supplier<Proxmox> opener) {
 
   public static OwnLogin ofTicket(List<Endpoint> nodes, String user, String ticket) {
-    return new OwnLogin(user, () -> new HttpsProxmox(HttpsSettings.of(nodes, new Credentials.Login(user, ticket))));
+    return new OwnLogin(
+        user, () -> new HttpsProxmox(HttpsSettings.of(nodes, new Credentials.Login(user, ticket))));
   }
 
   /**
@@ -44,13 +46,17 @@ public record OwnLogin(String account, Supplier<Proxmox> opener) {
     if (node != null) {
       return new OwnLogin(AccessState.ROOT, () -> node.connection().proxmox());
     }
-    return account == null || isService(account, connection.proxmox(), workspace) ? null : new OwnLogin(account, () -> ClusterConnection.open(workspace).proxmox());
+    return account == null || isService(account, connection.proxmox(), workspace)
+        ? null
+        : new OwnLogin(account, () -> ClusterConnection.open(workspace).proxmox());
   }
 
   private static boolean isService(String account, Proxmox proxmox, Workspace workspace) {
     String user = AccessHolder.account(account).user();
-    return !account.equals(user) && (workspace.settings().text(GitKeys.URL) != null
-        || proxmox.call(ApiCall.get("/access/users")).objects().stream().noneMatch(one -> user.equals(one.text("userid")) && !AccessNames.isPivms(one)));
+    return !account.equals(user)
+        && (workspace.settings().text(GitKeys.URL) != null
+            || proxmox.call(ApiCall.get("/access/users")).objects().stream()
+                .noneMatch(one -> user.equals(one.text("userid")) && !AccessNames.isPivms(one)));
   }
 
   public Actor.Human person() {
@@ -65,7 +71,9 @@ public record OwnLogin(String account, Supplier<Proxmox> opener) {
     try (Proxmox own = opener.get()) {
       AccessRights rights = Observer.rightsOf(own, account);
       if (rights == null) {
-        throw new PivmException(ExitCode.NOT_PERMITTED, "Nothing was changed: the login of " + account + " is no longer valid. Log in again.");
+        throw new PivmException(
+            ExitCode.NOT_PERMITTED,
+            "Nothing was changed: the login of " + account + " is no longer valid. Log in again.");
       }
       return rights.withExplicitPaths(UserPermissions.paths(pivm));
     }

@@ -1,6 +1,5 @@
 package pivm.engine.manager.order;
 
-import pivm.engine.manager.connection.OwnLogin;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +13,7 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.ApprovalNeed;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.PlanRecord.Grant;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.model.action.Action;
@@ -58,14 +58,25 @@ public final class PlanDraft implements AutoCloseable {
    *
    * @throws PivmException if it can't be declared or planned
    */
-  public static PlanDraft of(ClusterManager manager, PlanRecord plan) throws InterruptedException { return of(manager, plan, null); }
+  public static PlanDraft of(ClusterManager manager, PlanRecord plan) throws InterruptedException {
+    return of(manager, plan, null);
+  }
 
-/** @param login counts if it is the approver's */
-static PlanDraft of(ClusterManager manager, PlanRecord plan, @Nullable OwnLogin login) throws InterruptedException {
-boolean present = login != null && login.person().user().equals(plan.approver());
+  /**
+   * @param login counts if it is the approver's
+   */
+  static PlanDraft of(ClusterManager manager, PlanRecord plan, @Nullable OwnLogin login)
+      throws InterruptedException {
+    boolean present = login != null && login.person().user().equals(plan.approver());
     // The later orders of an approved plan are checked when their turn comes.
     int end = plan.approved() ? plan.progress().done() + 1 : plan.orders().size();
-    return of(manager, plan, end, answers(manager.context().store(), plan).stream().map(one -> present && !one.inWindow() ? one.inPerson() : one).toList());
+    return of(
+        manager,
+        plan,
+        end,
+        answers(manager.context().store(), plan).stream()
+            .map(one -> present && !one.inWindow() ? one.inPerson() : one)
+            .toList());
   }
 
   /** Plans all remaining orders of a stored plan, so that a person can review them. */

@@ -25,8 +25,9 @@ import pivm.engine.workspace.Workspace;
 
 /** Describes consequences of an assistant's plan that aren't apparent from the list of changes. */
 public final class PlanNotes {
-/** What follows an approval of changes that need the approver's login. */
-public static final String AT_ONCE = "Changes to access are applied at once, with your own login.";
+  /** What follows an approval of changes that need the approver's login. */
+  public static final String AT_ONCE =
+      "Changes to access are applied at once, with your own login.";
 
   private static final int MOST_WARNINGS = 10;
 

@@ -1,11 +1,10 @@
 package pivm.engine.manager.order;
 
-import java.util.Objects;
-import pivm.engine.manager.connection.OwnLogin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -21,6 +20,7 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.assistant.UserRights;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.request.Request;
@@ -44,7 +44,8 @@ public final class PlanRun {
   private final PlanRecords records;
   private final RunObserver observer;
   private volatile WatchedRun watched;
-  private volatile @Nullable String failure; private @Nullable OwnLogin login;
+  private volatile @Nullable String failure;
+  private @Nullable OwnLogin login;
 
   /**
    * @param manager only provides the workspace and the store
@@ -97,27 +98,35 @@ public final class PlanRun {
   }
 
   /**
- * Runs a plan that a person has just approved, and sends its changes to access with their login.
- * The approval ends with this run, unless the rest of the plan has a start time.
- *
- * @return the plan afterwards
- * @throws PivmException if the plan wasn't applied in full
- */
-public PlanRecord runInPerson(PlanRecord plan, OwnLogin approver) throws InterruptedException {
- login = approver;
- try { run(plan); } finally {
-  login = null;
-  if (!records.current(plan).isScheduled()) { records.withdrawApproval(plan); }
- }
- PlanRecord after = records.current(plan);
- if (after.state() != State.DONE && !after.isScheduled()) {
-  String why = after.state() == State.OPEN ? "needs a new approval. " + Objects.toString(failure, "") : "was not applied in full. " + after.resultText();
-  throw new PivmException(ExitCode.FAILED, ("Plan " + plan.id() + " " + why).strip().lines().toList(), null);
- }
- return after;
-}
+   * Runs a plan that a person has just approved, and sends its changes to access with their login.
+   * The approval ends with this run, unless the rest of the plan has a start time.
+   *
+   * @return the plan afterwards
+   * @throws PivmException if the plan wasn't applied in full
+   */
+  public PlanRecord runInPerson(PlanRecord plan, OwnLogin approver) throws InterruptedException {
+    login = approver;
+    try {
+      run(plan);
+    } finally {
+      login = null;
+      if (!records.current(plan).isScheduled()) {
+        records.withdrawApproval(plan);
+      }
+    }
+    PlanRecord after = records.current(plan);
+    if (after.state() != State.DONE && !after.isScheduled()) {
+      String why =
+          after.state() == State.OPEN
+              ? "needs a new approval. " + Objects.toString(failure, "")
+              : "was not applied in full. " + after.resultText();
+      throw new PivmException(
+          ExitCode.FAILED, ("Plan " + plan.id() + " " + why).strip().lines().toList(), null);
+    }
+    return after;
+  }
 
-private Instant now() {
+  private Instant now() {
     return manager.context().time().now();
   }
 
@@ -160,7 +169,10 @@ private Instant now() {
             && draft.next().mayClearUp()) {
           return delay(plan, why);
         }
-        if (login != null) { failure = why; } return plan.isScheduled() && records.expire(plan, why);
+        if (login != null) {
+          failure = why;
+        }
+        return plan.isScheduled() && records.expire(plan, why);
       }
       if (!AssistantGate.begin(records, plan, draft.grants(plan), now())) {
         return false;

@@ -1,7 +1,5 @@
 package pivm.engine.manager.order;
 
-import pivm.engine.manager.connection.OwnLogin;
-import pivm.engine.manager.LoginNeed;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -10,8 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyClient;
+import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Verdict;
@@ -26,7 +26,8 @@ import pivm.engine.run.progress.RunEvent;
 final class WatchedRun implements ApplyClient {
 
   private final RunObserver observer;
-  private @Nullable OrderDraft checked; private @Nullable OwnLogin login;
+  private @Nullable OrderDraft checked;
+  private @Nullable OwnLogin login;
   private volatile String waitsFor = "";
   private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
   private volatile String run = "";
@@ -41,10 +42,18 @@ final class WatchedRun implements ApplyClient {
     this.observer = observer;
   }
 
-  /** @param approver null if the approver isn't present */
-void restrictTo(OrderDraft draft, @Nullable OwnLogin approver) { checked = draft; login = approver; }
+  /**
+   * @param approver null if the approver isn't present
+   */
+  void restrictTo(OrderDraft draft, @Nullable OwnLogin approver) {
+    checked = draft;
+    login = approver;
+  }
 
-@Override public @Nullable OwnLogin login(LoginNeed need) { return login; }
+  @Override
+  public @Nullable OwnLogin login(LoginNeed need) {
+    return login;
+  }
 
   PlanRuns.Status status() {
     return new PlanRuns.Status(done.get(), total, waitsFor);
@@ -146,5 +155,8 @@ void restrictTo(OrderDraft draft, @Nullable OwnLogin approver) { checked = draft
     };
   }
 
-@Override public boolean isLoggedIn() { return login != null; }
+  @Override
+  public boolean isLoggedIn() {
+    return login != null;
+  }
 }

@@ -1,37 +1,38 @@
 package pivm.engine.manager.pipeline;
 
 import java.util.List;
-import pivm.engine.rails.Verdict;
-import pivm.proxmox.ProxmoxException;
-import java.util.stream.IntStream;
 import java.util.Map;
-import pivm.engine.rails.AccessSteps;
-import pivm.engine.model.access.AccessTransition;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import pivm.engine.model.access.AccessEvaluator;
-import pivm.engine.rails.review.AccessBounds;
-import java.util.Set;
-import pivm.engine.model.access.AccessState;
-import java.util.function.Consumer;
-import pivm.engine.model.access.AccessGap;
-import pivm.engine.report.NameList;
-import pivm.engine.observe.AccessReader;
-import java.util.stream.Stream;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.rails.review.PersonalSteps;
-import pivm.engine.run.StepGuard;
-import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.rails.Rail;
 import java.util.concurrent.atomic.AtomicInteger;
-import pivm.proxmox.ApiCall;
-import pivm.engine.model.plan.Step;
-import pivm.engine.model.inventory.Inventory;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.access.AccessEvaluator;
+import pivm.engine.model.access.AccessGap;
+import pivm.engine.model.access.AccessState;
+import pivm.engine.model.access.AccessTransition;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.Step;
+import pivm.engine.observe.AccessReader;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.rails.AccessSteps;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.review.AccessBounds;
+import pivm.engine.rails.review.PersonalSteps;
+import pivm.engine.report.NameList;
+import pivm.engine.run.StepGuard;
+import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+
 /**
- * Guards a run's changes to access: picks the login that sends them, checks each against the current
- * permissions, and compares its predicted effect with Proxmox's own answers.
+ * Guards a run's changes to access: picks the login that sends them, checks each against the
+ * current permissions, and compares its predicted effect with Proxmox's own answers.
  */
 final class AccessGuard implements StepGuard {
   private static final int QUESTIONS_A_STEP = 4;
@@ -46,8 +47,11 @@ final class AccessGuard implements StepGuard {
   private final AtomicInteger asked = new AtomicInteger();
   private volatile boolean mispredicted;
 
-  /** @param person the approver's own connection; null if there is none */
-  AccessGuard(PipelineContext context, PlanningResult planned, StepGuard rails, @Nullable Proxmox person) {
+  /**
+   * @param person the approver's own connection; null if there is none
+   */
+  AccessGuard(
+      PipelineContext context, PlanningResult planned, StepGuard rails, @Nullable Proxmox person) {
     this.context = context;
     this.rails = rails;
     this.person = person;
@@ -65,8 +69,13 @@ final class AccessGuard implements StepGuard {
 
   @Override
   public List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest) {
-    String objection = bounds != null && bounds.steps().stream().anyMatch(one -> one.id().equals(step.id())) ? objection(step, bounds) : null;
-    return objection == null ? rails.check(step, node, guest) : List.of(Verdict.blocked(Rail.DESTRUCTIVE, step.id(), objection + "; plan again"));
+    String objection =
+        bounds != null && bounds.steps().stream().anyMatch(one -> one.id().equals(step.id()))
+            ? objection(step, bounds)
+            : null;
+    return objection == null
+        ? rails.check(step, node, guest)
+        : List.of(Verdict.blocked(Rail.DESTRUCTIVE, step.id(), objection + "; plan again"));
   }
 
   private @Nullable String objection(Step step, AccessBounds bounds) {
@@ -80,8 +89,13 @@ final class AccessGuard implements StepGuard {
     }
     AccessBounds.Trial trial = bounds.attempt(step, new AccessEvaluator(state));
     predicted.put(step.id(), trial);
-    String violation = trial.violation() == null && person == null && AccessSteps.isWrite(step) ? trial.change().gainBeyond(List.of(bounds.old())) : trial.violation();
-    return violation == null ? null : "the change would now " + violation + ", which nobody has approved";
+    String violation =
+        trial.violation() == null && person == null && AccessSteps.isWrite(step)
+            ? trial.change().gainBeyond(List.of(bounds.old()))
+            : trial.violation();
+    return violation == null
+        ? null
+        : "the change would now " + violation + ", which nobody has approved";
   }
 
   @Override
@@ -94,7 +108,10 @@ final class AccessGuard implements StepGuard {
       for (AccessTransition.Shift shift : sample(trial)) {
         int number = asked.incrementAndGet();
         if (number == QUESTIONS_A_RUN + 1) {
-          remarks.accept("further permissions are not compared with the prediction: the limit is " + QUESTIONS_A_RUN + " in a run");
+          remarks.accept(
+              "further permissions are not compared with the prediction: the limit is "
+                  + QUESTIONS_A_RUN
+                  + " in a run");
         }
         String difference = number > QUESTIONS_A_RUN ? null : difference(shift, trial.after());
         if (difference != null) {
@@ -103,17 +120,23 @@ final class AccessGuard implements StepGuard {
         }
       }
     } catch (ProxmoxException unread) {
-      remarks.accept("the new permissions were not compared with the prediction: " + unread.getMessage());
+      remarks.accept(
+          "the new permissions were not compared with the prediction: " + unread.getMessage());
     }
     return null;
   }
 
-  /** Spreads the questions over the changed accounts and paths. A hidden pool may add to any answer. */
+  /**
+   * Spreads the questions over the changed accounts and paths. A hidden pool may add to any answer.
+   */
   private static List<AccessTransition.Shift> sample(AccessBounds.Trial trial) {
     AccessState state = trial.after().state();
-    List<AccessTransition.Shift> all = trial.change().shifts().stream()
-        .filter(one -> !one.holder().isGroup() && state.exists(one.holder()) && !one.path().endsWith("*"))
-        .filter(one -> state.gaps().isEmpty() || !one.path().matches("/(vms|storage)/.*")).toList();
+    List<AccessTransition.Shift> all =
+        trial.change().shifts().stream()
+            .filter(one ->
+                !one.holder().isGroup() && state.exists(one.holder()) && !one.path().endsWith("*"))
+            .filter(one -> state.gaps().isEmpty() || !one.path().matches("/(vms|storage)/.*"))
+            .toList();
     int count = Math.min(all.size(), QUESTIONS_A_STEP);
     return IntStream.range(0, count).mapToObj(i -> all.get(i * all.size() / count)).toList();
   }
@@ -121,11 +144,33 @@ final class AccessGuard implements StepGuard {
   private @Nullable String difference(AccessTransition.Shift shift, AccessEvaluator after) {
     String path = shift.path();
     Set<String> expected = after.on(shift.holder(), path).privileges();
-    Set<String> found = context.proxmox().call(ApiCall.get("/access/permissions").with("userid", shift.holder().id()).with("path", path)).asObject().get(path).asObject().members().keySet();
-    List<String> differing = Stream.concat(
-        found.stream().filter(one -> !expected.contains(one)).map(one -> "has " + one),
-        expected.stream().filter(one -> !found.contains(one)).map(one -> "lacks " + one)).sorted().toList();
-    return differing.isEmpty() ? null : "the change was made, but contrary to the plan, Proxmox says that on " + path + ", " + shift.holder().id() + " " + NameList.some(differing, 4) + "; check the account in Proxmox, under Permissions";
+    Set<String> found =
+        context
+            .proxmox()
+            .call(
+                ApiCall.get("/access/permissions")
+                    .with("userid", shift.holder().id())
+                    .with("path", path))
+            .asObject()
+            .get(path)
+            .asObject()
+            .members()
+            .keySet();
+    List<String> differing =
+        Stream.concat(
+                found.stream().filter(one -> !expected.contains(one)).map(one -> "has " + one),
+                expected.stream().filter(one -> !found.contains(one)).map(one -> "lacks " + one))
+            .sorted()
+            .toList();
+    return differing.isEmpty()
+        ? null
+        : "the change was made, but contrary to the plan, Proxmox says that on "
+            + path
+            + ", "
+            + shift.holder().id()
+            + " "
+            + NameList.some(differing, 4)
+            + "; check the account in Proxmox, under Permissions";
   }
 
   @Override

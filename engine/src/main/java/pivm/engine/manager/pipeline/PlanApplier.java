@@ -1,7 +1,5 @@
 package pivm.engine.manager.pipeline;
 
-import pivm.proxmox.Proxmox;
-import pivm.engine.manager.connection.OwnLogin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -10,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.adopt.AppliedEntries;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.DeclaredStore;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.run.Executor;
@@ -26,6 +25,7 @@ import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
 import pivm.engine.workers.firstboot.DueSetups;
+import pivm.proxmox.Proxmox;
 
 /**
  * Applies reviewed plans. Until it is closed, the applier keeps the cluster's state folder locked,
@@ -112,15 +112,19 @@ public final class PlanApplier implements AutoCloseable {
    *
    * @param renewal updates the plan once the cluster's lock is held
    * @param commit the commit whose manifests the plan applies; null if there is none
- * @param login sends the changes to access; null if no person is logged in
+   * @param login sends the changes to access; null if no person is logged in
    */
   public RunResult run(
       PlanningResult planned,
       StopSignal stop,
       RunEventListener listener,
       PlanRenewal renewal,
-      @Nullable String commit, @Nullable OwnLogin login) throws InterruptedException { try (Proxmox person = login == null ? null : login.opener().get();ClusterLock.Held held =
-        pipelineContext.clusterLock().takeToChange(waiting(stop, listener))) {
+      @Nullable String commit,
+      @Nullable OwnLogin login)
+      throws InterruptedException {
+    try (Proxmox person = login == null ? null : login.opener().get();
+        ClusterLock.Held held =
+            pipelineContext.clusterLock().takeToChange(waiting(stop, listener))) {
       PlanningResult now = renewal.renew(planned);
       return run(now, stop, listener, held, commit, person);
     }
@@ -145,7 +149,8 @@ public final class PlanApplier implements AutoCloseable {
       StopSignal stop,
       RunEventListener listener,
       ClusterLock.Held held,
-      @Nullable String commit, @Nullable Proxmox person) {
+      @Nullable String commit,
+      @Nullable Proxmox person) {
     var guard =
         new RailGuard(
             pipelineContext, planned.reviewed(), planned.request().holds(), new MemoryLedger());
@@ -160,7 +165,8 @@ public final class PlanApplier implements AutoCloseable {
               pipelineContext.settings(),
               pipelineContext.services(),
               pipelineContext.time(),
-              journal, new AccessGuard(pipelineContext, planned, guard, person),
+              journal,
+              new AccessGuard(pipelineContext, planned, guard, person),
               stop,
               held);
       new DueSetups(pipelineContext.store()).expect(planned.reviewed().runnable());

@@ -1,9 +1,5 @@
 package pivm.server.manager.assistant;
 
-import pivm.engine.manager.LoginNeed;
-import pivm.server.manager.UserLookup;
-import pivm.engine.manager.connection.OwnLogin;
-import pivm.server.manager.run.RunStarter;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,9 +12,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.UserRights;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.AssistantPlanDecline;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.OrderDraft;
@@ -44,7 +42,9 @@ import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.ManagerFactory;
+import pivm.server.manager.UserLookup;
 import pivm.server.manager.plan.PlanFilter;
+import pivm.server.manager.run.RunStarter;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.AssistantPlan;
 import pivm.server.service.AssistantPlan.Effect;
@@ -132,7 +132,10 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
         (manager, records, stored) -> {
           if (stored.state() != State.OPEN || stored.approved()) {
             boolean ended = stored.state() == State.RUNNING && manager.changing() == null;
-            if (starter.isQueued(stored.id()) && stored.state() == State.OPEN) { return view(stored, "It is being applied.", null); } return view(stored, ended ? CUT_OFF : state(stored), null);
+            if (starter.isQueued(stored.id()) && stored.state() == State.OPEN) {
+              return view(stored, "It is being applied.", null);
+            }
+            return view(stored, ended ? CUT_OFF : state(stored), null);
           }
           try (PlanDraft draft = PlanDraft.toApprove(manager, stored)) {
             String why = draft.whyChanged(stored);
@@ -220,7 +223,10 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
         consequences,
         lines,
         PlanNotes.permanent(draft),
-        notes, LoginNeed.of(manager, prepared).sendsChanges() ? PlanNotes.AT_ONCE : PlanNotes.onceApproved(stored.workspace(manager.workspace()), stored),
+        notes,
+        LoginNeed.of(manager, prepared).sendsChanges()
+            ? PlanNotes.AT_ONCE
+            : PlanNotes.onceApproved(stored.workspace(manager.workspace()), stored),
         questions,
         lost(prepared),
         backup(prepared),
@@ -351,17 +357,34 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
                       + missing.name()
                       + " to approve the loss of its data. Nothing was approved.");
             }
-            return approve(manager, draft, stored, person, answers); } }); }
+            return approve(manager, draft, stored, person, answers);
+          }
+        });
+  }
 
-private RequestResult approve(ClusterManager manager, PlanDraft draft, PlanRecord stored, Person person, List<Answer> answers) {
- OwnLogin login = LoginNeed.of(manager, draft.prepared()).sendsChanges() ? visitors.ownLogin(person.visitor()) : null;
- if (!draft.approve(stored, person.actor(), answers)) { return new RequestResult(false, "The plan has just been withdrawn, replaced or started. Nothing was approved."); }
- if (login == null) { return new RequestResult(true, PlanNotes.onceApproved(stored.workspace(manager.workspace()), stored)); }
- starter.startInPerson(stored, login);
- return new RequestResult(true, PlanNotes.AT_ONCE);
-}
+  private RequestResult approve(
+      ClusterManager manager,
+      PlanDraft draft,
+      PlanRecord stored,
+      Person person,
+      List<Answer> answers) {
+    OwnLogin login =
+        LoginNeed.of(manager, draft.prepared()).sendsChanges()
+            ? visitors.ownLogin(person.visitor())
+            : null;
+    if (!draft.approve(stored, person.actor(), answers)) {
+      return new RequestResult(
+          false, "The plan has just been withdrawn, replaced or started. Nothing was approved.");
+    }
+    if (login == null) {
+      return new RequestResult(
+          true, PlanNotes.onceApproved(stored.workspace(manager.workspace()), stored));
+    }
+    starter.startInPerson(stored, login);
+    return new RequestResult(true, PlanNotes.AT_ONCE);
+  }
 
-/**
+  /**
    * Declines a plan, or cancels it if it is scheduled. Declining an unanswered plan is harmless, so
    * everyone who can see it may do so. Cancelling overrules an approval, so it requires the same
    * permissions as approving.

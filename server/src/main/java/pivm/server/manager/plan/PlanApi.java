@@ -102,7 +102,7 @@ public final class PlanApi implements PlanService {
     if (!PageRequests.against(request, view.planned().desired()).isEmpty()) {
       PageRequests.until(request.detail(), time.now());
     }
-    return new PlanViews(request, view, new UserPlan(request, view, rights), rights)
+    return new PlanViews(request, view, new UserPlan(visitor, request, view, rights), rights)
         .view(commits, cache);
   }
 
@@ -116,7 +116,7 @@ public final class PlanApi implements PlanService {
     AccessRights rights = visitors.rightsNow(visitor);
     check(request, rights);
     ClusterCache.View view = cache.planToAnswer(PageRequests.request(request));
-    var userPlan = new UserPlan(request, view, rights);
+    var userPlan = new UserPlan(visitor, request, view, rights);
     // If the request is about a single object, the user only selects questions; all other changes
     // are always included.
     boolean all = rest || !request.isAll();
@@ -171,14 +171,18 @@ public final class PlanApi implements PlanService {
         given.stream()
             .map(one -> new Submission(one.question(), Answer.When.NOW, one.typed(), one.backup()))
             .toList();
-    var userPlan = new UserPlan(request, cache.planToAnswer(PageRequests.request(request)), rights);
+    var userPlan =
+        new UserPlan(visitor, request, cache.planToAnswer(PageRequests.request(request)), rights);
     PlanSelection choice = userPlan.choice(answers, false).orElse(null);
     String wrong = wrong(userPlan, choice, plan, answers, false);
     if (choice != null && wrong.isEmpty()) {
       // While the maintenance window is closed, no step counts as runnable, so the permissions are
       // checked for all steps instead.
       PlanningResult chosen = answered(userPlan, choice);
-      wrong = chosen.reviewed().personal().writes().isEmpty() ? against(userPlan.permissionCheck(chosen), chosen.plan().steps()) : "Changes to access can't be approved for later, because your login isn't stored. Apply them now, or leave them out. Nothing was approved.";
+      wrong =
+          chosen.reviewed().personal().writes().isEmpty()
+              ? against(userPlan.permissionCheck(chosen), chosen.plan().steps())
+              : "Changes to access can't be approved for later, because your login isn't stored. Apply them now, or leave them out. Nothing was approved.";
       wrong = wrong.isEmpty() ? lockOut(visitor, userPlan, choice) : wrong;
     }
     if (!wrong.isEmpty()) {
@@ -201,7 +205,7 @@ public final class PlanApi implements PlanService {
   @Override
   public RequestResult decline(LoggedInUser visitor, List<String> questions) {
     AccessRights rights = visitors.rightsNow(visitor);
-    var userPlan = new UserPlan(PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
+    var userPlan = new UserPlan(visitor, PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
     var person = new Actor.Human(visitor.user());
     List<Question> declined = new ArrayList<>();
     for (Part part : userPlan.parts()) {
@@ -225,7 +229,7 @@ public final class PlanApi implements PlanService {
   @Override
   public RequestResult withdraw(LoggedInUser visitor, String question) {
     AccessRights rights = visitors.rightsNow(visitor);
-    var userPlan = new UserPlan(PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
+    var userPlan = new UserPlan(visitor, PageRequest.ALL, cache.plan(ClusterCache.ALL), rights);
     var person = new Actor.Human(visitor.user());
     List<Question> answered = new ArrayList<>();
     userPlan.planned().request().approvals().stream()

@@ -20,17 +20,21 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.Question;
+import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.backup.BackupFirst;
+import pivm.engine.rails.review.Rails;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanSign;
 import pivm.server.manager.cache.ClusterCache;
+import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PlanService.Submission;
 import pivm.server.service.PlanView;
@@ -60,21 +64,30 @@ public final class UserPlan {
 
   private final List<Part> parts = new ArrayList<>();
 
-  UserPlan(PageRequest request, ClusterCache.View view, AccessRights rights) {
+  UserPlan(LoggedInUser visitor, PageRequest request, ClusterCache.View view, AccessRights rights) {
     this.view = view;
     this.rights = rights;
     this.next = request.isAll() ? ScheduledChanges.of(view) : ScheduledChanges.NOTHING;
     this.filter = new PlanFilter(view.planned(), rights);
-    this.planned = filter.of(view.next().planned());
+    this.planned = reviewedFor(visitor, filter.of(view.next().planned()));
     if (!request.isAll()) {
       filter.checkBackups(planned.plan(), PageRequests.vmid(request));
     }
     this.report =
-        planned.plan().equals(view.next().planned().plan())
+        planned.plan().equals(view.next().planned().plan()) && planned.inventory().access() == null
             ? view.next().report()
             : NextChanges.report(planned);
     this.permissionCheck = PermissionCheck.of(planned.request(), rights);
     build();
+  }
+
+  /** The shared plan doesn't ask about the access that this user would lose, but their run does. */
+  private static PlanningResult reviewedFor(LoggedInUser visitor, PlanningResult shared) {
+    if (shared.inventory().access() == null) {
+      return shared;
+    }
+    ReviewRequest own = shared.request().withActor(new Actor.Human(visitor.user()));
+    return shared.withReview(own, Rails.review(own));
   }
 
   /** Returns the open questions that were not declined. */

@@ -1,18 +1,18 @@
 package pivm.server.manager.run;
 
-import pivm.engine.manager.connection.OwnLogin;
-import pivm.engine.manager.LoginNeed;
-import java.util.function.Supplier;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyClient;
+import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.DateText;
@@ -34,10 +34,14 @@ record PageApplyClient(
     PlanSelection choice,
     RunTracker tracker,
     Function<PlanningResult, String> against,
-    Consumer<RunResult> afterwards, Supplier<OwnLogin> session) implements ApplyClient {
+    Consumer<RunResult> afterwards,
+    Supplier<OwnLogin> session)
+    implements ApplyClient {
 
-@Override public OwnLogin login(LoginNeed need) { return session.get(); }
-
+  @Override
+  public OwnLogin login(LoginNeed need) {
+    return session.get();
+  }
 
   @Override
   public void settled(List<RunResumer.Report> reports) {

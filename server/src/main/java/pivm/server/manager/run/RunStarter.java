@@ -1,15 +1,8 @@
 package pivm.server.manager.run;
 
-import pivm.engine.run.follow.StopSignal;
-import pivm.server.manager.plan.NextChanges;
-import pivm.engine.manager.order.RunObserver;
-import java.time.ZoneId;
-import pivm.server.manager.UserLookup;
-import pivm.engine.manager.order.PlanRun;
-import pivm.engine.manager.connection.OwnLogin;
-import pivm.engine.manager.order.PlanRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +19,10 @@ import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.HeldUntilMerged;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRun;
+import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.edit.EntryEdit;
@@ -34,11 +31,14 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanReport;
+import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.ManagerFactory;
 import pivm.server.manager.ProposalApi;
+import pivm.server.manager.UserLookup;
 import pivm.server.manager.cache.ClusterCache;
+import pivm.server.manager.plan.NextChanges;
 import pivm.server.manager.plan.PlanSelection;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.RequestResult;
@@ -48,7 +48,8 @@ public final class RunStarter {
   private final ManagerFactory managers;
   private final ClusterCache cache;
   private final RunTracker tracker;
-  private final ProposalApi proposals; private final UserLookup visitors;
+  private final ProposalApi proposals;
+  private final UserLookup visitors;
   private final ExecutorService runs =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("run").factory());
 
@@ -76,7 +77,12 @@ public final class RunStarter {
       Function<PlanningResult, String> against) {}
 
   public RunStarter(
-      ManagerFactory managers, ClusterCache cache, RunTracker tracker, ProposalApi proposals, UserLookup visitors) { this.visitors = visitors;
+      ManagerFactory managers,
+      ClusterCache cache,
+      RunTracker tracker,
+      ProposalApi proposals,
+      UserLookup visitors) {
+    this.visitors = visitors;
     this.managers = managers;
     this.cache = cache;
     this.tracker = tracker;
@@ -104,18 +110,30 @@ public final class RunStarter {
         true, waits ? "It starts when the run in progress has finished." : "The run has started.");
   }
 
-  /** Queues a stored plan that a user has just approved, and whose changes to access their login sends. */
-public void startInPerson(PlanRecord plan, OwnLogin login) {
- start(plan.id(), login.person().user(), manager -> new PlanRun(manager, observer(new StopSignal())).runInPerson(plan, login));
-}
+  /**
+   * Queues a stored plan that a user has just approved, and whose changes to access their login
+   * sends.
+   */
+  public void startInPerson(PlanRecord plan, OwnLogin login) {
+    start(
+        plan.id(),
+        login.person().user(),
+        manager -> new PlanRun(manager, observer(new StopSignal())).runInPerson(plan, login));
+  }
 
-/** Shows a stored plan's run on the page. */
-public RunObserver observer(StopSignal stop) {
- tracker.begin(stop);
- return new RunObserver(stop, tracker::on, prepared -> tracker.announce(NextChanges.report(prepared.planned()), new DateText(ZoneId.systemDefault(), prepared.planned().request().now(), false)));
-}
+  /** Shows a stored plan's run on the page. */
+  public RunObserver observer(StopSignal stop) {
+    tracker.begin(stop);
+    return new RunObserver(
+        stop,
+        tracker::on,
+        prepared ->
+            tracker.announce(
+                NextChanges.report(prepared.planned()),
+                new DateText(ZoneId.systemDefault(), prepared.planned().request().now(), false)));
+  }
 
-/** The work of a run. */
+  /** The work of a run. */
   public interface Job {
     void run(ClusterManager manager) throws InterruptedException;
   }
@@ -140,9 +158,11 @@ public RunObserver observer(StopSignal stop) {
   }
 
   /** True if the job with this key is waiting or running. */
-public boolean isQueued(Object key) { return accepted.contains(key); }
+  public boolean isQueued(Object key) {
+    return accepted.contains(key);
+  }
 
-public boolean isBusy() {
+  public boolean isBusy() {
     return !accepted.isEmpty();
   }
 
@@ -157,7 +177,13 @@ public boolean isBusy() {
             runOrder.holds().stream()
                 .filter(one -> one.isDue(run))
                 .forEach(one -> manager.answers().hold(one.hold()));
-    var client = new PageApplyClient(runOrder.choice(), tracker, runOrder.against(), afterwards, () -> visitors.ownLogin(runOrder.visitor()));
+    var client =
+        new PageApplyClient(
+            runOrder.choice(),
+            tracker,
+            runOrder.against(),
+            afterwards,
+            () -> visitors.ownLogin(runOrder.visitor()));
     ApplyOutcome outcome = manager.apply(runOrder.request(), List.of(), client);
     if (runOrder.request() instanceof Request.Undo && proposals.followed()) {
       proposeUndone(manager, person, outcome);

@@ -1,8 +1,8 @@
 package pivm.engine.kinds.datacenter.access;
 
-import pivm.proxmox.json.Json;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.model.access.AccessHolder;
+import pivm.proxmox.json.Json;
 
 /**
  * The names of users, tokens, groups and realms (pve-access-control, {@code PVE/Auth/Plugin.pm}).
@@ -49,6 +49,9 @@ public final class AccessNames {
     return id.equals(reader.identity()) || id.equals(user(reader.identity()));
   }
 
-/** True for a listed user whose tokens PIVM itself works with. */
-public static boolean isPivms(Json.Obj user) { return user.text("userid", "").equals("pivm@pve") || user.text("comment", "").startsWith(SETUP_COMMENT); }
+  /** True for a listed user whose tokens PIVM itself works with. */
+  public static boolean isPivms(Json.Obj user) {
+    return user.text("userid", "").equals("pivm@pve")
+        || user.text("comment", "").startsWith(SETUP_COMMENT);
+  }
 }

@@ -21,8 +21,7 @@ final class UserShape extends KeyedShape {
     var users = new TreeMap<String, Json.Obj>();
     for (Json.Obj user : reader.call(ApiCall.get("/access/users").with("full", true)).objects()) {
       String id = user.text("userid", "");
-      boolean own =
-          AccessNames.isPivms(user);
+      boolean own = AccessNames.isPivms(user);
       users.put(id, Expiry.read(user).without("userid").with(AccessNames.PROVIDED, Json.of(own)));
     }
     return users;
