@@ -137,8 +137,7 @@ class AccessOrderTest extends GrantingFixture {
     declare("permissions", entry("ops", "/vms/102", "PVEVMAdmin"));
     afterWrite =
         (_, proxmox) ->
-            proxmox.apply(
-                SimRequest.of("PUT", "/access/users/maria@pve").with("groups", "ops").root());
+            byRoot(proxmox, SimRequest.of("PUT", "/access/users/maria@pve").with("groups", "ops"));
     assertThat(text(typing(here(), "yes\n", "apply")))
         .contains("give maria@pve VM.Allocate on /vms/102, which nobody has approved");
     assertThat(writes).isEmpty();
@@ -150,12 +149,12 @@ class AccessOrderTest extends GrantingFixture {
     afterWrite =
         (_, proxmox) -> {
           if (!writes.isEmpty()) {
-            proxmox.apply(
+            byRoot(
+                proxmox,
                 SimRequest.of("PUT", "/access/acl")
                     .with("path", "/vms")
                     .with("users", "maria@pve")
-                    .with("roles", "PVETemplateUser")
-                    .root());
+                    .with("roles", "PVETemplateUser"));
           }
         };
     assertThat(ended(ExitCode.FAILED, typing(here(), YES, "apply")))

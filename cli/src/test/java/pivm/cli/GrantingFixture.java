@@ -89,4 +89,9 @@ abstract class GrantingFixture extends AccessFixture {
         .members()
         .keySet();
   }
+
+  /** Makes somebody else's change in the middle of a run. */
+  static void byRoot(Function<SimRequest, SimResponse> proxmox, SimRequest request) {
+    var _ = proxmox.apply(request.root());
+  }
 }

@@ -93,6 +93,12 @@ class OwnLoginTest extends GrantingFixture {
     return Objects.requireNonNull(page.login(user, PASSWORD, "").visitor());
   }
 
+  private static List<Submission> yesToAll(PlanView shown) {
+    return shown.questions().stream()
+        .map(one -> new Submission(one.id(), Answer.When.NOW, "yes", false))
+        .toList();
+  }
+
   private void applyOnPage(Workspace workspace) throws InterruptedException {
     var written = new CountDownLatch(1);
     afterWrite =
@@ -104,13 +110,16 @@ class OwnLoginTest extends GrantingFixture {
     try (ClusterApi page = page(workspace)) {
       LoggedInUser eva = login(page, "eva@pve");
       PlanView shown = page.plans().plan(eva, PageRequest.ALL);
-      List<Submission> all =
-          shown.questions().stream()
-              .map(one -> new Submission(one.id(), Answer.When.NOW, "yes", false))
-              .toList();
+      List<Submission> all = yesToAll(shown);
+      LoggedInUser otto = login(page, "otto@pve");
       assertThat(
               page.plans()
-                  .apply(login(page, "otto@pve"), PageRequest.ALL, shown.id(), all, false)
+                  .apply(
+                      otto,
+                      PageRequest.ALL,
+                      shown.id(),
+                      yesToAll(page.plans().plan(otto, PageRequest.ALL)),
+                      false)
                   .sentence())
           .contains("may not do this", "Permissions.Modify");
       assertThat(page.plans().approve(eva, PageRequest.ALL, shown.id(), all).sentence())
@@ -238,8 +247,7 @@ class OwnLoginTest extends GrantingFixture {
   void aFailedRunIsNotResumedWithoutThePerson() throws Exception {
     grant("pivm@pve", "Administrator", "/");
     declare("permissions", MARIA);
-    afterWrite =
-        (_, proxmox) -> proxmox.apply(SimRequest.of("DELETE", "/access/users/eva@pve").root());
+    afterWrite = (_, proxmox) -> byRoot(proxmox, SimRequest.of("DELETE", "/access/users/eva@pve"));
     ended(ExitCode.FAILED, person("yes\n" + AS_EVA, "apply"));
     ended(ExitCode.UNCONFIRMED, service("timer:nightly").run("resume", "--yes"));
     assertThat(privileges("maria@pve", "/vms/101")).isEmpty();
@@ -311,6 +319,7 @@ class OwnLoginTest extends GrantingFixture {
       agent.run("gitops", "run", "--once");
     }
     if (route.equals("page")) {
+      Files.writeString(folder.resolve("variables.json"), "{}");
       applyOnPage(
           FollowedManifests.shown(
               workspace(Map.of("PIVM_GITOPS_URL", git.folder().toString())),
