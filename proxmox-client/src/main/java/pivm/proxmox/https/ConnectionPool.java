@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The server closes a connection after 5 s without a request, after 100 requests, or when its
  * worker ends (pve-http-server, src/PVE/APIServer/AnyEvent.pm). A request sent at that moment is
- * lost silently. A connection is therefore only reused for reads, which are safe to repeat, and
- * only if it hasn't been idle for long.
+ * lost silently. A connection is therefore only reused for reads, which are safe to repeat (but see
+ * {@code OpenConnections}), and only if it hasn't been idle for long.
  */
 final class ConnectionPool implements AutoCloseable {
   private static final long KEEP_NANOS = Duration.ofSeconds(4).toNanos();

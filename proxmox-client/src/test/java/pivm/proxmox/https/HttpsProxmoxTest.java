@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.OpenConnections;
 import pivm.proxmox.ProxmoxException;
 
 class HttpsProxmoxTest {
@@ -184,6 +185,17 @@ class HttpsProxmoxTest {
       assertThat(lost).hasMessageContaining("/nodes/a/qemu/100/config");
       assertThat(server.requests).hasSize(2);
       assertThat(server.requests.get(1).connection()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aWriteUsesAKeptConnectionOnRequest() {
+    try (var server = new ScriptedServer(_ -> ScriptedServer.data("1"));
+        var proxmox = new HttpsProxmox(server.settings())) {
+      proxmox.call(READ);
+      OpenConnections.call(proxmox, WRITE);
+      assertThat(server.requests.get(1).connection())
+          .isEqualTo(server.requests.getFirst().connection());
     }
   }
 

@@ -41,7 +41,7 @@ public record ClusterProbes(
 
   @Override
   public List<Probe> of(FirewallOperation operation, WorkContext context) {
-    var plan = new PlannedClosings(operation, context);
+    var plan = new PlannedClosings(operation, context.proxmox(), context.observer());
     List<Probe> all = new ArrayList<>();
     if (operation.wayBack() != FirewallOperation.WayBack.NOT_NEEDED) {
       all.addAll(ofNodes(context, plan));

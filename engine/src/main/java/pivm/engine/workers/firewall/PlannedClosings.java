@@ -19,14 +19,15 @@ import pivm.engine.model.reach.Host;
 import pivm.engine.model.reach.Reach;
 import pivm.engine.observe.FirewallReader;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ThisMachine;
-import pivm.engine.run.work.WorkContext;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
 /**
  * Tells whether an operation is meant to close a connection, by the evaluator that its plan used.
  */
-record PlannedClosings(FirewallOperation operation, WorkContext context) {
+record PlannedClosings(FirewallOperation operation, Proxmox proxmox, Observer observer) {
   /**
    * Returns false if that can't be told.
    *
@@ -36,9 +37,9 @@ record PlannedClosings(FirewallOperation operation, WorkContext context) {
     try {
       Inventory seen =
           FirewallReader.completed(
-              context.proxmox(),
-              context.observer(),
-              context.observer().observe(ObservationRequest.of(new TreeSet<>())),
+              proxmox,
+              observer,
+              observer.observe(ObservationRequest.of(new TreeSet<>())),
               guest -> guest.vmid() == host.address().vmid());
       ClusterNetwork before = network(seen, operation.before());
       ClusterNetwork after = network(seen, operation.after());
