@@ -15,7 +15,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
-import pivm.engine.rails.PivmRole;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 
@@ -102,7 +101,7 @@ pveum() {
 
   @Test
   void theSetupKeepsThePrivilegeFromAccessAndRemovesItsLimitAgain() throws Exception {
-    setUpWithoutSysModify();
+    root.run("setup", "--yes", "--root", "machine");
     onNode("pveum user add ci@pve; pveum acl modify / --users ci@pve --roles PIVM");
     root.run("setup", "--yes", "--root", "machine", "--also", "Sys.Modify");
     assertModifiesAllButAccess(NODE_TOKEN);
@@ -128,7 +127,7 @@ pveum() {
 
   @Test
   void theDoctorFindsAnEarlierGrantAndItsCommandsCloseIt() throws Exception {
-    setUpWithoutSysModify();
+    root.run("setup", "--yes", "--root", "machine");
     onNode("pveum role modify PIVM --append 1 --privs Sys.Modify");
     InProcess.Result doctor = withNodeToken().run("doctor");
     assertThat(doctor.out()).containsOnlyOnce("can make itself an administrator with Sys.Modify");
@@ -139,7 +138,7 @@ pveum() {
 
   @Test
   void theDoctorAlsoClosesRolesOnAccessItself() throws Exception {
-    setUpWithoutSysModify();
+    root.run("setup", "--yes", "--root", "machine");
     onNode("pveum acl modify /access/groups --users pivm@pve --roles PVEUserAdmin");
     onNode(commands(withNodeToken().run("doctor")));
     assertThat(privileges(NODE_TOKEN, "/access/groups")).doesNotContain("User.Modify");
@@ -147,7 +146,7 @@ pveum() {
 
   @Test
   void theSetupMendsAnEarlierGrant() throws Exception {
-    setUpWithoutSysModify();
+    root.run("setup", "--yes", "--root", "machine");
     onNode(
         "pveum role add PIVM-0a1b2c --privs Sys.Modify;"
             + " pveum acl modify / --users pivm@pve --roles PIVM-0a1b2c");
@@ -158,7 +157,7 @@ pveum() {
 
   @Test
   void theAdviceOfAPlanGrantsThePrivilegeOnlyWhereItIsNeeded() throws Exception {
-    setUpWithoutSysModify();
+    root.run("setup", "--yes", "--root", "machine");
     SafeFile.write(
         folder.resolve("cluster/backup-jobs.json"),
         "{\"backup_jobs\": [{\"id\": \"nightly\", \"schedule\": \"02:00\", \"all\": true, \"storage\": \"local\"}]}");
@@ -177,34 +176,5 @@ pveum() {
     onNode(commands(withNodeToken().run("doctor")));
 
     assertModifiesAllButAccess("anna@pve");
-  }
-
-  /** Leaves what earlier releases set up. */
-  private void setUpWithoutSysModify() throws Exception {
-    root.run("setup", "--yes", "--root", "machine");
-    onNode(
-        "pveum role modify PIVM --privs "
-            + String.join(",", PivmRole.PRIVILEGES)
-            + ","
-            + String.join(",", PivmRole.FOR_READING)
-            + "; pveum acl delete /access --users pivm@pve --roles PVEAuditor");
-  }
-
-  @Test
-  void aNewTokenMayChangeFirewallsAndOnlyReadAccess() throws Exception {
-    root.run("setup", "--yes", "--root", "machine");
-    assertModifiesAllButAccess(NODE_TOKEN);
-    assertThat(privileges(NODE_TOKEN, "/vms"))
-        .contains("VM.Config.Network")
-        .doesNotContain("Permissions.Modify");
-    assertThat(withNodeToken().run("import", "access", "permissions").exit())
-        .isEqualTo(ExitCode.DONE);
-  }
-
-  @Test
-  void anExistingRoleOnlyGainsThePrivilegeOnRequest() throws Exception {
-    setUpWithoutSysModify();
-    root.run("setup", "--yes", "--root", "machine");
-    assertThat(privileges(NODE_TOKEN, "/")).doesNotContain("Sys.Modify");
   }
 }

@@ -19,7 +19,6 @@ import pivm.engine.install.GrantPart;
 import pivm.engine.install.InstallLayout;
 import pivm.engine.install.InstallPart;
 import pivm.engine.install.LinkPart;
-import pivm.engine.install.ProxmoxAccess;
 import pivm.engine.install.ScheduledJob;
 import pivm.engine.install.ScriptPart;
 import pivm.engine.install.SettingsPart;
@@ -177,7 +176,7 @@ final class SetupParts {
     String token = call.parsed().text("--token-name", before[before.length - 1]);
     String role =
         call.parsed().text("--role", recorded("role", SetupRecord.Entry::name, PivmRole.NAME));
-    List<String> privileges = privileges(call, root, role);
+    List<String> privileges = privileges(call);
     forImages().stream().filter(one -> !privileges.contains(one)).forEach(privileges::add);
     parts.addAll(AccessLimitPart.around(root, role, privileges, user, machine.setupRecord()));
     parts.add(new GrantPart(root, user, role));
@@ -210,7 +209,7 @@ final class SetupParts {
    * Returns the privileges of the role: the minimum set, plus any privileges named by {@code
    * --also}.
    */
-  static List<String> privileges(CommandCall call, Proxmox root, String role) {
+  static List<String> privileges(CommandCall call) {
     List<String> more = call.parsed().texts("--also");
     for (String privilege : more) {
       if (!PivmRole.OPTIONAL.containsKey(privilege)) {
@@ -225,10 +224,6 @@ final class SetupParts {
     var privileges = new ArrayList<>(PivmRole.PRIVILEGES);
     privileges.addAll(PivmRole.FOR_READING);
     privileges.addAll(more);
-    // The firewalls of cluster and nodes need it. An existing role only gains it on request.
-    if (!more.contains(PivmRole.EDITS_ROLES) && new ProxmoxAccess(root).role(role) == null) {
-      privileges.add(PivmRole.EDITS_ROLES);
-    }
     return privileges;
   }
 

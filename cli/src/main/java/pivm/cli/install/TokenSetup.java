@@ -115,8 +115,7 @@ final class TokenSetup {
     List<InstallPart> parts = new ArrayList<>();
     parts.add(new RolePart(proxmox, LOG, List.of("Sys.Syslog"), user));
     parts.addAll(
-        AccessLimitPart.around(
-            proxmox, role(), SetupParts.privileges(call, proxmox, role()), user, setupRecord));
+        AccessLimitPart.around(proxmox, role(), SetupParts.privileges(call), user, setupRecord));
     parts.add(new GrantPart(proxmox, user, AUDITOR));
     parts.add(new GrantPart(proxmox, user, role()));
     parts.add(new GrantPart(proxmox, user, LOG));
