@@ -14,6 +14,7 @@ import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -76,6 +77,12 @@ record StatusTool(ToolContext context) {
     health.risks().stream()
         .filter(risk -> risk.node() == null)
         .forEach(risk -> lines.add("At risk: " + risk(risk, seen)));
+    PromiseReport.read(context.manager(), seen)
+        .problems()
+        .forEach(one ->
+            lines.add(
+                UntrustedText.sentence(
+                    "Promise " + one.status().word() + ": " + one.promise(), seen)));
     lines.addAll(UntrustedText.unread(health.unknown(), seen));
     seen.cluster()
         .outOfService()

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -14,6 +15,7 @@ import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.query.BackupCoverage;
+import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
@@ -34,6 +36,11 @@ import pivm.proxmox.json.Json;
  * otherwise.
  */
 public final class HealthCommand implements Command {
+  private final FollowedCluster followed;
+
+  HealthCommand(FollowedCluster followed) {
+    this.followed = followed;
+  }
 
   @Override
   public void declare(CommandOptions options) {
@@ -46,7 +53,7 @@ public final class HealthCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) {
+  public ExitCode run(CommandCall call) throws InterruptedException {
     if (Stream.of("--if-down", "--power-cut", "--no-outages").filter(call.parsed()::has).count()
         > 1) {
       throw call.parsed().usage("--if-down, --power-cut and --no-outages can't be combined");
@@ -55,6 +62,7 @@ public final class HealthCommand implements Command {
     Inventory seen;
     OutageOutput outages = null;
     BackupStatus backups;
+    PromiseReport promises;
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       if (!call.parsed().has("--no-outages")) {
@@ -69,6 +77,8 @@ public final class HealthCommand implements Command {
         }
       }
       health = of(call, seen, new ConditionReader(connection.proxmox()).read(seen));
+      promises =
+          PromiseReport.read(followed.actingWorkspace(call), connection, seen, Instant.now());
       backups =
           BackupCoverage.read(
               connection,
@@ -76,7 +86,7 @@ public final class HealthCommand implements Command {
               seen,
               Instant.now());
     }
-    show(call, health, outages, backups);
+    show(call, health, outages, backups, promises);
     ObservedGuest full =
         seen.guests().values().stream().filter(ObservedGuest::diskFull).findFirst().orElse(null);
     String details = outages == null || call.output().json() ? null : outages.next();
@@ -86,10 +96,12 @@ public final class HealthCommand implements Command {
     } else if (details != null) {
       call.printProgress("\nNext: " + details + "     shows which guests are affected, and why");
     }
-    if (health.atRisk()) {
+    if (health.atRisk() || promises.isBroken()) {
       return ExitCode.DIFFERENCES;
     }
-    return health.unknown().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+    return health.unknown().isEmpty() && promises.isComplete()
+        ? ExitCode.DONE
+        : ExitCode.PARTLY_DONE;
   }
 
   /** Evaluates the cluster's health against the configured limits. */
@@ -101,10 +113,12 @@ public final class HealthCommand implements Command {
       CommandCall call,
       ClusterHealth health,
       @Nullable OutageOutput outages,
-      BackupStatus backups) {
+      BackupStatus backups,
+      PromiseReport promises) {
     CommandOutput output = call.output();
     if (output.json()) {
-      Json.Builder form = form(health).put("backups", BackupJson.gaps(backups));
+      Json.Builder form =
+          form(health).put("backups", BackupJson.gaps(backups)).put("promises", promises.json());
       output.json((outages == null ? form : form.put("outages", outages.json())).build());
       return;
     }
@@ -120,6 +134,17 @@ public final class HealthCommand implements Command {
               + " online.");
     } else {
       show(call, table.build());
+    }
+    if (!promises.results().isEmpty()) {
+      TextTable.Builder kept = TextTable.of("Promise", "State");
+      promises
+          .results()
+          .forEach(one ->
+              kept.row(
+                  one.promise(),
+                  one.status().word() + (one.finding().isEmpty() ? "" : ": " + one.finding())));
+      output.line("");
+      show(call, kept.build());
     }
     if (outages != null) {
       output.line("");

@@ -19,6 +19,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
@@ -65,6 +66,7 @@ public final class DriftCommand implements Command {
     SortedMap<Field, String> authors = new TreeMap<>();
     boolean watched;
     SyncedValues synced;
+    PromiseReport promises;
     DeclaredIn source = followed.declaredIn(call);
     try (ClusterManager manager = followed.manager(call)) {
       watched = GitSource.of(manager.context().store()) != null;
@@ -72,6 +74,7 @@ public final class DriftCommand implements Command {
       planned = prepared.planned();
       manager.openRestarts().forEach(one -> call.printProgress(one + "."));
       since = since(planned, manager);
+      promises = PromiseReport.read(manager, planned.inventory());
       if (manager.context().actor() instanceof Actor.Human) {
         prepared.recordSynced(manager.context().store());
       }
@@ -84,13 +87,17 @@ public final class DriftCommand implements Command {
       }
       if (manager.context().actor() instanceof Actor.Timer) {
         TimerNotices.backups(call, manager, planned.inventory());
+        TimerNotices.promises(call, promises);
       }
     }
     VisibilityNote.warn(call, planned.inventory(), planned.request().access().identity());
     Plan plan = planned.plan();
     boolean none = isSettled(plan) && plan.obstacles().isEmpty();
+    if (call.format() == CommandCall.Format.TABLE) {
+      promises.problems().forEach(one -> call.output().line(one.sentence()));
+    }
     if (call.format() != CommandCall.Format.TABLE) {
-      call.output().table(forPrograms(plan));
+      call.output().table(forPrograms(plan, promises));
     } else if (none && plan.coverage().complete()) {
       call.output().line(PlanPrinter.report(planned).status());
     } else {
@@ -102,8 +109,10 @@ public final class DriftCommand implements Command {
     }
     return ExitCode.of(
         List.of(
-            plan.coverage().complete() ? ExitCode.DONE : ExitCode.PARTLY_DONE,
-            none || !call.parsed().has("--detailed-exitcode")
+            plan.coverage().complete() && promises.isComplete()
+                ? ExitCode.DONE
+                : ExitCode.PARTLY_DONE,
+            (none && !promises.isBroken()) || !call.parsed().has("--detailed-exitcode")
                 ? ExitCode.DONE
                 : ExitCode.DIFFERENCES));
   }
@@ -218,7 +227,7 @@ public final class DriftCommand implements Command {
   }
 
   /** Other programs parse this output, so the format and the column titles must not change. */
-  private static TextTable forPrograms(Plan plan) {
+  private static TextTable forPrograms(Plan plan, PromiseReport promises) {
     TextTable.Builder table = TextTable.of("Guest", "Node", "Field", "Is", "Declared", "Effect");
     plan.changes().forEach(change -> rows(change, table));
     for (Obstacle obstacle : plan.obstacles()) {
@@ -227,6 +236,16 @@ public final class DriftCommand implements Command {
     for (UnreadPart unseen : plan.coverage().unseen()) {
       table.row(unseen.subject(), "", "", "not known", "", unseen.reason());
     }
+    promises
+        .problems()
+        .forEach(one ->
+            table.row(
+                "promise",
+                "",
+                "",
+                one.isBroken() ? "broken" : "not known",
+                one.promise(),
+                one.finding()));
     return table.build();
   }
 

@@ -86,8 +86,13 @@ public interface FollowedCluster {
    * manifest.
    */
   default ClusterManager acting(CommandCall call) throws InterruptedException {
+    return ClusterManager.open(actingWorkspace(call), call.caller());
+  }
+
+  /** Like {@link #workspace}, but also works before the first commit is applied. */
+  default Workspace actingWorkspace(CommandCall call) throws InterruptedException {
     Workspace workspace = usesRepository(call) ? appliedWorkspace(call) : null;
-    return ClusterManager.open(workspace == null ? call.workspace() : workspace, call.caller());
+    return workspace == null ? call.workspace() : workspace;
   }
 
   /** Tells whether this call compares the cluster with a commit or with working files. */

@@ -8,6 +8,7 @@ import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.ClusterName;
 import pivm.engine.manager.query.BackupCoverage;
+import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.notice.Notice;
@@ -52,6 +53,12 @@ final class TimerNotices {
         seen,
         ClusterName.notices(call.workspace()),
         ManagedClusters.pages(call.workspace()));
+  }
+
+  static void promises(CommandCall call, PromiseReport promises) throws InterruptedException {
+    if (promises.isBroken()) {
+      promises.notify(ClusterName.notices(call.workspace()), TimeSource.system().now());
+    }
   }
 
   /** Reports manual changes. */

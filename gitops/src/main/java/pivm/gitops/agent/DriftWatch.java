@@ -17,6 +17,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.ClusterName;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.BackupCoverage;
+import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Change;
@@ -30,6 +31,7 @@ import pivm.engine.report.DateText;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.PromiseFiles;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -58,7 +60,7 @@ record DriftWatch(CommitRun runs, Store store) {
     if (!compared.isEmpty()) {
       kinds.add(ResourceKinds.GUESTS);
     }
-    if (kinds.isEmpty()) {
+    if (kinds.isEmpty() && PromiseFiles.read(tree.workspace()).isEmpty()) {
       return state.compared(state.outcome(), now);
     }
 
@@ -74,6 +76,7 @@ record DriftWatch(CommitRun runs, Store store) {
       corrected = corrected(manager);
       Workspace settings = runs.settings();
       BackupCoverage.notify(manager, planned.inventory(), ClusterName.notices(settings), "");
+      PromiseReport.read(manager, planned.inventory()).notify(ClusterName.notices(settings), now);
       differ = DriftLog.fields(planned.plan());
       since = new TreeMap<>(log.seen(differ, compared, planned.inventory(), now));
       differ.removeIf(field -> GuestValues.covers(left.ofGuest(field.vmid()), field.path()));

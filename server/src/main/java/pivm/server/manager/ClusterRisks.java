@@ -3,6 +3,7 @@ package pivm.server.manager;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -61,7 +62,26 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
             space ? first++ : risks.size(), new Fact(risk.subject(), risk.message() + ".", path));
       }
     }
+    risks.addAll(first, promises(view.planned().inventory()));
     return new Found(risks, first > 0);
+  }
+
+  /** A promise may name any guest or user. */
+  private List<Fact> promises(Inventory inventory) {
+    PromiseReport report =
+        new Visibility(rights).seesEverything() && rights.hasBelow("/access", "Sys.Audit")
+            ? cache.shortly(
+                "promises", ClusterCache.SLOWLY, manager -> PromiseReport.read(manager, inventory))
+            : null;
+    return report == null
+        ? List.of()
+        : report.problems().stream()
+            .map(one ->
+                new Fact(
+                    one.isBroken() ? "Broken promise" : "Unchecked promise",
+                    one.promise() + ": " + one.finding() + ".",
+                    "/firewall"))
+            .toList();
   }
 
   /** Returns the page that explains a risk; null if the user may not see it. */

@@ -9,22 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.PromiseResult;
 
 /** Finds who breaks a promise in one state. */
 public final class AccessPromiseCheck {
-  /** Whether a promise holds. */
-  public enum Status {
-    KEPT,
-    BROKEN,
-    UNKNOWN
-  }
-
-  /**
-   * @param by the holders who break it
-   * @param finding who can do what, or why that is unknown; for a kept promise, empty or a remark
-   */
-  public record Result(String promise, Status status, List<AccessHolder> by, String finding) {}
-
   /** The objects on which a holder breaks the promise for one reason. */
   public record Breach(BitSet objects, String reason) {}
 
@@ -53,14 +41,14 @@ public final class AccessPromiseCheck {
   }
 
   /** Checks promises against the present state. */
-  public static List<Result> all(
+  public static List<PromiseResult> all(
       List<String> lines, AccessState state, Inventory inventory, Instant now) {
     var evaluator = new AccessEvaluator(state);
-    List<Result> results = new ArrayList<>();
+    List<PromiseResult> results = new ArrayList<>();
     for (String line : lines) {
       String obstacle = obstacle(line, state);
       if (obstacle != null) {
-        results.add(new Result(line, Status.UNKNOWN, List.of(), obstacle));
+        results.add(new PromiseResult(line, PromiseResult.Status.UNKNOWN, obstacle));
         continue;
       }
       AccessPromise promise = AccessPromise.parse(line);
@@ -87,7 +75,7 @@ public final class AccessPromiseCheck {
         : null;
   }
 
-  private Result result() {
+  private PromiseResult result() {
     var found = new LinkedHashMap<Breach, List<AccessHolder>>();
     holders()
         .forEach(holder ->
@@ -95,10 +83,9 @@ public final class AccessPromiseCheck {
                 .forEach(
                     breach -> found.computeIfAbsent(breach, _ -> new ArrayList<>()).add(holder)));
     if (!found.isEmpty()) {
-      return new Result(
+      return new PromiseResult(
           promise.text(),
-          Status.BROKEN,
-          found.values().stream().flatMap(List::stream).distinct().toList(),
+          PromiseResult.Status.BROKEN,
           found.entrySet().stream()
                   .limit(3)
                   .map(one -> AccessHolder.text(one.getValue()) + " " + text(one.getKey()))
@@ -114,12 +101,11 @@ public final class AccessPromiseCheck {
                 .map(one -> one.word() + " doesn't exist")
                 .collect(Collectors.joining(", "));
     return doubt.isEmpty()
-        ? new Result(
+        ? new PromiseResult(
             promise.text(),
-            Status.KEPT,
-            List.of(),
+            PromiseResult.Status.KEPT,
             selected.isEmpty() ? "no guest matches " + promise.question().target() : "")
-        : new Result(promise.text(), Status.UNKNOWN, List.of(), doubt);
+        : new PromiseResult(promise.text(), PromiseResult.Status.UNKNOWN, doubt);
   }
 
   /** Returns everybody who could break the promise. */

@@ -1,10 +1,13 @@
 package pivm.engine.model.reach;
 
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.firewall.Services;
+import pivm.engine.model.manifest.PromiseResult;
 
 /**
  * A connection that must always or never be open.
@@ -18,6 +21,7 @@ public record ConnectionPromise(
       Pattern.compile(
           "(?i)(always|never)\\s+(\\S+?)\\s*(?:-+>|=>|→|\\sto\\s)\\s*(\\S+)(?:\\s+on\\b)?(?:\\s+ports?\\b)?(.*?)(?:\\s(?:except|but)\\s(.*))?");
   private static final int LONGEST = 500;
+  private static final int MOST_BREACHES = 3;
 
   /**
    * @throws IllegalArgumentException if it isn't a promise; the message says why
@@ -44,6 +48,39 @@ public record ConnectionPromise(
       throw new IllegalArgumentException("the exception leaves nothing of the promise");
     }
     return new ConnectionPromise(text, always, end(parts.group(2)), end(parts.group(3)), services);
+  }
+
+  /** Checks the promise against one state. */
+  public PromiseResult check(ClusterNetwork network) {
+    String empty = BrokenConnections.whyEmpty(this, network);
+    if (empty != null) {
+      return new PromiseResult(text, PromiseResult.Status.UNKNOWN, empty);
+    }
+    List<BrokenConnections.Breach> breaches = BrokenConnections.of(this, null, network);
+    if (breaches.isEmpty()) {
+      return network.inventory().rights().hasBelow("/vms", "VM.Audit")
+          ? new PromiseResult(text, PromiseResult.Status.KEPT, "")
+          : new PromiseResult(text, PromiseResult.Status.UNKNOWN, "PIVM may not see all guests");
+    }
+    var words = new ConnectionWords(network);
+    String finding =
+        breaches.stream()
+            .limit(MOST_BREACHES)
+            .map(one ->
+                words.of(one.from(), one.to())
+                    + (one.certain() ? " is " : " may be ")
+                    + (always ? "closed" : "open")
+                    + " for "
+                    + Services.text(one.services()))
+            .collect(Collectors.joining("; "));
+    return new PromiseResult(
+        text,
+        breaches.getFirst().certain() ? PromiseResult.Status.BROKEN : PromiseResult.Status.UNKNOWN,
+        finding
+            + (breaches.size() > MOST_BREACHES ? "; and more" : "")
+            + (network.state().isOff()
+                ? "; the cluster's firewall is off"
+                : "; see pivm reach " + from + " " + to));
   }
 
   private static String end(String word) {

@@ -18,6 +18,7 @@ import pivm.engine.model.access.AccessQuestion;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.access.AccessVerb;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.PromiseResult;
 import pivm.engine.observe.AccessReader;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.GrantCommands;
@@ -72,7 +73,7 @@ public record AccessQueries(
   }
 
   /** Reads nothing if there are no promises. */
-  public List<AccessPromiseCheck.Result> check(List<String> promises) {
+  public List<PromiseResult> check(List<String> promises) {
     return promises.isEmpty()
         ? List.of()
         : AccessPromiseCheck.all(
