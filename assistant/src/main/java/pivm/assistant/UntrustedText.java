@@ -28,6 +28,10 @@ final class UntrustedText {
   private static final Pattern TEXT =
       Pattern.compile("(\"(?:description|comments?|notes)\"\\s*:\\s*)\"(?:[^\"\\\\]|\\\\.)*+\"");
 
+  private static final Pattern FIREWALL_COMMENT =
+      Pattern.compile(
+          "(\"(?:\\|?(?:IN|OUT|FORWARD|GROUP) [^\"#]*|!?[\\w.:/-]+ )#)(?:[^\"\\\\]|\\\\.)*+");
+
   static final Pattern ENCRYPTED = Pattern.compile("\"age:[^\"]*\"");
 
   static String name(String name) {
@@ -83,7 +87,9 @@ final class UntrustedText {
    * have written them.
    */
   static String line(String text) {
-    String shown = TEXT.matcher(text).replaceAll("$1\"(read_untrusted)\"");
+    String shown =
+        TEXT.matcher(FIREWALL_COMMENT.matcher(text).replaceAll("$1 (read_untrusted)"))
+            .replaceAll("$1\"(read_untrusted)\"");
     return cut(
         PrintableText.line(ENCRYPTED.matcher(shown).replaceAll("\"(encrypted)\"")),
         LONGEST_VALUE * 2);

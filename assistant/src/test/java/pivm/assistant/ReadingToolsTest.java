@@ -105,7 +105,7 @@ class ReadingToolsTest {
       String nat = "on your router";
       assertThat(text(place, "plan_task", "{'task': 'add_nat_rule', 'targets': ['100']}"))
           .contains(nat);
-      assertThat(text(place, "read_docs", "{'topic': 'permissions'}"))
+      assertThat(text(place, "read_docs", "{'topic': 'totp'}"))
           .contains("Datacenter > Permissions");
       assertThat(text(place, "read_docs", "{'topic': 'limits', 'find': 'mount a disk'}"))
           .contains("pivm guest console")

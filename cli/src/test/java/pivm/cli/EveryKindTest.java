@@ -18,6 +18,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.model.manifest.edit.FirewallEditor;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 
@@ -100,9 +101,11 @@ class EveryKindTest {
     ClusterCollection row = ClusterCollections.find(kind.word());
     SafeFile.write(
         tree.resolve(kind.path()),
-        row == null
-            ? Files.readString(Path.of("..").resolve(kind.path()))
-            : CollectionImport.empty(row));
+        kind.equals(ResourceKinds.FIREWALL)
+            ? FirewallEditor.EMPTY
+            : row == null
+                ? Files.readString(Path.of("..").resolve(kind.path()))
+                : CollectionImport.empty(row));
     InProcess.Result plan = pivm("plan", kind.word());
     assertThat(plan.exit()).as(plan.toString()).isEqualTo(ExitCode.DONE);
   }

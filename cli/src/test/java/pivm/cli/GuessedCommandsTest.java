@@ -69,7 +69,7 @@ class GuessedCommandsTest {
           guest exec web-1 ls | pivm guest console GUEST
           guest update web-1 | pivm update containers
           cordon pve-1 | pivm node maintenance NODE
-          firewall list | pve-firewall
+          masquerade | on your router
           snapshot create web-1 | pivm snapshot GUEST NAME
           vm shutdown all --yes | pivm guest shutdown all --yes
           ct stop tag:web | pivm guest stop tag:web

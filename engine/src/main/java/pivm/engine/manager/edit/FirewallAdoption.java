@@ -15,6 +15,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.firewall.FirewallFacts;
 import pivm.engine.kinds.firewall.FirewallImport;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.DeclaredResources;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope;
@@ -82,7 +83,9 @@ public record FirewallAdoption(ClusterManager manager) {
 
   /** Reads what {@link ManifestChange.AsItRuns} needs. */
   public Inventory observe(ObservationRequest request) {
-    return source().observe(request, manager.declared().ifValid(ResourceKinds.GUESTS));
+    // The manager would keep the entries as they are before the edit.
+    return source()
+        .observe(request, new DeclaredResources(manager.workspace()).ifValid(ResourceKinds.GUESTS));
   }
 
   /** Reads the firewalls of the cluster, its nodes, its vnets and some guests. */
