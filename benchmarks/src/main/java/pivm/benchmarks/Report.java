@@ -68,6 +68,7 @@ public final class Report {
     switch (part) {
       case "plans" -> overHttps();
       case "datacenter" -> new DatacenterReport(processes, rounds).measure();
+      case "firewall" -> new FirewallReport(processes, rounds).measure();
       case "timers" -> {
         onFiles();
         byTimer();

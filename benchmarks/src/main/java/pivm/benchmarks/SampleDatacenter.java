@@ -86,6 +86,10 @@ final class SampleDatacenter implements AutoCloseable {
   }
 
   Map<String, String> environment() {
+    return environment(simulation);
+  }
+
+  static Map<String, String> environment(Simulation simulation) {
     return Map.of(
         "PIVM_ENDPOINT",
         simulation.endpoint(),

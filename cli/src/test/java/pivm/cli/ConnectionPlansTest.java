@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.rails.Actor;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.Simulation;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.FirewallFiles;
 
@@ -15,8 +16,8 @@ import pivm.simulator.state.FirewallFiles;
 class ConnectionPlansTest extends CollectionsFixture {
   @BeforeEach
   void filter() {
-    guest(201, "web", "10.0.0.1/24");
-    guest(202, "db", "10.0.0.2/24");
+    guest(simulation, 201, "web", "10.0.0.1/24");
+    guest(simulation, 202, "db", "10.0.0.2/24");
     simulation.cluster().loadFirewall(FirewallFiles.CLUSTER, "[OPTIONS]\nenable: 1\n");
     simulation
         .cluster()
@@ -25,7 +26,7 @@ class ConnectionPlansTest extends CollectionsFixture {
             "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -source 10.0.0.0/29 -p tcp -dport 5432\n");
   }
 
-  private void guest(int vmid, String name, String address) {
+  static void guest(Simulation simulation, int vmid, String name, String address) {
     simulation
         .cluster()
         .addGuest(
@@ -48,6 +49,7 @@ class ConnectionPlansTest extends CollectionsFixture {
     assertThat(pivm("plan"))
         .contains("web → db closes tcp 5432 (policy DROP)")
         .doesNotContain("opens");
+    assertThat(pivm("plan", "web")).contains("closes tcp 5432");
     Json.Obj line =
         JsonText.read(here().run("plan", "--json").out())
             .asObject()
@@ -94,7 +96,7 @@ class ConnectionPlansTest extends CollectionsFixture {
 
   @Test
   void onlyAnAssistantNeedsApprovalToOpenSomethingToAGuest() throws Exception {
-    guest(203, "lab", "10.0.0.60/24");
+    guest(simulation, 203, "lab", "10.0.0.60/24");
     card(203, "firewall=1,ip=10.0.0.4/24");
 
     assertThat(asked(new Actor.Human("mara"))).isEmpty();

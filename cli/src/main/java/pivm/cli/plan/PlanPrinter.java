@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOutput;
@@ -124,11 +125,18 @@ public final class PlanPrinter {
     }
   }
 
-  /** Prints the whole plan for one guest. */
+  /** Prints the whole plan for one guest, and for those whose IP sets change with it. */
   public static void details(CommandCall call, PlanningResult planned, int vmid) {
     PlanReport report = report(planned);
     String details = PlanDetails.of(report, vmid, call.output().screen());
     call.output().text(details.isEmpty() ? report.status() + "\n" : details);
+    report.changes().stream()
+        .flatMap(change -> Stream.ofNullable(change.vmid()))
+        .filter(other -> other != vmid)
+        .distinct()
+        .forEach(other ->
+            call.output().text("\n" + PlanDetails.of(report, other, call.output().screen())));
+    call.output().text(PlanText.ofConsequences(report, call.output().screen()));
   }
 
   public static String preflight(Preflight check) {

@@ -76,7 +76,8 @@ public final class CollectionReader {
                 wanted != null && wanted.value() instanceof JsonTree.Obj ? own(wanted) : wanted);
     JsonTree.Member defaults = own(members.get("defaults"));
     JsonTree.Member list = members.get(row.list());
-    if (list == null && row.family().isShared()) {
+    if (list == null
+        && (row.family().isShared() || (members.containsKey(Promises.LIST) && wanted == null))) {
       return DesiredObjects.NONE;
     }
     if (list == null

@@ -196,7 +196,7 @@ public final class CollectionSchema {
                 + " manifest");
     top.members().forEach(root::put);
     root.put("properties", members.build());
-    if (!family.isShared()) {
+    if (!family.isShared() && !family.settings().contains(Promises.LIST)) {
       root.put("required", names(family.lists().getFirst()));
     }
     root.put("$defs", definitions.put("secret", secret).build());

@@ -59,6 +59,13 @@ public final class PlanText {
     return of(new PlanText(report, screen, false, "Changes"), null);
   }
 
+  /** Formats only the sections with consequences; empty if there are none. */
+  public static String ofConsequences(PlanReport report, OutputMedium screen) {
+    var sections = new PlanText(report, screen, true, "");
+    ConsequenceLine.byTitle(ConsequenceLine.of(report)).forEach(sections::consequences);
+    return sections.text.toString();
+  }
+
   private static String of(PlanText text, @Nullable Instant applied) {
     PlanReport report = text.report;
     OutputMedium screen = text.screen;

@@ -1,0 +1,122 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import pivm.engine.ExitCode;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.rails.Actor;
+import pivm.engine.workspace.SafeFile;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.simulator.state.FirewallFiles;
+
+/** A promise holds by every route, and is watched between plans. */
+class ConnectionPromisesTest extends CollectionsFixture {
+  private static final String RULES =
+      "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -source 10.0.0.1 -p tcp -dport 5432\n";
+
+  @BeforeEach
+  void promise() throws IOException {
+    ConnectionPlansTest.guest(simulation, 201, "web", "10.0.0.1/24");
+    ConnectionPlansTest.guest(simulation, 202, "db", "10.0.0.2/24");
+    simulation.cluster().loadFirewall(FirewallFiles.CLUSTER, "[OPTIONS]\nenable: 1\n");
+    simulation.cluster().loadFirewall(FirewallFiles.guest(202), RULES);
+    promises("always web -> db 5432", "never internet -> db");
+  }
+
+  private void promises(String... lines) throws IOException {
+    SafeFile.write(
+        folder.resolve("cluster/firewall.json"),
+        "{\"promises\": [\"" + String.join("\", \"", lines) + "\"]}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'firewall': ['IN ACCEPT -p tcp -dport 5432']",
+        "'firewall': ['IN ACCEPT -source @web', 'IN ACCEPT -p udp -sport 53']",
+        "'firewall': ['IN ACCEPT -source @web', 'IN SSH(ACCEPT) -source 128.0.0.0/1']",
+        "'firewall': {'options': {'policy_in': 'ACCEPT'}}",
+        "'net0': 'name=eth0,bridge=vmbr0,firewall=0,ip=10.0.0.2/24'",
+        "'net1': 'name=eth1,bridge=vmbr0,ip=dhcp'"
+      })
+  void whateverOpensTheDatabaseIsBlocked(String field) throws IOException {
+    guests(existing(202, field));
+
+    assertThat(pivm("apply", "--yes")).contains("would break the promise \"never internet -> db\"");
+    assertThat(pivm("health", "--no-outages")).contains("kept").doesNotContain("broken");
+  }
+
+  @Test
+  void aTagThatPutsAnOpenGuestUnderAPromiseIsBlockedAndOtherChangesGoAhead() throws IOException {
+    promises("never internet -> tag:vault");
+    guests(
+        existing(201, "'options': {'tags': 'vault'}")
+            + ","
+            + existing(202, "'options': {'tags': 'vault'}"));
+
+    assertThat(pivm("apply", "--yes")).contains("internet → web would open everything");
+    assertThat(pivm("guest", "list", "tag:vault")).contains("202").doesNotContain("201");
+  }
+
+  @Test
+  void aNewAddressWaitsForTheRuleThatAllowsIt() throws IOException {
+    promises("always web -> db 5432");
+    guests(
+        existing(201, "'net0': 'name=eth0,bridge=vmbr0,firewall=1,ip=10.0.0.9/24'")
+            + ","
+            + existing(202, "'firewall': ['IN PostgreSQL(ACCEPT)']"));
+
+    assertThat(here().run("apply", "--yes").exit()).isNotEqualTo(ExitCode.DONE);
+    assertThat(pivm("reach", "web", "db", "5432")).startsWith("Open");
+    applied(here().confirmed("apply"));
+  }
+
+  @Test
+  void aChangeByHandIsReportedAndHoldsNothingElseUp() throws IOException {
+    assertThat(here().run("drift", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DONE);
+    simulation.cluster().loadFirewall(FirewallFiles.guest(202), RULES + "IN SSH(ACCEPT)\n");
+
+    for (InProcess.Result result :
+        List.of(here().run("health", "--json"), here().run("drift", "--detailed-exitcode"))) {
+      assertThat(result.exit()).isEqualTo(ExitCode.DIFFERENCES);
+      assertThat(result.out()).contains("db is open for tcp 22");
+    }
+    guests(existing(202, "'options': {'tags': 'sql'}"));
+    applied(here().run("apply", "--yes"));
+  }
+
+  @Test
+  void aMisspelledNameIsNotKept() throws IOException {
+    promises("never internet -> bd");
+
+    InProcess.Result drift = here().run("drift");
+    assertThat(drift.out()).contains("nothing matches bd");
+    assertThat(drift.exit()).isEqualTo(ExitCode.PARTLY_DONE);
+  }
+
+  @Test
+  void aPermissionGrantedByHandBreaksAPromiseToo() throws IOException {
+    SafeFile.write(
+        folder.resolve("cluster/permissions.json"), "{\"promises\": [\"nobody can delete db\"]}");
+
+    assertThat(pivm("drift")).doesNotContain("promise");
+    try (ClusterManager manager = manager(new Actor.Human("root"))) {
+      Proxmox proxmox = manager.connection().proxmox();
+      proxmox.call(ApiCall.post("/access/users").with("userid", "anna@pve"));
+      proxmox.call(
+          ApiCall.put("/access/acl")
+              .with("path", "/vms")
+              .with("users", "anna@pve")
+              .with("roles", "PVEVMAdmin"));
+    }
+
+    assertThat(pivm("drift")).contains("Broken promise \"nobody can delete db\"");
+  }
+}
