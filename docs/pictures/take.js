@@ -25,6 +25,7 @@ async function manual(page) {
   for (const [name, path, ready, height] of [
     ["map", "/", ".recent", 1010],
     ["plan", "/plan", "text=More memory for reports", 890],
+    ["firewall", "/firewall", ".flow", 840],
     ["guest", "/guests/100", "text=More memory", 1090],
   ]) {
     await open(page, path);

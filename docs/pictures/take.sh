@@ -38,7 +38,7 @@ fi
 
 NODE_PATH=${NODE_PATH:-$(npm root -g)} node "$here/take.js" "$pictures" "$folder" "$address"
 if [ "$pictures" = manual ]; then
-  for name in map plan guest; do
+  for name in map plan firewall guest; do
     pngquant --force --speed 1 --output "$here/$name.png" 64 "$work/$name.png"
   done
   folder=$here

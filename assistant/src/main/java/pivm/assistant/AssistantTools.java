@@ -12,6 +12,7 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.CallLog;
 import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.manager.order.PlanRuns;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workers.network.NetworkConfirmation;
@@ -134,7 +135,8 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
       ToolAnswer answer;
       try {
         var plans = new PlanTools(context, caller, runs, time, callerRights, begun);
-        answer = call(context, plans, tool, arguments);
+        answer =
+            call(context, plans, new Visibility(callerRights.user().rights()), tool, arguments);
       } catch (PivmException | ProxmoxException | UncheckedIOException refused) {
         answer = refusal(refused);
       } catch (InterruptedException cancelled) {
@@ -193,7 +195,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   }
 
   private static ToolAnswer call(
-      ToolContext context, PlanTools plans, String tool, Json.Obj arguments)
+      ToolContext context, PlanTools plans, Visibility reader, String tool, Json.Obj arguments)
       throws InterruptedException {
     String cursor = arguments.text("cursor", "");
     return switch (tool) {
@@ -206,7 +208,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
           new GuestTools(context)
               .show(guest(context, arguments), arguments.text("part", "summary"));
       case "show_infrastructure" ->
-          new InfrastructureTool(context)
+          new InfrastructureTool(context, reader)
               .answer(arguments.text("kind", ""), arguments.text("id", ""), cursor);
       case "plan_change" -> plans.change(arguments);
       case "plan_task" -> plans.task(arguments);

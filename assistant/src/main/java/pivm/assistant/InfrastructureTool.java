@@ -15,6 +15,7 @@ import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.order.ScheduleNotes;
 import pivm.engine.manager.query.ObjectListing;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.ContainerUpdates;
@@ -27,7 +28,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /** {@code show_infrastructure}: describes backups, images, updates and the nodes' networks. */
-record InfrastructureTool(ToolContext context) {
+record InfrastructureTool(ToolContext context, Visibility reader) {
 
   private static final int MOST_MEMBERS = 8;
 
@@ -37,6 +38,8 @@ record InfrastructureTool(ToolContext context) {
     String name = id.substring(slash + 1);
     List<String> lines =
         switch (kind) {
+          case "reach" -> recorded(new QuestionTools(context, reader).reach(id), data);
+          case "who_can" -> recorded(new QuestionTools(context, reader).whoCan(id), data);
           case "image" -> images(id, data);
           case "network" -> networks(id, data);
           case "container_updates" -> containers(id, data);
@@ -105,6 +108,11 @@ record InfrastructureTool(ToolContext context) {
                     .anyMatch(field -> field.form() == CollectionField.Form.LINES)
                 ? " For a list, repeat the field."
                 : ""));
+    return lines;
+  }
+
+  private static List<String> recorded(List<String> lines, List<Json.Obj> data) {
+    lines.forEach(line -> data.add(Json.object().put("text", line).build()));
     return lines;
   }
 

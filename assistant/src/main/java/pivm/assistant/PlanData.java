@@ -59,7 +59,8 @@ final class PlanData {
           .forEach(change -> changes.add(change(change, one.inventory())));
       ConsequenceLine.of(one.reviewed().consequences(), _ -> true)
           .forEach(line ->
-              consequences.add(Json.of(UntrustedText.sentence(line.sentence(), one.inventory()))));
+              consequences.add(
+                  Json.of(UntrustedText.consequence(line, line.sentence(), one.inventory()))));
     }
     return (consequences.isEmpty() ? plan : plan.with("consequences", Json.array(consequences)))
         .with("changes", Json.array(changes))

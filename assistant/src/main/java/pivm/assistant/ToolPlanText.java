@@ -287,14 +287,8 @@ final class ToolPlanText {
     }
     lines.addAll(declared);
     lines.addAll(remarks.safetySnapshots());
-    ConsequenceLine.of(report).stream()
-        .limit(MOST_LINES)
-        .forEach(one ->
-            lines.add(
-                "consequence ("
-                    + one.direction().word()
-                    + "): "
-                    + UntrustedText.sentence(one.guests() + ": " + one.text(), seen)));
+    ConsequenceLine.byTitle(ConsequenceLine.of(report))
+        .forEach((title, section) -> lines.addAll(section(title, section, seen)));
     Stream<String> obstacles = planned.plan().obstacles().stream().map(Obstacle::sentence);
     lines.addAll(once(obstacles.map(one -> "can't: " + UntrustedText.sentence(one, seen))));
     lines.addAll(
@@ -415,4 +409,27 @@ final class ToolPlanText {
   }
 
   private ToolPlanText() {}
+
+  /** Each section has its own limit, so that many connections don't hide a change of access. */
+  private static List<String> section(String title, List<ConsequenceLine> all, Inventory seen) {
+    List<String> lines = new ArrayList<>();
+    for (ConsequenceLine one : all.subList(0, Math.min(MOST_LINES, all.size()))) {
+      String word =
+          switch (one.section()) {
+            case CONSEQUENCES -> "consequence";
+            case CONNECTIONS -> "connection";
+            case ACCESS -> "access";
+          };
+      lines.add(
+          word
+              + " ("
+              + one.direction().word()
+              + "): "
+              + UntrustedText.consequence(one, one.guests() + ": " + one.text(), seen));
+    }
+    if (all.size() > MOST_LINES) {
+      lines.add(title + ": " + (all.size() - MOST_LINES) + " more, which the approver sees");
+    }
+    return lines;
+  }
 }

@@ -5,13 +5,16 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.report.NameList;
 import pivm.engine.report.OthersText;
 import pivm.engine.report.PrintableText;
+import pivm.engine.report.plan.ConsequenceLine;
 
 /**
  * Marks untrusted text as data, so that an assistant can't mistake it for PIVM's own text. Names
@@ -33,6 +36,25 @@ final class UntrustedText {
           "(\"(?:\\|?(?:IN|OUT|FORWARD|GROUP) [^\"#]*|!?[\\w.:/-]+ )#)(?:[^\"\\\\]|\\\\.)*+");
 
   static final Pattern ENCRYPTED = Pattern.compile("\"age:[^\"]*\"");
+
+  /** A word that is longer than an IPv6 network, or has characters that PIVM's messages don't. */
+  private static final Pattern ODD_WORD =
+      Pattern.compile(
+          "(?<!\\S)(?![\\w.,:;/+@!()=>→…'\"-]{1,45}(?!\\S))(?![\\p{XDigit}.,:/-]+(?!\\S))\\S+");
+
+  /** Like {@link #sentence}, for a message that also names users, roles, aliases or IP sets. */
+  static String withNames(String text, Inventory seen) {
+    return ODD_WORD
+        .matcher(sentence(text, seen))
+        .replaceAll(word -> Matcher.quoteReplacement(quoted(word.group(), LONGEST_NAME)));
+  }
+
+  /** Formats some words of a line in one of a plan's sections. */
+  static String consequence(ConsequenceLine line, String words, Inventory seen) {
+    return line.section() == Consequence.Section.CONSEQUENCES
+        ? sentence(words, seen)
+        : withNames(words, seen);
+  }
 
   static String name(String name) {
     return isPlain(name) ? name : quoted(name, LONGEST_NAME);

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.config.Kind;
+import pivm.simulator.state.Access;
+import pivm.simulator.state.FirewallFiles;
 
 /** The tools know what the commands know, and say where to go for the rest. */
 class ReadingToolsTest {
@@ -205,5 +207,41 @@ class ReadingToolsTest {
       assertThat(text(place, "plan_task", "{'task': 'back_up', 'targets': ['100']}"))
           .contains("to nas", "the backup is protected");
     }
+  }
+
+  @Test
+  void connectionsAndPermissionsAreAnsweredWithoutOtherPeoplesText() throws Exception {
+    try (var place = new Place(folder, false)) {
+      var cluster = place.simulation.cluster();
+      cluster.addGuest(
+          Kind.QEMU,
+          300,
+          "pve-1",
+          "name: db\nnet0: virtio=BC:24:11:00:03:00,bridge=vmbr0,firewall=1\n",
+          false);
+      cluster.loadFirewall(FirewallFiles.CLUSTER, "[OPTIONS]\nenable: 1\n");
+      cluster.loadFirewall(
+          FirewallFiles.guest(300), "[OPTIONS]\nenable: 1\n[RULES]\nIN SSH(ACCEPT) # a comment\n");
+      String user = "a-name-that-is-long-enough-to-hold-a-whole-sentence@pve";
+      cluster.change(all -> {
+        all.access().addUser(user);
+        all.access().grant(new Access.Entry("/vms/300", "user", user, "PVEVMUser", true));
+      });
+
+      assertThat(ask(place, "reach", "internet -> db on port 22"))
+          .startsWith("Open.")
+          .contains("rule 1: IN SSH(ACCEPT)")
+          .doesNotContain("a comment");
+      assertThat(ask(place, "reach", "internet db 80")).startsWith("Closed.");
+      assertThat(ask(place, "reach", "")).contains("FROM [TO [PORT]]");
+      assertThat(ask(place, "who_can", "start db"))
+          .contains("\"a-name-that", "PVEVMUser")
+          .doesNotContain("sentence");
+      assertThat(ask(place, "who_can", "delete db --user " + user)).startsWith("No:");
+    }
+  }
+
+  private static String ask(Place place, String kind, String id) throws InterruptedException {
+    return text(place, "show_infrastructure", "{'kind': '" + kind + "', 'id': '" + id + "'}");
   }
 }

@@ -175,6 +175,9 @@ final class AotTraining {
 
   private static final List<List<String>> CONNECTED =
       List.of(
+          List.of("reach", "100", "101", "22"),
+          List.of("reach", "100"),
+          List.of("who-can", "delete", "100"),
           List.of("guest", "list"),
           List.of("import"),
           List.of("validate"),

@@ -294,6 +294,8 @@ class OtherGuestsTest {
             "/guests?q=job:nightly",
             "/guests/selected?of=" + own + "," + vmids.get(2),
             "/history?q=zq",
+            "/firewall?from=guests",
+            "/firewall?from=10.0.0.0/8&to=mine",
             "/datacenter/edit?kind=backup-jobs&id=nightly",
             "/datacenter/edit?kind=pools&id=shared"));
     runs.forEach(run -> paths.add("/plan?do=undo&of=" + run));

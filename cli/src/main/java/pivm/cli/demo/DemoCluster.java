@@ -78,7 +78,7 @@ final class DemoCluster {
       """
       arch: amd64
       hostname: %2$s
-      net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:%1$02X:01,ip=192.0.2.%1$d/24,gw=192.0.2.1,type=veth
+      net0: name=eth0,bridge=vmbr0,firewall=1,hwaddr=BC:24:11:00:%1$02X:01,ip=192.0.2.%1$d/24,gw=192.0.2.1,type=veth
       ostype: debian
       rootfs: %3$s:vm-%1$d-disk-0,size=8G
       swap: 512
@@ -89,9 +89,11 @@ final class DemoCluster {
       """
       agent: 1
       boot: order=scsi0
+      ide2: %3$s:vm-%1$d-cloudinit,media=cdrom
+      ipconfig0: ip=192.0.2.%1$d/24,gw=192.0.2.1
       meta: creation-qemu=9.2.0,ctime=1740000000
       name: %2$s
-      net0: virtio=BC:24:11:00:%1$02X:02,bridge=vmbr0
+      net0: virtio=BC:24:11:00:%1$02X:02,bridge=vmbr0,firewall=1
       ostype: l26
       scsi0: %3$s:vm-%1$d-disk-0,size=24G
       scsihw: virtio-scsi-single
@@ -100,6 +102,11 @@ final class DemoCluster {
 
   private static final String DATACENTER =
       """
+      create /access/groups --groupid developers
+      create /access/users --userid jonas@pve --groups developers
+      create /access/users --userid priya@pve --groups developers
+      set /access/acl --path /pool/lab --groups developers --roles PVEVMAdmin
+      set /access/acl --path /vms/100 --users priya@pve --roles PVEVMUser
       create /cluster/metrics/server/influx --type influxdb --server 192.0.2.7 --port 8089
       create /cluster/ha/rules --rule database --type node-affinity --resources vm:100 --nodes pve-1,pve-2,pve-3
       create /cluster/mapping/usb --id zigbee --map node=pve-1,id=10c4:ea60
@@ -116,6 +123,7 @@ final class DemoCluster {
 
   static Simulation start() throws IOException {
     Simulation simulation = Simulation.start(Simulation.Options.standard().withGuests(0));
+    DemoFirewall.addCluster(simulation.cluster());
     SERVICES.forEach(service -> add(simulation, service));
     simulation
         .cluster()
@@ -280,6 +288,7 @@ final class DemoCluster {
             "pve-" + service.node(),
             config,
             service.start() != StartMode.STOPPED);
+    DemoFirewall.addGuest(simulation.cluster(), service.vmid(), service.name(), service.role());
     if (ha) {
       var resource = new HaResource((vm ? "vm:" : "ct:") + service.vmid());
       resource.options().put("state", "started");

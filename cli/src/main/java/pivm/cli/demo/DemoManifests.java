@@ -54,6 +54,25 @@ record DemoManifests(DemoStage stage) {
         Json.object().put("command", "pg_isready").build());
   }
 
+  /** Keeps whatever has been imported. */
+  void declarePromises() throws IOException {
+    Path file = stage.folder().resolve("cluster/firewall.json");
+    String promises = "{\n  \"promises\": " + JsonText.write(list(DemoFirewall.PROMISES));
+    SafeFile.write(
+        file,
+        Files.exists(file)
+            ? Files.readString(file).replaceFirst("\\{", promises + ",")
+            : promises + "\n}\n");
+  }
+
+  void setRules(int vmid, List<String> rules) throws IOException {
+    set(List.of(vmid), "firewall", list(rules));
+  }
+
+  private static Json list(List<String> lines) {
+    return Json.array(lines.stream().map(Json::of).toList());
+  }
+
   void declareImages() throws IOException {
     write("storage/host/proxmox_iso_sync.json", IMAGES);
   }

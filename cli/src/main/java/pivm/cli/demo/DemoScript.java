@@ -41,6 +41,7 @@ final class DemoScript {
             this::create,
             this::drift,
             this::consequences,
+            this::firewall,
             this::rehearse,
             this::tryOnCopy,
             this::update,
@@ -83,6 +84,18 @@ final class DemoScript {
     manifests.set(List.of(DemoCluster.WIKI), "pool", Json.of("lab"));
     stage.type(ExitCode.DONE, "plan");
     manifests.set(List.of(DemoCluster.WIKI), "pool", Json.of("production"));
+  }
+
+  private void firewall() throws IOException {
+    stage.printHeading("Who can reach the database, and who can stop it?");
+    stage.type(ExitCode.DONE, "reach", "web-1", "postgres", "5432");
+    stage.type(ExitCode.DONE, "who-can", "stop", "postgres");
+    stage.printHeading(
+        "A new firewall rule lacks its source. A promise in the manifests catches it");
+    manifests.declarePromises();
+    manifests.setRules(DemoCluster.POSTGRES, DemoFirewall.MISTAKE);
+    stage.type(ExitCode.DONE, "plan");
+    manifests.setRules(DemoCluster.POSTGRES, DemoFirewall.POSTGRES);
   }
 
   private void rehearse() {

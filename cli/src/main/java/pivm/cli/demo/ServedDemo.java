@@ -91,6 +91,7 @@ final class ServedDemo {
     manifests.create();
     stage.silently(ExitCode.DONE, "import", "--all");
     manifests.declareHealthChecks();
+    manifests.declarePromises();
     commit("Anna", "Import what runs today");
     manifests.declareImages();
     manifests.declareStorageNetwork(1, 2, 3);
@@ -127,6 +128,9 @@ final class ServedDemo {
     propose("pivm/wiki", "Move the wiki to the lab");
     manifests.add(REGISTRY);
     propose("pivm/registry", "Add a registry");
+    stage.show("  He also proposes a firewall rule that would open postgres to the internet.\n");
+    manifests.setRules(DemoCluster.POSTGRES, DemoFirewall.MISTAKE);
+    propose("pivm/reports", "Let the reports reach postgres");
     stage.show("  postgres is slow, paperless is full, and a new kernel is out.\n");
     stage.simulation().cluster().change(DemoCluster::trouble);
     stage.simulation().cluster().change(DemoCluster::publishUpdates);

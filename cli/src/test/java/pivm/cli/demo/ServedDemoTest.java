@@ -29,16 +29,26 @@ class ServedDemoTest {
 
   private static final Map<String, String> SIGHTS =
       Map.of(
-          "/", "postgres.*jellyfin",
-          "/guests", "nextcloud",
-          "/plan", "postgres.*Try on copies",
-          "/proposals", "Add a registry",
-          "/images", "registry_3.*alpine",
-          "/networks", "mtu 1400 → 1500",
+          "/",
+          "postgres.*jellyfin",
+          "/guests",
+          "nextcloud",
+          "/plan",
+          "postgres.*Try on copies",
+          "/proposals",
+          "Add a registry",
+          "/firewall",
+          "tag:web.*never internet.*Kept",
+          "/images",
+          "registry_3.*alpine",
+          "/networks",
+          "mtu 1400 → 1500",
           "/updates",
-              "new kernel.*updated successfully.*3 packages waiting.* more.*2 packages waiting",
-          "/backups", "came back.*nightly",
-          "/history", "grafana rehearsed.*downloaded.*3 × vmbr0.30");
+          "new kernel.*updated successfully.*3 packages waiting.* more.*2 packages waiting",
+          "/backups",
+          "came back.*nightly",
+          "/history",
+          "grafana rehearsed.*downloaded.*3 × vmbr0.30");
 
   /** The pages that ask for details before something is done. */
   private static final String FORMS = ".*/(edit|new|empty|back|selected)";
@@ -83,6 +93,8 @@ class ServedDemoTest {
 
     assertThat(demo.open(demo.open("/proposals").link("Move the wiki")).text())
         .contains("Consequences", "no longer backed up");
+    assertThat(demo.open(demo.open("/proposals").link("Let the reports")).text())
+        .contains("blocked: would open tcp 5432");
 
     assertThat(demo.open("/guests/100").controls()).doesNotHaveDuplicates();
 

@@ -126,17 +126,23 @@ public record AccessAnswer(
     for (Row row : rows) {
       table.row(
           user == null ? row.holder().text() : "",
-          question == null
-              ? String.join(
-                  ", ",
-                  AccessVerb.words(row.grant().privileges(), objects.first(row.grant().objects())))
-              : "",
+          question == null ? verbs(row) : "",
           objects.paths().size() == 1 ? "" : objects.text(row.grant().objects()),
-          row.grant().reason()
-              + partly(row.grant())
-              + (row.inactivity() == null ? "" : "; but the account " + row.inactivity()));
+          reason(row));
     }
     return table.build();
+  }
+
+  public String verbs(Row row) {
+    return String.join(
+        ", ", AccessVerb.words(row.grant().privileges(), objects.first(row.grant().objects())));
+  }
+
+  /** Names the deciding permissions, and what limits them. */
+  public String reason(Row row) {
+    return row.grant().reason()
+        + partly(row.grant())
+        + (row.inactivity() == null ? "" : "; but the account " + row.inactivity());
   }
 
   /** Changing a CD is far from changing everything. */

@@ -32,7 +32,7 @@ public final class ReachText {
                   + ": "
                   + line.outcome().reach().word());
         }
-        text.addAll(decisions(line));
+        text.addAll(aligned(decisions(line)));
       }
     }
     text.addAll(answer.notes());
@@ -50,11 +50,12 @@ public final class ReachText {
     return Services.text(line.outcome().services()) + (family.isEmpty() ? "" : " (" + family + ")");
   }
 
-  private static List<String> decisions(ReachAnswer.Line line) {
+  /** Returns pairs of an end and a rule. The end is empty where it repeats. */
+  public static List<List<String>> decisions(ReachAnswer.Line line) {
     List<List<String>> rows = new ArrayList<>();
     decision("leave", line.from(), line.outcome().leaving(), rows);
     decision("enter", line.to(), line.outcome().entering(), rows);
-    return aligned(rows);
+    return rows;
   }
 
   private static void decision(
@@ -72,9 +73,22 @@ public final class ReachText {
     }
   }
 
-  /** Names the receiver's rules, unless it is outside the cluster or the sender's are in doubt. */
   private static void overview(ReachAnswer answer, boolean inbound, List<String> text) {
     String party = answer.question().from();
+    List<List<String>> peers = peers(answer, party, inbound);
+    text.add(heading(party, inbound) + (peers.isEmpty() ? " nothing." : ":"));
+    text.addAll(aligned(peers));
+  }
+
+  public static String heading(String party, boolean inbound) {
+    return party + (inbound ? " is reached by" : " reaches");
+  }
+
+  /**
+   * Returns rows of peers, services and rules. The rules are the receiver's, unless it is outside
+   * the cluster or the sender's are in doubt.
+   */
+  public static List<List<String>> peers(ReachAnswer answer, String party, boolean inbound) {
     var peers = new LinkedHashMap<List<String>, List<String>>();
     for (ReachAnswer.Line line : answer.lines()) {
       if (line.inbound() == inbound) {
@@ -95,17 +109,11 @@ public final class ReachText {
             .add((inbound ? line.from() : line.to()).words());
       }
     }
-    text.add(
-        party + (inbound ? " is reached by" : " reaches") + (peers.isEmpty() ? " nothing." : ":"));
-    text.addAll(
-        aligned(
-            peers.entrySet().stream()
-                .map(one ->
-                    List.of(
-                        String.join(", ", one.getValue()),
-                        one.getKey().getFirst(),
-                        one.getKey().getLast()))
-                .toList()));
+    return peers.entrySet().stream()
+        .map(one ->
+            List.of(
+                String.join(", ", one.getValue()), one.getKey().getFirst(), one.getKey().getLast()))
+        .toList();
   }
 
   private static List<String> aligned(List<List<String>> rows) {

@@ -40,6 +40,7 @@ import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterSummary;
 import pivm.server.service.DatacenterOverview;
 import pivm.server.service.DatacenterView;
+import pivm.server.service.FirewallService;
 import pivm.server.service.GuestService;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
@@ -458,6 +459,11 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     } catch (AccessRefused | ServiceUnavailable | ProxmoxException | PivmException unread) {
       return null;
     }
+  }
+
+  @Override
+  public FirewallService firewall() {
+    return new FirewallApi(visitors, cache, index.side());
   }
 
   @Override

@@ -7,12 +7,14 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.report.ConnectionPicture;
 import pivm.engine.report.plan.PlanComment;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.gitops.proposal.Proposals;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.plan.NextChanges;
 import pivm.server.manager.plan.PlanFilter;
+import pivm.server.manager.plan.PlanPicture;
 import pivm.server.service.DraftView;
 
 /** Shows a change to the manifests, as far as the user may see it. */
@@ -29,7 +31,8 @@ record DraftViews(ClusterCache.View view, AccessRights rights) {
           failure == null ? List.of() : PlanFilter.errors(failure, view.planned(), rights),
           lines,
           List.of(),
-          List.of());
+          List.of(),
+          ConnectionPicture.NONE);
     }
     var filter = new PlanFilter(planned, rights);
     PlanningResult visible = filter.of(planned);
@@ -37,7 +40,8 @@ record DraftViews(ClusterCache.View view, AccessRights rights) {
         List.of(),
         lines,
         filter.masked(PlanGroup.of(NextChanges.report(visible), view.dates())),
-        filter.consequences(visible));
+        filter.consequences(visible),
+        PlanPicture.of(visible, rights));
   }
 
   /** Returns the effect of a merge in one sentence. */

@@ -10,12 +10,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FirewallDiff;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 import pivm.server.service.GuestView.Field;
@@ -109,6 +111,10 @@ final class GuestFields {
 
   /** If only part of a value differs, such as {@code net0.tag}, the key's whole value is shown. */
   private void differing(FieldChange field) {
+    if (FirewallDiff.has(field)) {
+      put(DeclaredFirewall.FIELD, "other lines, as in the plan", "differs", true);
+      return;
+    }
     String key = field.path().replaceFirst("\\..*", "");
     String name = key.equals("power") ? "state" : key.equals("hostname") ? "name" : key;
     Field known = fields.get(name);

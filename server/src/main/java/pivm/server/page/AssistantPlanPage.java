@@ -44,7 +44,8 @@ public final class AssistantPlanPage {
 
   private static Html open(AssistantPlan plan, Effect effect, PageFrame frame) {
     return Html.of(
-        "<div class=\"halves\"><div class=\"stack\">{}{}{}{}</div>{}</div>",
+        "{}<div class=\"halves\"><div class=\"stack\">{}{}{}{}</div>{}</div>",
+        Html.all(effect.connections().stream().map(ConnectionFigure::ofPlan).toList()),
         // The safety rails don't require approval for these changes, but an assistant's plan does.
         Html.all(
             List.of(

@@ -49,7 +49,7 @@ record DraftPreview(@Nullable EntryEditRequest request, @Nullable DraftView draf
             : Html.of("<h2>Changes in git</h2>{}", diff(draft)),
         draft.groups().isEmpty()
             ? new Html("<p class=\"after\">No guest changes.</p>")
-            : plan(draft));
+            : Html.of("{}{}", plan(draft), ConnectionFigure.ofPlan(draft.connections())));
   }
 
   static Html problems(DraftView draft) {

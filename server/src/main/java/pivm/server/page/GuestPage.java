@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import pivm.engine.model.action.Action;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.GuestState;
+import pivm.server.service.GuestAccess;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.Field;
@@ -37,16 +38,16 @@ public final class GuestPage {
     this.forms = new GuestForms(seen, frame);
   }
 
-  public static Html of(GuestView seen, PageFrame frame) {
-    return new GuestPage(seen, frame).render();
+  public static Html of(GuestView seen, GuestAccess access, PageFrame frame) {
+    return new GuestPage(seen, frame).render(access);
   }
 
-  private Html render() {
+  private Html render(GuestAccess access) {
     return Html.of(
         """
         <header class="lead side"><div><h1>{}</h1><p>{} {} on <a href="/nodes/{}">{}</a>, {}</p></div>{}</header>
         <div class="split"><div class="stack">
-        {}{}{}{}
+        {}{}{}{}{}
         <section><h2>History</h2>{}</section>
         </div>{}</div>
         """,
@@ -65,6 +66,7 @@ public final class GuestPage {
                 : Html.all(seen.load().growths().stream().map(this::growth).toList())),
         GuestConfiguration.of(forms),
         plan(),
+        ReasonTables.ofGuest(access, guest.vmid()),
         Pages.past(seen.history()),
         GuestSidebar.of(forms));
   }

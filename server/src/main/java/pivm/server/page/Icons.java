@@ -22,6 +22,7 @@ final class Icons {
           <symbol id="ok" viewBox="0 0 16 16"><path d="M3 8.5l3.5 3.5L13 4.5"/></symbol>
           <symbol id="no" viewBox="0 0 16 16"><path d="M4 4l8 8M12 4l-8 8"/></symbol>
           <symbol id="add" viewBox="0 0 16 16"><path d="M8 3v10M3 8h10"/></symbol>
+          <symbol id="less" viewBox="0 0 16 16"><path d="M3 8h10"/></symbol>
           <symbol id="wait" viewBox="0 0 16 16"><path d="M8 4.5V8l2.5 1.5"/><circle cx="8" cy="8" r="5.8"/></symbol>
           <symbol id="see" viewBox="0 0 16 16"><circle cx="7" cy="7" r="4.5"/><path d="M10.5 10.5L14 14"/></symbol>
           <symbol id="term" viewBox="0 0 16 16"><path d="M3 5l3 3-3 3M8.5 11.5H13"/></symbol>

@@ -21,6 +21,7 @@ final class Navigation {
           new Link("/run", "Run"),
           new Link("/proposals", "Proposals"),
           new Link(DatacenterPage.PATH, "Datacenter"),
+          new Link(FirewallPage.PATH, "Firewall"),
           new Link("/backups", "Backups"),
           new Link("/updates", "Updates"),
           new Link("/history", "History"));

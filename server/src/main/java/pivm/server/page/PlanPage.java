@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.plan.BlockCause;
 import pivm.engine.report.plan.ConsequenceLine;
@@ -62,7 +63,7 @@ public final class PlanPage {
                 filled.refusal(),
                 plan.request().isAll() ? "/plan" : plan.request().address()),
         seen == null ? Html.NONE : map(plan, seen),
-        consequences(plan.consequences()),
+        consequences(plan.consequences(), ConnectionFigure.ofPlan(plan.connections())),
         Html.all(parts),
         Html.all(plan.noteSections().stream().map(PlanPage::noteSection).toList()),
         buttonOnly ? PlanForm.applyButton(plan, frame) : ActionControls.trial(plan.trial()),
@@ -248,12 +249,19 @@ public final class PlanPage {
 
   /** Comes before the changes, so that it is read before anything is approved. */
   static Html consequences(List<ConsequenceLine> lines) {
+    return consequences(lines, Html.NONE);
+  }
+
+  private static Html consequences(List<ConsequenceLine> lines, Html picture) {
     return Html.all(
         ConsequenceLine.byTitle(lines).entrySet().stream()
             .map(section ->
                 Html.of(
-                    "<section class=\"part\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
+                    "<section class=\"part\"><h2>{}</h2>{}<ul class=\"list\">{}</ul></section>",
                     section.getKey(),
+                    Html.when(
+                        section.getValue().getFirst().section() == Consequence.Section.CONNECTIONS,
+                        picture),
                     Html.all(section.getValue().stream().map(PlanPage::consequence).toList())))
             .toList());
   }
@@ -264,8 +272,8 @@ public final class PlanPage {
           case WORSE -> Icons.icon("no", "loss");
           case UNKNOWN, CHANGED -> Icons.icon("ne", "stir");
           case BETTER -> Icons.icon("ok", "calm");
-          case WIDER, NARROWER ->
-              line.worse() ? Icons.icon("no", "loss") : Icons.icon("ne", "stir");
+          case WIDER -> Icons.icon("add", line.worse() ? "loss" : "stir");
+          case NARROWER -> Icons.icon("less", line.worse() ? "loss" : "stir");
         };
     return Html.of(
         "<li class=\"item slim\">{}<div><span class=\"hide\">{}: </span><strong>{}</strong>: {}</div></li>",

@@ -16,7 +16,7 @@ public final class ProposalPage {
     DraftView changes = seen.changes();
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1><p>{}</p></header>{}
+        <header class="lead"><h1>{}</h1><p>{}</p></header>{}{}
         <div class="halves"><div class="stack"><section><h2>After the merge</h2><p>{}</p>{}</section><section><h2>Merge it</h2>{}</section></div>
         <section><h2>Changes in git</h2>{}{}</section></div>
         """,
@@ -30,6 +30,7 @@ public final class ProposalPage {
                     ? "Resolve the conflict in git, or propose the change again."
                     : "They change the same lines. After one is merged, git can’t merge the other by itself.")
             : conflicts(line),
+        ConnectionFigure.ofPlan(changes.connections()),
         line.plan(),
         changes.problems().isEmpty() ? DraftPreview.plan(changes) : DraftPreview.problems(changes),
         merging(line),

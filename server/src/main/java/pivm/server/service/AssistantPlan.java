@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.backup.BackupFirst;
+import pivm.engine.report.ConnectionPicture;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
 
@@ -44,6 +45,7 @@ public record AssistantPlan(
   public record Effect(
       List<PlanGroup> groups,
       List<ConsequenceLine> consequences,
+      List<ConnectionPicture> connections,
       List<String> lines,
       List<String> lasting,
       List<String> notes,

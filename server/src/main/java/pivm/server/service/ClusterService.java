@@ -95,6 +95,8 @@ public interface ClusterService {
 
   NodeService nodes();
 
+  FirewallService firewall();
+
   MaintenanceService maintenance();
 
   ProposalService proposals();

@@ -1,6 +1,7 @@
 package pivm.server.service;
 
 import java.util.List;
+import pivm.engine.report.ConnectionPicture;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
 
@@ -15,8 +16,9 @@ public record DraftView(
     List<String> problems,
     List<String> lines,
     List<PlanGroup> groups,
-    List<ConsequenceLine> consequences) {
+    List<ConsequenceLine> consequences,
+    ConnectionPicture connections) {
   public static DraftView refused(List<String> problems) {
-    return new DraftView(problems, List.of(), List.of(), List.of());
+    return new DraftView(problems, List.of(), List.of(), List.of(), ConnectionPicture.NONE);
   }
 }

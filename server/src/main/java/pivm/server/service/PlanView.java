@@ -6,6 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.rails.review.RailCheck;
+import pivm.engine.report.ConnectionPicture;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanGroup.Category;
@@ -36,6 +37,7 @@ public record PlanView(
     List<RestartOffer> restarts,
     List<Room> rooms,
     List<ConsequenceLine> consequences,
+    ConnectionPicture connections,
     List<NoteSection> noteSections,
     List<RailCheck> rails,
     String emptyReason,

@@ -11,6 +11,7 @@ import pivm.server.page.AssistantPlanPage;
 import pivm.server.page.BackupsPage;
 import pivm.server.page.DatacenterPage;
 import pivm.server.page.DestroyedGuestPage;
+import pivm.server.page.FirewallPage;
 import pivm.server.page.FormValues;
 import pivm.server.page.GuestPage;
 import pivm.server.page.GuestStateText;
@@ -35,6 +36,7 @@ import pivm.server.page.UpdatesPage;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 import pivm.server.service.DestroyedGuest;
+import pivm.server.service.FirewallView;
 import pivm.server.service.GuestSelection;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.LoggedInUser;
@@ -113,6 +115,7 @@ record PageViews(ClusterService service) {
                       ProposalPage.of(on.service.proposals().proposal(on.visitor, on.id)))),
           route(
               "/outages", on -> on.page("Outages", OutagesPage.of(on.service.outages(on.visitor)))),
+          route(FirewallPage.PATH, PageViews::firewall),
           route("/images", on -> on.page("Images", ImagesPage.of(on.service.images(on.visitor)))),
           route(
               "/networks",
@@ -192,7 +195,10 @@ record PageViews(ClusterService service) {
     int vmid = number(on.id, 0);
     DestroyedGuest destroyed = on.service.guests().destroyed(on.visitor, vmid);
     return destroyed.backups().isEmpty()
-        ? GuestPage.of(on.service.guests().guest(on.visitor, vmid), on.frame)
+        ? GuestPage.of(
+            on.service.guests().guest(on.visitor, vmid),
+            on.service.firewall().guest(on.visitor, vmid),
+            on.frame)
         : DestroyedGuestPage.of(destroyed);
   }
 
@@ -202,6 +208,17 @@ record PageViews(ClusterService service) {
         GUESTS,
         "Selected guests",
         SelectionPage.of(on.service.guests().selection(on.visitor, selected), on.frame));
+  }
+
+  private static String firewall(Visit on) {
+    var search =
+        new FirewallView.Search(
+            on.query.text("from"),
+            on.query.text("to"),
+            on.query.text("port"),
+            number(on.query.text("page"), 1));
+    return on.page(
+        "Firewall", FirewallPage.of(on.service.firewall().firewall(on.visitor, search), search));
   }
 
   private static String history(Visit on) {

@@ -68,8 +68,12 @@ public final class ConnectionChanges {
     return before.host(host.subject().address()) == null;
   }
 
-  /** Returns a host as it was; for a new one, its addresses without a firewall. */
   private Host former(Host host) {
+    return former(host, before);
+  }
+
+  /** Returns a host as it was; for a new one, its addresses without a firewall. */
+  static Host former(Host host, ClusterNetwork before) {
     Host was = before.host(host.subject().address());
     return was != null
         ? was

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.Addresses;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -105,6 +106,13 @@ public record Host(Subject subject, List<Endpoint> endpoints) {
       }
     }
     return best;
+  }
+
+  /** Returns the owner of its rules. */
+  public FirewallScope scope() {
+    return subject.address().isGuest()
+        ? FirewallScope.guest(subject.address().vmid())
+        : FirewallScope.node(subject.name());
   }
 
   /** Returns the addresses that are known. */

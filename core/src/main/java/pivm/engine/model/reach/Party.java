@@ -42,7 +42,8 @@ public record Party(String word, List<Host> hosts, NumberSet outside) {
         : new Party(word, named, NumberSet.NONE);
   }
 
-  private static NumberSet addresses(String word, FirewallState state) {
+  /** Resolves an address, alias or IP set; empty if the word is none. */
+  public static NumberSet addresses(String word, FirewallState state) {
     try {
       return Objects.requireNonNullElse(
           word.isEmpty()

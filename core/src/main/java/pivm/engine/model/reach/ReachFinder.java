@@ -3,6 +3,7 @@ package pivm.engine.model.reach;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -214,16 +215,22 @@ public final class ReachFinder {
   }
 
   private void list(Way way, String family, ReachLines lines) {
+    // Each port of a macro has a trace of its own.
+    var alike = new LinkedHashMap<List<ReachAnswer.Decision>, NumberSet>();
     way.traces.forEach((services, trace) -> {
       if (trace.reach() != Reach.CLOSED || question.to() != null) {
-        lines.add(
-            way.from,
-            way.to,
-            new ReachAnswer.Outcome(
-                services, family, decision(trace.leaving()), decision(trace.entering())));
+        alike.merge(
+            List.of(decision(trace.leaving()), decision(trace.entering())),
+            services,
+            NumberSet::or);
         notes.explain(trace, question);
       }
     });
+    alike.forEach((ends, services) ->
+        lines.add(
+            way.from,
+            way.to,
+            new ReachAnswer.Outcome(services, family, ends.getFirst(), ends.getLast())));
   }
 
   private static ReachAnswer.Decision decision(Trace.Side side) {

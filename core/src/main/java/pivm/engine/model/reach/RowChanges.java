@@ -68,7 +68,7 @@ final class RowChanges {
                                 : Senders.NONE));
         var kind = new ConnectionChange.Kind(opens, certain, rows.v6, rows.ports);
         found
-            .map(this::withoutHostAddresses)
+            .map(one -> one.without(taken))
             .byValue()
             .forEach((senders, services) ->
                 changes.add(new Change(kind, senders, services.and(rows.ports.services()))));
@@ -82,16 +82,5 @@ final class RowChanges {
     return certain
         ? will.certain().minus(was.possible())
         : will.possible().minus(was.possible()).or(will.certain().minus(was.certain()));
-  }
-
-  private Senders withoutHostAddresses(Senders senders) {
-    return senders.outside().isEmpty()
-        ? senders
-        : new Senders(
-            senders.hosts(),
-            NumberSet.of(
-                senders.outside().ranges().stream()
-                    .filter(one -> !taken.covers(NumberSet.of(List.of(one))))
-                    .toList()));
   }
 }

@@ -38,6 +38,18 @@ record Senders(BitSet hosts, NumberSet outside) {
         : new Senders(with(other, BitSet::andNot), outside.minus(other.outside));
   }
 
+  /** Leaves out the ranges of addresses that only stand for hosts. */
+  Senders without(NumberSet taken) {
+    return outside.isEmpty()
+        ? this
+        : new Senders(
+            hosts,
+            NumberSet.of(
+                outside.ranges().stream()
+                    .filter(one -> !taken.covers(NumberSet.of(List.of(one))))
+                    .toList()));
+  }
+
   private BitSet with(Senders other, BiConsumer<BitSet, BitSet> change) {
     var copy = (BitSet) hosts.clone();
     change.accept(copy, other.hosts);

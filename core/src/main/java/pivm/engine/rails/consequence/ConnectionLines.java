@@ -19,7 +19,6 @@ import pivm.engine.model.reach.ConnectionChange;
 import pivm.engine.model.reach.ConnectionChanges;
 import pivm.engine.model.reach.Endpoint;
 import pivm.engine.model.reach.Host;
-import pivm.engine.model.reach.SourcePorts;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
@@ -134,10 +133,7 @@ final class ConnectionLines {
   private Consequence line(ConnectionChange change) {
     ConnectionChange.Kind kind = change.kind();
     String verb = kind.opens() ? "open" : "close";
-    String services =
-        Services.text(change.services())
-            + (kind.v6() ? " over IPv6" : "")
-            + (kind.ports() == SourcePorts.CHOSEN ? " for certain source ports" : "");
+    String services = Services.text(change.services()) + kind.limit();
     String finding =
         (kind.certain() ? verb + "s " : "may " + verb + " ")
             + services

@@ -126,6 +126,7 @@ final class PlanReview {
         unconfirmed,
         questions.bindings(),
         Stream.concat(cluster.prevented().stream(), consequences.found().stream()).toList(),
+        possibleSteps(),
         rights.grant(verdicts, request),
         personal);
   }

@@ -40,6 +40,7 @@ public final class ReviewedPlan {
   private final SortedSet<String> unconfirmed;
   private final SortedMap<Integer, QuestionBinding> bindings;
   private final List<Consequence> consequences;
+  private final List<Step> possible;
   private final boolean stopped;
   private final String grant;
   private final PersonalSteps personal;
@@ -55,8 +56,10 @@ public final class ReviewedPlan {
       Set<String> unconfirmed,
       SortedMap<Integer, QuestionBinding> bindings,
       List<Consequence> consequences,
+      List<Step> possible,
       String grant,
       PersonalSteps personal) {
+    this.possible = List.copyOf(possible);
     this.personal = personal;
     this.consequences = List.copyOf(consequences);
     this.grant = grant;
@@ -159,6 +162,11 @@ public final class ReviewedPlan {
 
   public PersonalSteps personal() {
     return personal;
+  }
+
+  /** Returns the steps that can run now, after an approval, or in the maintenance window. */
+  public List<Step> possibleSteps() {
+    return possible;
   }
 
   public Actor actor() {

@@ -29,6 +29,7 @@ import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Subject;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -212,5 +213,42 @@ class ConnectionChangesTest {
         assertThat(BrokenConnections.of(promise, network, network)).isEmpty();
       }
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void theMapShowsEachConnectionByItsBestCard(long seed) {
+    ClusterNetwork network = network(seed, _ -> false);
+    List<ConnectionMap.Group> groups = ConnectionMap.of(network);
+    for (int to = 0; to < GUESTS; to++) {
+      Host receiver = network.hosts().get(to);
+      List<ConnectionMap.Entrance> entrances =
+          groups.stream()
+              .filter(one -> one.members().hosts().contains(receiver.subject()))
+              .flatMap(one -> one.entrances().stream())
+              .toList();
+      for (int step = 1; step < GUESTS; step++) {
+        int from = (to + step) % GUESTS;
+        for (NumberSet service : SERVICES) {
+          Reach traced =
+              reach(network, from, to, 0, service)
+                  .or(reach(network, from, to, receiver.endpoints().size() - 1, service));
+          assertThat(shown(entrances, network.hosts().get(from).subject(), service))
+              .as("%d to %d, %s", from, to, Services.text(service))
+              .isEqualTo(traced);
+        }
+      }
+    }
+  }
+
+  private static Reach shown(
+      List<ConnectionMap.Entrance> entrances, Subject sender, NumberSet service) {
+    return entrances.stream()
+        .filter(one -> one.services().covers(service))
+        .map(one ->
+            one.from().hosts().contains(sender)
+                ? Reach.OPEN
+                : one.maybe().hosts().contains(sender) ? Reach.UNKNOWN : Reach.CLOSED)
+        .reduce(Reach.CLOSED, Reach::or);
   }
 }

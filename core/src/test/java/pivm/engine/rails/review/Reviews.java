@@ -80,6 +80,7 @@ public final class Reviews {
         unconfirmed,
         new TreeMap<>(),
         List.of(),
+        plan.steps(),
         "",
         PersonalSteps.NONE);
   }

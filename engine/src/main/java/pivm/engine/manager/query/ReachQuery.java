@@ -2,10 +2,8 @@ package pivm.engine.manager.query;
 
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import pivm.engine.model.firewall.FirewallScope;
@@ -54,9 +52,7 @@ final class ReachQuery {
     this.observer = observer;
     this.reader = reader;
     this.question = question;
-    var guests = new TreeMap<>(listed.guests());
-    guests.keySet().removeIf(vmid -> !reader.seesGuest(vmid));
-    seen = listed.withGuests(guests);
+    seen = VisibleNetwork.guests(listed, reader);
   }
 
   ReachAnswer answer() {
@@ -154,37 +150,6 @@ final class ReachQuery {
   }
 
   private ClusterNetwork network() {
-    return new ClusterNetwork(
-        reader.seesAllGuests() ? seen : seen.withRights(reader.rights()), visible(state()));
-  }
-
-  /** What Proxmox wouldn't show the reader is unknown, because the answers would give it away. */
-  private FirewallState visible(FirewallState all) {
-    boolean sdn = reader.rights().hasBelow("/sdn/zones", "SDN.Audit");
-    var hidden = new HashMap<FirewallScope, String>();
-    for (FirewallScope scope : all.configs().keySet()) {
-      String lacking =
-          switch (scope.level()) {
-            case CLUSTER -> reader.rights().has("/", "Sys.Audit") ? null : "Sys.Audit on /";
-            case NODE -> seesNode(scope.id()) ? null : "Sys.Audit on /nodes/" + scope.id();
-            case VNET -> sdn ? null : "SDN.Audit on /sdn";
-            case GUEST -> null;
-          };
-      if (lacking != null) {
-        hidden.put(scope, "you lack " + lacking);
-      }
-    }
-    var nodes = new HashMap<>(all.nodes());
-    nodes.keySet().removeIf(node -> !seesNode(node));
-    return new FirewallState(
-            all.configs(),
-            all.unread(),
-            nodes,
-            sdn ? all.sdn() : new FirewallState.Sdn(null, all.sdn().leases(), all.sdn().routed()))
-        .with(Map.of(), hidden);
-  }
-
-  private boolean seesNode(String node) {
-    return reader.sees(Subject.node(node).address());
+    return VisibleNetwork.of(seen, reader);
   }
 }

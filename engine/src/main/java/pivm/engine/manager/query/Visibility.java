@@ -4,6 +4,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
+import pivm.engine.model.access.AccessGap;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.VolumeName;
@@ -24,6 +25,11 @@ public record Visibility(AccessRights rights) {
     return seesAllGuests()
         && rights.hasBelow("/nodes", NODE)
         && rights.hasBelow("/storage", STORAGE);
+  }
+
+  /** True if Proxmox would show the reader everything that decides what others may do. */
+  public boolean seesPermissions() {
+    return seesEverything() && AccessGap.of(rights).isEmpty();
   }
 
   public boolean seesAllGuests() {

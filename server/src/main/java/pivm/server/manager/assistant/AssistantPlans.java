@@ -44,6 +44,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.ManagerFactory;
 import pivm.server.manager.UserLookup;
 import pivm.server.manager.plan.PlanFilter;
+import pivm.server.manager.plan.PlanPicture;
 import pivm.server.manager.run.RunStarter;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.AssistantPlan;
@@ -221,6 +222,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
     return new Effect(
         groups,
         consequences,
+        prepared.stream().map(one -> PlanPicture.of(one.planned(), person.rights())).toList(),
         lines,
         PlanNotes.permanent(draft),
         notes,

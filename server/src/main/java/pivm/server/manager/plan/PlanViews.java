@@ -52,6 +52,11 @@ public record PlanViews(
         PendingRestarts.of(seen, rights),
         userPlan.rooms(),
         userPlan.filter().consequences(userPlan.planned()),
+        PlanPicture.cached(
+            userPlan.planned(),
+            rights,
+            List.of(request, userPlan.report().id(), seen.dates().now()),
+            cache),
         noteSections(),
         rails(),
         emptyReason(),
