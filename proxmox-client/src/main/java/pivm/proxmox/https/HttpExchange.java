@@ -16,6 +16,7 @@ import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.OpenConnections;
 import pivm.proxmox.Proxmox.Response;
 import pivm.proxmox.ProxmoxErrors;
 import pivm.proxmox.ProxmoxException;
@@ -79,7 +80,7 @@ final class HttpExchange {
           call, endpoint.endpoint() + " responds, but is not a Proxmox VE API");
     }
     Json.Obj json = success ? JsonText.read(content).asObject() : Json.object().build();
-    finish(endpoint, connection, response);
+    finish(endpoint, connection, response, call.isRead() || OpenConnections.arePreferred());
     if (success) {
       return new Response(json);
     }
@@ -123,9 +124,19 @@ final class HttpExchange {
     }
   }
 
+  /**
+   * If pveproxy has passed a call on, its own header follows the other server's {@code close}.
+   *
+   * @param pooled false for a call that always opens a connection, so that keeping those would pile
+   *     them up
+   */
   private static void finish(
-      ConnectionPool endpoint, ConnectionPool.Connection connection, ClassicHttpResponse response) {
-    Header header = response.getFirstHeader("Connection");
+      ConnectionPool endpoint,
+      ConnectionPool.Connection connection,
+      ClassicHttpResponse response,
+      boolean pooled) {
+    Header header =
+        pooled ? response.getLastHeader("Connection") : response.getFirstHeader("Connection");
     if (header != null && header.getValue().equalsIgnoreCase("keep-alive")) {
       endpoint.giveBack(connection);
     } else {

@@ -190,7 +190,9 @@ class HttpsProxmoxTest {
 
   @Test
   void aWriteUsesAKeptConnectionOnRequest() {
-    try (var server = new ScriptedServer(_ -> ScriptedServer.data("1"));
+    String passedOn =
+        ScriptedServer.data("1").replace("Connection:", "Connection: close\r\nConnection:");
+    try (var server = new ScriptedServer(_ -> passedOn);
         var proxmox = new HttpsProxmox(server.settings())) {
       proxmox.call(READ);
       OpenConnections.call(proxmox, WRITE);

@@ -19,7 +19,7 @@ final class ProbeRunner {
   private static final Duration INTERVAL = Duration.ofSeconds(13);
 
   /** Proxmox closes a connection that has been idle for five seconds. */
-  private static final Duration KEEP_ALIVE = Duration.ofSeconds(2);
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(1);
 
   private static final int AT_ONCE = 32;
 
