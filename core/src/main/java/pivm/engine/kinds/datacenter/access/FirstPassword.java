@@ -3,7 +3,6 @@ package pivm.engine.kinds.datacenter.access;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.model.manifest.SecretReference;
-import pivm.engine.model.manifest.Shown;
 
 /** A password that is only sent when its user is created. Afterwards it belongs to the user. */
 record FirstPassword() implements SecretForm {
