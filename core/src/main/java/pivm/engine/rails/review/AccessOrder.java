@@ -108,6 +108,15 @@ final class AccessOrder {
     return all.equals(steps);
   }
 
+  /** Returns the unchanged steps in the order in which they will run. */
+  List<Step> sorted() {
+    if (taken.isEmpty()) {
+      return all;
+    }
+    Map<String, Step> byId = all.stream().collect(Collectors.toMap(Step::id, step -> step));
+    return in(all).stream().map(step -> byId.getOrDefault(step.id(), step)).toList();
+  }
+
   /** Returns the steps of which none can go first. */
   Set<Step> unsafe() {
     return unsafe;

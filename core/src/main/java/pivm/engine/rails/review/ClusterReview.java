@@ -37,7 +37,7 @@ final class ClusterReview {
    * @return the verdicts that block further steps, one for each change and reason
    */
   List<Verdict> refusals(List<Step> steps) {
-    possible = new ClusterConsequences(request, order(steps).in(steps));
+    possible = new ClusterConsequences(request, order(steps).sorted());
     var verdicts = new LinkedHashMap<String, Verdict>();
     for (Consequence one : possible.all()) {
       Consequence.Refusal refusal = one.refusal();
@@ -107,7 +107,7 @@ final class ClusterReview {
         possible.all().stream()
             .flatMap(one -> Stream.ofNullable(one.approval()))
             .collect(Collectors.toSet());
-    var partial = new ClusterConsequences(request, order(runnable).in(runnable));
+    var partial = new ClusterConsequences(request, order(runnable).sorted());
     return partial.all().stream()
         .filter(one -> one.refusal() != null || !shown.contains(one.approval()))
         .flatMap(one -> partial.causes(one).stream())
