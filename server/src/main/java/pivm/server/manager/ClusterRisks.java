@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.NodeConditions;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.observe.ConditionReader;
+import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.Overview.NodeView;
@@ -66,12 +67,21 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
     return new Found(risks, first > 0);
   }
 
+  /** The map reports an unreachable cluster itself, and must still be shown. */
+  private @Nullable PromiseReport lastPromises(Inventory inventory) {
+    try {
+      return cache.shortly(
+          "promises", ClusterCache.SLOWLY, manager -> PromiseReport.read(manager, inventory));
+    } catch (ProxmoxException unread) {
+      return null;
+    }
+  }
+
   /** A promise may name any guest or user. */
   private List<Fact> promises(Inventory inventory) {
     PromiseReport report =
         new Visibility(rights).seesEverything() && rights.hasBelow("/access", "Sys.Audit")
-            ? cache.shortly(
-                "promises", ClusterCache.SLOWLY, manager -> PromiseReport.read(manager, inventory))
+            ? lastPromises(inventory)
             : null;
     return report == null
         ? List.of()
