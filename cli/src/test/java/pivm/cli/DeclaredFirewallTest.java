@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.operation.Operation;
@@ -214,5 +217,37 @@ class DeclaredFirewallTest extends DeclaredFirewallFixture {
 
     assertThat(steps()).isEmpty();
     assertThat(pivm("plan")).contains("addresses of guest 202 are unknown");
+  }
+
+  @Test
+  void anAliasMustNotMakeAGuestsSetUnloadable() throws Exception {
+    cluster("'aliases': {'office': '10.9.0.0/24'}");
+    database("{'ipsets': {'some': ['dc/office']}, 'rules': ['IN ACCEPT -source +some']}");
+    apply();
+    cluster("'aliases': {'office': '0.0.0.0/0'}");
+    assertThat(pivm("plan")).contains("would stop loading any rules");
+    assertThat(steps()).isEmpty();
+  }
+
+  @Test
+  void anUnloadableSpellingIsCorrected() throws IOException {
+    addRule("/cluster/firewall", "IN ACCEPT -p tcp -dport 80:80,90");
+    cluster("'rules': ['IN ACCEPT -p tcp -dport 80,90']");
+    apply();
+    assertThat(read("/cluster/firewall/rules")).doesNotContain("80:80");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "burst=5,enable=1 | DONE",
+        "burst=5 | BAD_MANIFEST",
+        "1,burst=10001 | BAD_MANIFEST",
+        "1, | BAD_MANIFEST"
+      })
+  void theLogLimitMustSuitBothBackends(String limit, ExitCode exit) throws IOException {
+    cluster("'options': {'log_ratelimit': '" + limit + "'}");
+    assertThat(here().run("validate").exit()).isEqualTo(exit);
   }
 }

@@ -7,7 +7,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.AddressNames;
 import pivm.engine.model.firewall.FirewallConfig;
@@ -16,6 +18,7 @@ import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallScope.Level;
 import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.firewall.LoadFailures;
 import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.firewall.RuleCheck;
@@ -79,7 +82,7 @@ final class DraftReview {
   }
 
   private List<String> problems(OwnerDraft draft) {
-    List<String> problems = new ArrayList<>();
+    List<String> problems = new ArrayList<>(newLoadFailures(draft.owner));
     Set<String> old =
         NameUse.in(draft.owner, draft.before).stream()
             .map(use -> use.list() + use.line())
@@ -102,7 +105,7 @@ final class DraftReview {
             String problem =
                 present.contains(rules.get(i))
                     ? null
-                    : RuleCheck.problem(
+                    : RuleCheck.refusal(
                         MaintainedSet.withEnds(
                             rules.get(i),
                             end ->
@@ -118,6 +121,32 @@ final class DraftReview {
           }
         });
     return problems;
+  }
+
+  /** The cluster's aliases also count in the IP sets of guests. */
+  private List<String> newLoadFailures(FirewallScope owner) {
+    Stream<FirewallScope> others =
+        owner.equals(FirewallScope.CLUSTER)
+                && !after(owner).aliases().equals(state.cluster().aliases())
+            ? state.configs().keySet().stream().filter(one -> one.vmid() != 0)
+            : Stream.empty();
+    return Stream.concat(Stream.of(owner), others)
+        .flatMap(one -> {
+          Set<String> old = Set.copyOf(loadFailures(one, state::config));
+          return loadFailures(one, this::after).stream()
+              .filter(why -> !old.contains(why))
+              .map(why ->
+                  "nodes would stop loading any rules: in the firewall of " + one + ", " + why);
+        })
+        .toList();
+  }
+
+  private List<String> loadFailures(
+      FirewallScope owner, Function<FirewallScope, FirewallConfig> configs) {
+    FirewallConfig cluster = configs.apply(FirewallScope.CLUSTER);
+    return owner.equals(FirewallScope.CLUSTER)
+        ? LoadFailures.ofClusterSets(cluster, state.nodes().values())
+        : LoadFailures.ofSets(configs.apply(owner), cluster);
   }
 
   void note(OwnerDraft draft) {

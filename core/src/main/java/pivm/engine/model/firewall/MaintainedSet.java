@@ -20,10 +20,14 @@ import pivm.engine.model.manifest.GuestSelector;
 public record MaintainedSet(String word) {
   public static final List<Field> ENDS = List.of(Field.SOURCE, Field.DESTINATION);
   public static final String PREFIX = "pivm_";
+
+  /** Proxmox allows 64 characters for a set's name and scope together. */
+  private static final int LONGEST_WORD = 44;
+
   private static final String MARK = "maintained by PIVM for ";
   private static final Pattern WORD =
       Pattern.compile("@((tag|pool):[\\w+./-]+|(name:)?[\\w*?.-]+)");
-  private static final Pattern PLAIN = Pattern.compile("@([a-z]+:)?[a-z0-9-]{1,40}");
+  private static final Pattern PLAIN = Pattern.compile("@([a-z]+:)?[a-z0-9-]{1,38}");
 
   /** Returns null if the text is anything else, such as an address. */
   public static @Nullable MaintainedSet of(String text) {
@@ -77,7 +81,7 @@ public record MaintainedSet(String word) {
   public String name() {
     String name =
         PREFIX
-            + word.substring(1, Math.min(word.length(), 46))
+            + word.substring(1, Math.min(word.length(), LONGEST_WORD))
                 .toLowerCase(Locale.ROOT)
                 .replaceAll("[^a-z0-9-]", "_");
     return PLAIN.matcher(word).matches() ? name : name + "__" + TextDigest.of(word, 4);

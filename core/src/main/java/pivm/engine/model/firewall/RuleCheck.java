@@ -3,6 +3,7 @@ package pivm.engine.model.firewall;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallRule.Field;
 import pivm.engine.model.firewall.FirewallScope.Level;
@@ -14,6 +15,10 @@ import pivm.proxmox.config.Subnet;
  */
 public final class RuleCheck {
   private static final int MOST_PORTS = 15;
+  private static final int LONGEST_INTERFACE = 15;
+  private static final int LONGEST_ADDRESSES = 512;
+  private static final Pattern LEADING_ZERO = Pattern.compile("(^|[,:.-])0\\d");
+  private static final Pattern NAME_IN_RANGE = Pattern.compile("[a-z][^,]*:|:[a-z]");
   private static final List<String> ACTIONS =
       List.of(FirewallRule.ACCEPT, FirewallRule.DROP, FirewallRule.REJECT);
   public static final List<String> LOG_LEVELS =
@@ -40,6 +45,47 @@ public final class RuleCheck {
     } catch (IllegalArgumentException invalid) {
       return invalid.getMessage();
     }
+  }
+
+  /**
+   * Like {@link #problem}, but also finds what must not be written, although Proxmox would use it.
+   */
+  public static @Nullable String refusal(
+      FirewallRule rule, @Nullable Level level, AddressNames names) {
+    String problem = problem(rule, level, names);
+    if (problem != null) {
+      return problem;
+    }
+    for (Field field : List.of(Field.PORT, Field.SOURCE_PORT, Field.SOURCE, Field.DESTINATION)) {
+      String value = rule.get(field);
+      if ((value.contains(".") || !MaintainedSet.ENDS.contains(field))
+          && LEADING_ZERO.matcher(value).find()) {
+        return "iptables reads a number with a leading 0 as octal; write " + value + " without it";
+      }
+      if (value.length() > LONGEST_ADDRESSES) {
+        return "a list of addresses has at most 512 characters; use an IP set";
+      }
+    }
+    return rule.get(Field.INTERFACE).length() > LONGEST_INTERFACE
+        ? "the name of an interface has at most 15 characters"
+        : LoadFailures.of(rule);
+  }
+
+  /** The API accepts more than Proxmox can turn into a rule ({@code ipt_rule_to_cmds}). */
+  private static void messages(FirewallRule rule) {
+    String protocol = rule.get(Field.PROTOCOL);
+    String kind = protocol.equals("icmp") ? "icmp" : "icmpv6";
+    String type = rule.get(Field.ICMP_TYPE);
+    refuse(
+        !type.isEmpty()
+            && !(type.equals("any") && kind.equals("icmp"))
+            && !(RuleNames.of(kind).containsKey(type)
+                && RuleNames.spelled(kind, type).equals(type)),
+        "-icmp-type takes the name of one type, such as echo-request");
+    refuse(
+        rule.has(Field.PORT)
+            && (protocol.equals("ipv6-icmp") || !rule.get(Field.PORT).matches("[\\w-]+")),
+        "name the type with -icmp-type, and write one rule for each");
   }
 
   private static void refuse(boolean wrong, String why) {
@@ -99,11 +145,22 @@ public final class RuleCheck {
     refuse(
         rule.has(Field.ICMP_TYPE) && (!icmp || rule.has(Field.PORT)),
         "-icmp-type needs -p icmp or -p ipv6-icmp, and no -dport");
+    if (icmp) {
+      messages(rule);
+    }
+    refuse(
+        !protocol.isEmpty()
+            && Character.isDigit(protocol.charAt(0))
+            && !RuleNames.of("protocol").containsValue(protocol),
+        "Proxmox only knows the protocols in /etc/protocols");
     for (Field field : List.of(Field.PROTOCOL, Field.PORT, Field.SOURCE_PORT)) {
       String value = rule.get(field);
       refuse(
           !icmp && !value.equals(value.toLowerCase(Locale.ROOT)),
           "Proxmox only knows " + value + " in lower case");
+      refuse(
+          value.contains(":") && NAME_IN_RANGE.matcher(value).find(),
+          "a range of ports takes numbers, not names");
       refuse(
           value.chars().filter(one -> one == ',' || one == ':').count() >= MOST_PORTS,
           "a rule has at most 15 ports, and a range counts as two; split the rule");

@@ -30,6 +30,7 @@ public final class RuleSpelling {
         rule.action(),
         rule.macro(),
         rule.comment(),
+        rule.has(Field.ICMP_TYPE),
         rule.get(Field.INTERFACE),
         rule.get(Field.LOG).replace("nolog", ""),
         address(rule.get(Field.SOURCE)),
@@ -41,7 +42,7 @@ public final class RuleSpelling {
 
   /** Returns what is wrong with a rule, whatever its names stand for; null if nothing is. */
   public static @Nullable String problem(FirewallRule rule, FirewallScope.@Nullable Level level) {
-    return RuleCheck.problem(
+    return RuleCheck.refusal(
         MaintainedSet.withEnds(
             rule,
             text ->

@@ -136,10 +136,10 @@ public final class ClusterNetwork {
 
   /** Returns why a node can't load its rules; empty if it can. */
   private String failedUpdate(String node) {
-    if (!state.usesNftables(node)) {
-      return "";
-    }
     var faults = new RuleFaults(state);
+    if (!state.usesNftables(node)) {
+      return faults.stoppingIptables(node, inventory.guests().values());
+    }
     return Stream.concat(
                 Stream.of(FirewallScope.CLUSTER, FirewallScope.node(node)),
                 inventory.guests().values().stream()

@@ -1,15 +1,22 @@
 package pivm.engine.model.reach;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.AddressNames;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.firewall.LoadFailures;
 import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.firewall.RuleCheck;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.NetworkCard;
 
 /**
  * Finds the rules and IP set entries that Proxmox can't use. iptables skips each of them. nftables
@@ -22,6 +29,7 @@ final class RuleFaults {
 
   private final FirewallState state;
   private final AddressNames cluster;
+  private final Map<String, List<String>> unloadableByGroup = new HashMap<>();
 
   /**
    * @param list the security group's name, or {@code +} and the IP set's; empty for the owner's
@@ -55,6 +63,64 @@ final class RuleFaults {
           }
         });
     return all;
+  }
+
+  /**
+   * Returns why a node with iptables can't load its rules; empty if nothing that was read says so.
+   */
+  String stoppingIptables(String node, Collection<ObservedGuest> guests) {
+    Stream<FirewallScope> own =
+        state.config(FirewallScope.node(node)).isOn("enable", true)
+            ? Stream.of(FirewallScope.CLUSTER, FirewallScope.node(node))
+            : Stream.empty();
+    return Stream.of(
+            LoadFailures.ofClusterSets(
+                state.cluster(), Stream.ofNullable(state.nodes().get(node)).toList())
+                .stream(),
+            own.flatMap(this::unloadable),
+            guests.stream()
+                .filter(guest -> guest.node().equals(node) && stopsIptables(guest))
+                // Not everybody who sees the reason may see that guest.
+                .map(_ ->
+                    "a guest has a rule or IP set that it refuses; see journalctl -u pve-firewall"))
+        .flatMap(reasons -> reasons)
+        .findFirst()
+        .map(why -> "iptables on " + node + " can't load any rules: " + why)
+        .orElse("");
+  }
+
+  private boolean stopsIptables(ObservedGuest guest) {
+    FirewallScope scope = FirewallScope.guest(guest.vmid());
+    return !LoadFailures.ofSets(state.config(scope), state.cluster()).isEmpty()
+        || (state.config(scope).isOn("enable", false)
+            && unloadable(scope).findAny().isPresent()
+            && NetworkCard.of(guest.config()).stream().anyMatch(NetworkCard::firewall));
+  }
+
+  private Stream<String> unloadable(FirewallScope scope) {
+    FirewallConfig config = state.config(scope);
+    return Stream.concat(
+        unloadable(config.rules(), scope.level(), scope.vmid() == 0 ? cluster : cluster.in(config)),
+        config.rules().stream()
+            .filter(rule -> rule.enabled() && rule.type() == FirewallRule.Type.GROUP)
+            .flatMap(rule -> unloadableInGroup(rule.action()).stream()));
+  }
+
+  private List<String> unloadableInGroup(String name) {
+    FirewallConfig.Group group = state.cluster().groups().get(name);
+    return group == null
+        ? List.of()
+        : unloadableByGroup.computeIfAbsent(
+            name, _ -> unloadable(group.rules(), null, cluster).toList());
+  }
+
+  private static Stream<String> unloadable(
+      List<FirewallRule> rules, FirewallScope.@Nullable Level level, AddressNames names) {
+    return rules.stream()
+        .filter(rule -> rule.enabled() && rule.type() != FirewallRule.Type.FORWARD)
+        .flatMap(rule ->
+            Stream.ofNullable(LoadFailures.of(rule))
+                .filter(_ -> RuleCheck.problem(rule, level, names) == null));
   }
 
   private List<Fault> rules(

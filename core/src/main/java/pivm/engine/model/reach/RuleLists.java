@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import pivm.engine.model.firewall.FirewallRule.Field;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallScope.Level;
 import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.firewall.RuleCheck;
 import pivm.engine.model.firewall.RuleService;
@@ -65,11 +67,12 @@ public final class RuleLists {
     for (FirewallRule rule : config.rules()) {
       number++;
       if ((rule.type() == type || rule.type() == FirewallRule.Type.GROUP)
-          && counts(rule, config, scope.level(), known)) {
+          && counts(rule, config, scope.level(), known)
+          && !(type == FirewallRule.Type.FORWARD && rule.has(Field.INTERFACE))) {
         List<Match> its =
             rule.type() == FirewallRule.Type.GROUP
                 ? group(rule.action(), type, inbound)
-                : matches(rule, list + "rule " + number, inbound, known);
+                : enforced(rule, list + "rule " + number, inbound, known);
         all.addAll(
             rule.has(Field.INTERFACE)
                 ? limited(its, behind.apply(rule.get(Field.INTERFACE)))
@@ -106,30 +109,61 @@ public final class RuleLists {
           for (FirewallRule rule : group == null ? List.<FirewallRule>of() : group.rules()) {
             number++;
             if (rule.type() == type && counts(rule, state.cluster(), null, names)) {
-              all.addAll(matches(rule, "group " + name + ", rule " + number, inbound, names));
+              all.addAll(enforced(rule, "group " + name + ", rule " + number, inbound, names));
             }
           }
           return all;
         });
   }
 
+  /**
+   * nftables ignores {@code -dport} for ICMP. In a macro's part for ICMP, it also leaves out the
+   * addresses of the other family, instead of the part (proxmox-firewall, src/rule.rs {@code
+   * handle_match}).
+   */
+  private List<Match> enforced(
+      FirewallRule rule, String place, boolean inbound, AddressNames known) {
+    if (!nftables
+        || RuleService.of(rule).stream().allMatch(one -> one.family().equals(NumberSet.ALL))) {
+      return matches(rule, place, inbound, known);
+    }
+    List<Match> all = new ArrayList<>();
+    for (RuleService service : RuleService.of(rule.with(Field.PORT, ""))) {
+      FirewallRule read =
+          MaintainedSet.withEnds(
+              rule,
+              end ->
+                  end.startsWith("+")
+                          || Objects.requireNonNull(known.resolve(end)).overlaps(service.family())
+                      ? end
+                      : "");
+      Match match = match(read, service, place, inbound, known);
+      all.add(new Match(match.packets(), match.action(), match.certain(), place, rule));
+    }
+    return all;
+  }
+
   /** Returns the matches of a valid rule, one for each part of its macro. */
   public static List<Match> matches(
       FirewallRule rule, String place, boolean inbound, AddressNames known) {
+    return RuleService.of(rule).stream()
+        .map(service -> match(rule, service, place, inbound, known))
+        .toList();
+  }
+
+  private static Match match(
+      FirewallRule rule, RuleService service, String place, boolean inbound, AddressNames known) {
     NumberSet own = known.resolve(rule.get(inbound ? Field.DESTINATION : Field.SOURCE));
     NumberSet peers = known.resolve(rule.get(inbound ? Field.SOURCE : Field.DESTINATION));
-    List<Match> all = new ArrayList<>();
-    for (RuleService service : RuleService.of(rule)) {
-      NumberSet family = rule.macro().equals("DHCPv6") ? Addresses.V6 : service.family();
-      var packets =
-          new Packets(
-              service.services(),
-              service.sources(),
-              own == null ? NumberSet.ALL : own,
-              peers == null ? family : peers.and(family));
-      all.add(new Match(packets, rule.action(), own != null && peers != null, place, rule));
-    }
-    return all;
+
+    NumberSet family = rule.macro().equals("DHCPv6") ? Addresses.V6 : service.family();
+    var packets =
+        new Packets(
+            service.services(),
+            service.sources(),
+            own == null ? NumberSet.ALL : own,
+            peers == null ? family : peers.and(family));
+    return new Match(packets, rule.action(), own != null && peers != null, place, rule);
   }
 
   static Match policy(FirewallConfig config, FirewallRule.Type type, String owner) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,5 +68,33 @@ class FirewallTextsTest {
       })
   void aFileThatProxmoxMayReadDifferentlyIsNotRegular(String lines) {
     assertThat(FirewallFile.parseIfRegular(List.of(lines.split(";")))).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "-p tcp -dport ntp | write 123",
+        "-p udp -sport ssh,53 | write 22",
+        "-p udplite -dport 53 | 53,53",
+        "-p tcp -dport 80:80,90 | write 80",
+        "-p tcp -dport 022 | octal",
+        "-source 10.0.0.07 | octal",
+        "-i abcdefghijklmnop | 15 characters",
+        "-p tcp -dport ssh:80 | numbers",
+        "-p 200 | /etc/protocols",
+        "-p icmp -icmp-type 8 | echo-request",
+        "-p ipv6-icmp -dport 128 | -icmp-type"
+      })
+  void whatANodeCannotUseIsNotWritten(String options, String problem) {
+    assertThat(
+            RuleSpelling.problem(
+                FirewallRule.parse("IN ACCEPT " + options), FirewallScope.Level.NODE))
+        .contains(problem);
+  }
+
+  @Test
+  void theSetForALongTagFitsIntoARule() {
+    assertThat("guest/" + new MaintainedSet("@tag:" + "a".repeat(60)).name()).hasSize(64);
   }
 }

@@ -29,6 +29,13 @@ class FirewallBackendsTest {
           [IPSET some];10.0.0.101;!10.0.0.0/24 | [RULES];IN ACCEPT -source +some | open | closed
           [IPSET some];!10.0.0.101;10.0.0.0/24 | [RULES];IN ACCEPT -source +some | closed | closed
           [ALIASES];app 10.0.0.101;[IPSET some];10.0.0.101;!app | [RULES];IN ACCEPT -source +some | closed | closed
+          '' | [RULES];IN ACCEPT -p tcp -dport ntp | unknown | closed
+          [group time];IN ACCEPT -p tcp -dport ntp | [RULES];GROUP time | unknown | closed
+          [group time];IN ACCEPT -p tcp -dport ntp | '' | closed | closed
+          '' | [RULES];IN ACCEPT -p udp -dport ssh | closed | closed
+          [ALIASES];local_network 0.0.0.0/0 | '' | unknown | closed
+          [IPSET management];10.0.0.7/24 | '' | unknown | closed
+          [IPSET management];10.0.0.0/24 | '' | closed | closed
           [IPSET some];gone | policy_in: ACCEPT | open | unknown
           [IPSET blacklist];10.0.0.101 | enable: 0 | closed | open
           '' | policy_in: ACCEPT;ipfilter: 1 | open | open
@@ -90,5 +97,32 @@ class FirewallBackendsTest {
             .enabled(FirewallScope.CLUSTER, "[IPSET blacklist];10.0.0.102;fd00::102");
     assertThat(scene.ask("web", "10.0.0.102", "22")).isEqualTo("open");
     assertThat(scene.ask("web", "fd00::102", "22")).isEqualTo("unknown");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "IN Ping(ACCEPT) -source 10.9.0.1, fd00::102",
+    "IN ACCEPT -p icmp -dport echo-reply, 10.0.0.102"
+  })
+  void nftablesLetsMorePingsIn(String rule, String address) {
+    assertThat(
+            Stream.of(false, true)
+                .map(backend ->
+                    FirewallScene.usual(backend)
+                        .enabled(FirewallScope.guest(102), "[RULES];" + rule)
+                        .ask("web", address, "ping")))
+        .containsExactly("closed", "open");
+  }
+
+  @Test
+  void aForwardRuleWithAnInterfaceIsSkipped() {
+    assertThat(
+            FirewallScene.usual(true)
+                .enabled(FirewallScope.CLUSTER, "[RULES];FORWARD DROP -i vmbr0")
+                .network()
+                .forwarding(FirewallScene.NODE))
+        .flatMap(Chain::matches)
+        .isNotEmpty()
+        .allMatch(Match::accepts);
   }
 }

@@ -15,7 +15,6 @@ import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope.Level;
 import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.firewall.RuleSpelling;
-import pivm.engine.model.manifest.AddressRange;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.text.JsonTree;
@@ -147,7 +146,7 @@ final class FirewallLines {
   }
 
   private static @Nullable String noNetwork(String text) {
-    return Subnet.parse(text) != null || AddressRange.of(text, text) != null
+    return Subnet.isValid(text) || Subnet.isValidAddress(text)
         ? null
         : "'"
             + text

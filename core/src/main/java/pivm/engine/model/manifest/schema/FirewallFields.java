@@ -44,8 +44,8 @@ public final class FirewallFields {
               "log_ratelimit",
               "C",
               new FieldShape.Pattern(
-                  "(((enable=)?[01]|burst=[0-9]+|rate=[1-9][0-9]*/(second|minute|hour|day))(,|$))+",
-                  "for example enable=1,rate=1/second,burst=5"),
+                  "(?=(.*,)?(enable=)?[01](,|$))(((enable=)?[01]|burst=(0|[1-9][0-9]{0,3}|10000)|rate=([1-9][0-9]{0,3}|10000)/(second|minute|hour|day))(,(?!$)|$))+",
+                  "for example enable=1,rate=1/second,burst=5, with numbers up to 10000"),
               "",
               "How much is logged: enable=1,rate=1/second,burst=5"),
           new Option("dhcp", "G", FLAG, "", "Let DHCP pass"),
@@ -73,7 +73,9 @@ public final class FirewallFields {
           new Option(
               "nf_conntrack_helpers",
               "N",
-              new FieldShape.Pattern("[a-z0-9,-]+", "protocols such as ftp,sip"),
+              new FieldShape.Pattern(
+                  "((amanda|ftp|irc|netbios-ns|pptp|sane|sip|snmp|tftp)(,(?!$)|$))+",
+                  "protocols such as ftp,sip"),
               "",
               "Protocols whose related connections are tracked"),
           new Option("nf_conntrack_max", "N", from(32_768), "", "Size of the table of connections"),
