@@ -119,4 +119,44 @@ class ConnectionPromisesTest extends CollectionsFixture {
 
     assertThat(pivm("drift")).contains("Broken promise \"nobody can delete db\"");
   }
+
+  @Test
+  void rulesLeftUnderANewGuestsVmidCount() throws IOException {
+    promises("always guests -> 10.9.0.1 53");
+    guests(
+        "{"
+            + NEW_GUEST.replace("web", "shop")
+            + ", 'net0': 'name=eth0,bridge=vmbr0,firewall=1,ip=10.0.0.30/24'}");
+    assertThat(pivm("plan")).doesNotContain("would break");
+    simulation
+        .cluster()
+        .loadFirewall(FirewallFiles.guest(300), "[OPTIONS]\nenable: 1\npolicy_out: DROP\n");
+    assertThat(pivm("plan")).contains("would break the promise");
+  }
+
+  @Test
+  void promisesHoldDespiteAnErrorElsewhereInTheirFile() throws IOException {
+    SafeFile.write(
+        folder.resolve("cluster/firewall.json"),
+        "{\"rules\": [\"IN ACEPT\"], \"promises\": [\"never internet -> tag:vault\"]}");
+    assertThat(pivm("guest", "set", "201", "options.tags=vault", "--direct", "--yes"))
+        .contains("would break the promise");
+    assertThat(here().run("guest", "set", "202", "options.tags=vault", "--direct", "--yes").exit())
+        .isEqualTo(ExitCode.DONE);
+  }
+
+  @Test
+  void aRestoreRisksThePromisesAboutTheGuestsTag() throws IOException {
+    guests(existing(202, "'options': {'tags': 'vault'}"));
+    applied(here().run("apply", "--yes"));
+    promises("never internet -> tag:vault");
+    pivm("guest", "backup", "202", "--yes");
+    assertThat(pivm("guest", "restore", "202")).contains("against the promise");
+  }
+
+  @Test
+  void aTemplateKeepsNoPromise() throws IOException {
+    guests(existing(202, "'state': 'template'"));
+    assertThat(pivm("plan")).contains("nothing matches db any more");
+  }
 }

@@ -21,6 +21,7 @@ import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.rails.Actor;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ApiCall;
+import pivm.simulator.state.FirewallFiles;
 
 class DeclaredFirewallTest extends DeclaredFirewallFixture {
   @Test
@@ -249,5 +250,33 @@ class DeclaredFirewallTest extends DeclaredFirewallFixture {
   void theLogLimitMustSuitBothBackends(String limit, ExitCode exit) throws IOException {
     cluster("'options': {'log_ratelimit': '" + limit + "'}");
     assertThat(here().run("validate").exit()).isEqualTo(exit);
+  }
+
+  @Test
+  void aRestoreKeepsWhatOnlyTheBackupHas() throws IOException {
+    simulation
+        .cluster()
+        .loadFirewall(
+            FirewallFiles.guest(203),
+            "[OPTIONS]\npolicy_out: DROP\n[ALIASES]\napp 10.5.0.1\n[RULES]\nIN Telnet(ACCEPT)\n");
+    pivm("guest", "backup", "203", "--yes");
+    pivm("guest", "stop", "203", "--yes");
+    assertThat(here().confirmed("guest", "destroy", "203").exit()).isEqualTo(ExitCode.DONE);
+    database("['IN SSH(ACCEPT) -source guest/app']");
+
+    InProcess.Result restore = here().run("guest", "restore", "203", "--yes");
+
+    assertThat(restore.exit()).as(restore.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(read(DB + "/rules")).contains("guest/app").doesNotContain("Telnet");
+    assertThat(read(DB + "/options")).contains("DROP");
+  }
+
+  @Test
+  void aRestoredMemberStaysInItsSets() throws IOException {
+    database("['" + SQL + "']");
+    apply();
+    pivm("guest", "backup", "201", "--yes");
+    assertThat(here().confirmed("guest", "restore", "201").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(read(DB + "/ipset/pivm_tag_web")).contains("10.5.0.1");
   }
 }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -144,6 +145,28 @@ public final class FirewallReader {
     return reader.result();
   }
 
+  /**
+   * Adds the file that an earlier guest may have left under a new guest's VMID; Proxmox doesn't
+   * remove it at a creation. A token that only has rights on a pool can't ask.
+   */
+  public static Inventory withLeftOver(
+      Proxmox proxmox, Observer observer, Inventory inventory, List<GuestLocation> created) {
+    var reader = new FirewallReader(proxmox, observer, inventory);
+    ParallelReads.map(
+        created.stream().filter(one -> inventory.wouldShow(one.vmid())).toList(),
+        one -> {
+          FirewallScope scope = FirewallScope.guest(one.vmid());
+          FirewallConfig stored = reader.fromFile(scope);
+          if (stored != null) {
+            reader.configs.put(scope, stored);
+          } else {
+            reader.fromApi(scope, () -> scope.path(one.type(), one.node()), false);
+          }
+          return scope;
+        });
+    return reader.result();
+  }
+
   private FirewallState state() {
     return new FirewallState(
         new HashMap<>(configs), new HashMap<>(unread), nodes, sdn, new HashSet<>(partial));
@@ -252,13 +275,13 @@ public final class FirewallReader {
     } else if (scope.level() == FirewallScope.Level.NODE && !inventory.online(scope.id())) {
       unread.put(scope, scope.id() + " is offline");
     } else {
-      fromApi(scope, whole);
+      fromApi(scope, () -> path(scope), whole);
     }
   }
 
-  private void fromApi(FirewallScope scope, boolean whole) {
+  private void fromApi(FirewallScope scope, Supplier<String> path, boolean whole) {
     try {
-      var lists = new FirewallLists(proxmox, scope, path(scope));
+      var lists = new FirewallLists(proxmox, scope, path.get());
       FirewallConfig config =
           whole ? lists.whole() : lists.effective(scope.vmid() == 0 || usesNftables());
       configs.put(scope, config);

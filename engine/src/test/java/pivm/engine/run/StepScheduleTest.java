@@ -190,6 +190,7 @@ class StepScheduleTest {
                       List.of(),
                       List.of(),
                       true,
+                      List.of(),
                       FirewallOperation.WayBack.NOT_NEEDED,
                       true,
                       List.of())));

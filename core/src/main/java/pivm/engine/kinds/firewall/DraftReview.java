@@ -25,6 +25,7 @@ import pivm.engine.model.firewall.RuleCheck;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.model.reach.ConnectionWords;
 
 /** Blocks new lines that Proxmox would refuse or skip, and notes rules that have no effect. */
 final class DraftReview {
@@ -76,7 +77,9 @@ final class DraftReview {
   }
 
   private boolean isDangling(NameUse use) {
+    OwnerDraft draft = drafts.get(use.owner());
     return use.keeper(this::after) == null
+        && (draft == null || draft.only.isEmpty() || !use.allows("guest"))
         && !(use.mayBeSdn() && (sdn == null || sdn.containsKey(use.name())))
         && (use.scope().equals("guest") || !state.unread().containsKey(FirewallScope.CLUSTER));
   }
@@ -217,7 +220,7 @@ final class DraftReview {
       if (!nodes.isEmpty()) {
         draft.notes.add(
             "FORWARD rules have no effect on "
-                + NameRemoval.some(nodes)
+                + ConnectionWords.some(nodes)
                 + " without the node option nftables");
       }
     }

@@ -34,6 +34,7 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.reach.ConnectionWords;
 import pivm.engine.rails.prediction.PredictedState;
 
 /**
@@ -101,6 +102,7 @@ public final class FirewallPlanner {
     }
     read(keepers, sets);
     fill(keepers, declare());
+    drafts.values().forEach(this::keepUnknownParts);
     review();
     long counted =
         compared.keySet().stream()
@@ -115,6 +117,21 @@ public final class FirewallPlanner {
             .filter(draft -> !draft.changes())
             .flatMap(draft -> draft.notes.stream().map(note -> draft.subject + ": " + note))
             .toList());
+  }
+
+  /** What a backup or an unreadable source has beyond the declared parts must survive. */
+  private void keepUnknownParts(OwnerDraft draft) {
+    boolean fromBackup =
+        creations.get(draft.owner) instanceof Operation.Create create
+            && create.restores()
+            && inventory.guest(draft.owner.vmid()) == null;
+    if (fromBackup
+        || (draft.fresh
+            && draft.owner.vmid() != 0
+            && state().unread().containsKey(source(draft.owner)))) {
+      draft.only.addAll(request.declared().of(draft.owner).parts());
+      MaintainedSet.in(draft.after).forEach(set -> draft.only.add(set.part()));
+    }
   }
 
   private void review() {
@@ -281,7 +298,7 @@ public final class FirewallPlanner {
       draft.notes.add(
           set.word()
               + " lacks an address of "
-              + NameRemoval.some(found.automatic())
+              + ConnectionWords.some(found.automatic())
               + ", since only static addresses and those in IPAM are known");
     }
     if (!found.unread().isEmpty()) {
@@ -289,7 +306,7 @@ public final class FirewallPlanner {
           new UnreadPart(
               Subject.plain("IP set " + set.word()),
               "the addresses of "
-                  + NameRemoval.some(found.unread())
+                  + ConnectionWords.some(found.unread())
                   + " are unknown, so their entries stay as they are"));
     }
   }

@@ -14,13 +14,13 @@ import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.reach.ConnectionWords;
 
 /**
  * Keeps aliases, IP sets and groups while any line uses them. Proxmox would remove them, and then
  * skip the rules, even a DROP.
  */
 record NameRemoval(Map<FirewallScope, OwnerDraft> drafts, FirewallState state, Inventory then) {
-  private static final int MOST_NAMED = 5;
 
   /** True if one of the cluster's objects may go, so that all firewalls have to be read. */
   static boolean mayConcernOthers(OwnerDraft cluster, Collection<OwnerDraft> drafts) {
@@ -71,11 +71,14 @@ record NameRemoval(Map<FirewallScope, OwnerDraft> drafts, FirewallState state, I
         draft.obstacles.add(
             start
                 + "while it is used by "
-                + some(users.get(part))
+                + ConnectionWords.some(users.get(part))
                 + "; remove those lines too, or keep it");
       } else if (!unread.isEmpty()) {
         draft.obstacles.add(
-            start + "until PIVM can read the rules of " + some(unread) + ", which may use it");
+            start
+                + "until PIVM can read the rules of "
+                + ConnectionWords.some(unread)
+                + ", which may use it");
       }
     }
   }
@@ -125,10 +128,5 @@ record NameRemoval(Map<FirewallScope, OwnerDraft> drafts, FirewallState state, I
 
   private FirewallConfig after(FirewallScope owner) {
     return DraftReview.after(owner, drafts, state);
-  }
-
-  static String some(Collection<String> names) {
-    return names.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
-        + (names.size() > MOST_NAMED ? " and " + (names.size() - MOST_NAMED) + " more" : "");
   }
 }

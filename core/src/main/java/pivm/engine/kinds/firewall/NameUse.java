@@ -82,7 +82,7 @@ record NameUse(
             : null;
   }
 
-  private boolean allows(String wanted) {
+  boolean allows(String wanted) {
     return scope.isEmpty() || scope.equals(wanted);
   }
 

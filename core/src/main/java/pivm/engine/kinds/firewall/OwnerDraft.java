@@ -43,6 +43,9 @@ final class OwnerDraft {
   /** The guests whose entries in maintained sets change. */
   final Set<Integer> followed = new TreeSet<>();
 
+  /** The declared parts, if the guest will bring along a firewall that can't be read beforehand. */
+  final Set<String> only = new TreeSet<>();
+
   FirewallConfig after;
 
   OwnerDraft(FirewallScope owner, Subject subject, FirewallConfig before, boolean fresh) {

@@ -139,7 +139,12 @@ record PlanWithFirewall(
                     .findFirst()
                     .orElse("");
     return new FirewallSteps.Target(
-        draft.owner, draft.after, guest == null ? GuestType.QEMU : guest.type(), node, draft.fresh);
+        draft.owner,
+        draft.after,
+        guest == null ? GuestType.QEMU : guest.type(),
+        node,
+        draft.fresh,
+        List.copyOf(draft.only));
   }
 
   private List<Change> changes(List<OwnerDraft> valid) {

@@ -8,6 +8,7 @@ import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallDraft;
 import pivm.engine.model.firewall.FirewallEdit;
 import pivm.engine.model.firewall.FirewallFile;
+import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
@@ -24,6 +25,8 @@ import pivm.proxmox.command.NodeCommand;
  * @param from the lines of a {@link FirewallFile}
  * @param edits the calls, in their safe order
  * @param fresh true for a guest that hasn't started yet: whatever firewall it has is replaced
+ * @param only unless empty, the {@link FirewallParts} that a fresh guest gets; it keeps the others,
+ *     which are unknown
  * @param awaited true if later steps rely on the nodes having put the change into effect
  * @param guests the guests whose connections it may close
  */
@@ -33,6 +36,7 @@ public record FirewallOperation(
     List<String> from,
     List<FirewallEdit> edits,
     boolean fresh,
+    List<String> only,
     WayBack wayBack,
     @Fingerprint.Omitted boolean awaited,
     @Fingerprint.Omitted List<Integer> guests)
@@ -69,6 +73,7 @@ public record FirewallOperation(
 
   public FirewallOperation {
     from = List.copyOf(from);
+    only = List.copyOf(only);
     edits = List.copyOf(edits);
     guests = List.copyOf(guests);
   }
@@ -79,6 +84,11 @@ public record FirewallOperation(
 
   public FirewallConfig after() {
     return FirewallDraft.after(before(), edits);
+  }
+
+  /** Returns the intended configuration, given the one that the owner turns out to have. */
+  public FirewallConfig after(FirewallConfig found) {
+    return only.isEmpty() ? after() : FirewallParts.taking(found, after(), Set.copyOf(only));
   }
 
   @Override

@@ -138,7 +138,10 @@ public final class ClusterNetwork {
   private String failedUpdate(String node) {
     var faults = new RuleFaults(state);
     if (!state.usesNftables(node)) {
-      return faults.stoppingIptables(node, inventory.guests().values());
+      // The order of calls is checked without hosts, once for each call.
+      return inventory.node(node) == null
+          ? ""
+          : faults.stoppingIptables(node, inventory.guests().values());
     }
     return Stream.concat(
                 Stream.of(FirewallScope.CLUSTER, FirewallScope.node(node)),

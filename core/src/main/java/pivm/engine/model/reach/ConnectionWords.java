@@ -1,6 +1,7 @@
 package pivm.engine.model.reach;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import pivm.engine.model.firewall.Addresses;
@@ -68,10 +69,11 @@ public final class ConnectionWords {
     return some(named.stream().map(Subject::name).toList());
   }
 
-  static String some(List<String> names) {
+  /** Names the first few, and counts the rest. */
+  public static String some(Collection<String> names) {
     return names.size() <= MOST_NAMES + 1
         ? String.join(", ", names)
-        : String.join(", ", names.subList(0, MOST_NAMES))
+        : String.join(", ", names.stream().limit(MOST_NAMES).toList())
             + " and "
             + (names.size() - MOST_NAMES)
             + " more";

@@ -49,7 +49,7 @@ public final class ConnectionComparison implements ClusterComparison {
   /** True if a step may change which guests a promise is about. */
   public static boolean changesSelection(Step step) {
     return switch (step.operation()) {
-      case Operation.SetPool _, Operation.Destroy _ -> true;
+      case Operation.SetPool _, Operation.Destroy _, Operation.ConvertToTemplate _ -> true;
       case Operation.Configure change ->
           keys(change).anyMatch(Set.of("tags", "name", "hostname")::contains);
       default -> false;

@@ -29,6 +29,8 @@ final class FirewallEffects {
   void apply(Operation operation) {
     FirewallScope guest = FirewallScope.guest(operation.vmid());
     switch (operation) {
+      case FirewallOperation change when !change.only().isEmpty() ->
+          unknown.putIfAbsent(guest, "only a part of it is declared");
       case FirewallOperation change -> put(change.scope(), change.after());
       case Operation.Destroy _ -> put(guest, FirewallConfig.EMPTY);
       case Operation.Create create when create.restores() ->

@@ -1,6 +1,7 @@
 package pivm.engine.rails.prediction;
 
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,10 @@ final class GuestDraft {
   String node;
   PowerState power;
   boolean template;
+
+  /** These count while the configuration is unknown. */
+  SortedSet<String> tags;
+
   @Nullable String pool;
   @Nullable HaResource ha;
   @Nullable GuestConfig config;
@@ -29,6 +34,7 @@ final class GuestDraft {
     power = from.power();
     template = from.template();
     pool = from.pool();
+    tags = from.tags();
     ha = from.ha();
     config = from.config();
     snapshots = from.snapshots();
@@ -102,7 +108,7 @@ final class GuestDraft {
         from.usedMemory(),
         from.uptime(),
         pool,
-        known == null ? from.tags() : known.tags(),
+        known == null ? tags : known.tags(),
         ha,
         known,
         snapshots,

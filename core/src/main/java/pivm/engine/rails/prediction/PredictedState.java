@@ -318,6 +318,8 @@ public final class PredictedState {
             node);
     guest.pool = parameters.getOrDefault("pool", old == null ? null : old.pool());
     guest.ha = old == null ? null : old.ha();
+    // Otherwise, it would leave the IP sets and promises that name its tags.
+    guest.tags = old == null ? guest.tags : old.tags();
     if (BooleanText.isOn(parameters.get("start"))
         || BooleanText.isOn(parameters.get("live-restore"))) {
       guest.power = PowerState.RUNNING;

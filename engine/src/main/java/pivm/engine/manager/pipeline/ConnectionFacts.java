@@ -1,5 +1,6 @@
 package pivm.engine.manager.pipeline;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -9,11 +10,14 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.lockout.ClusterTraffic;
 import pivm.engine.model.lockout.ConnectionUses;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Promises;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.FirewallReader;
+import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.TrafficReader;
 import pivm.engine.rails.consequence.ConnectionComparison;
 import pivm.engine.rails.prediction.PredictedState;
@@ -55,7 +59,25 @@ final class ConnectionFacts {
     return !writes && Objects.requireNonNull(read.firewall()).isOff()
         ? read
         : FirewallReader.whole(
-            context.proxmox(), context.observer(), read, owners(changing, inventory));
+            context.proxmox(),
+            context.observer(),
+            FirewallReader.withLeftOver(
+                context.proxmox(), context.observer(), read, newlyFiltered(changing, inventory)),
+            owners(changing, inventory));
+  }
+
+  private static List<GuestLocation> newlyFiltered(List<Step> changing, Inventory inventory) {
+    List<GuestLocation> all = new ArrayList<>();
+    for (Step step : changing) {
+      if (step.operation() instanceof Operation.Create create
+          && !create.restores()
+          && inventory.guest(step.vmid()) == null
+          && NetworkCard.of(create.type(), Setting.values(create.parameters())).stream()
+              .anyMatch(NetworkCard::firewall)) {
+        all.add(new GuestLocation(create.type(), step.vmid(), step.node()));
+      }
+    }
+    return all;
   }
 
   /** A change may turn on rules that don't count today, and a clone gets those of its source. */

@@ -117,7 +117,7 @@ final class GuardedChange {
                     .toList());
     return broken != null
         ? revert(broken)
-        : found.equals(after)
+        : found.equals(work.after(found))
             ? done()
             : WorkEnd.refused(subject() + " is partly changed; the next plan has the rest");
   }
@@ -143,7 +143,8 @@ final class GuardedChange {
       }
       sender.send(found, edits(found), this::checkpoint);
       timers.renewIfDue();
-      return work.wayBack() == WayBack.TRIAL_MINUTE || asStored(sender.read()).equals(after)
+      return work.wayBack() == WayBack.TRIAL_MINUTE
+              || asStored(sender.read()).equals(work.after(asStored(found)))
           ? null
           : "it differs from the plan, so somebody else may have changed it during the run";
     } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable lost) {
@@ -161,7 +162,7 @@ final class GuardedChange {
       options.put(ENABLE, "2");
       return List.of(FirewallEdit.setting(options));
     }
-    return work.fresh() ? FirewallEdits.between(found, after) : work.edits();
+    return work.fresh() ? FirewallEdits.between(found, work.after(found)) : work.edits();
   }
 
   private void checkpoint() throws Stopped, InterruptedException {

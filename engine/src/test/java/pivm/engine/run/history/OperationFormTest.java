@@ -198,6 +198,7 @@ class OperationFormTest {
             List.of("[RULES]", "IN DROP", "IN ACCEPT"),
             List.of(new FirewallEdit(FirewallEdit.Action.MOVE_RULE, "", "", 0, 1, true)),
             true,
+            List.of(),
             FirewallOperation.WayBack.NONE,
             true,
             List.of(1)),

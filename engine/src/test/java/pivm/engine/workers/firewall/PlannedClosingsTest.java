@@ -35,6 +35,7 @@ class PlannedClosingsTest {
             List.of("[OPTIONS]", "enable: 1", "[RULES]", "IN Web(ACCEPT)"),
             List.of(FirewallEdit.of(FirewallEdit.Action.ADD_RULE, "", "IN HTTP(DROP)")),
             false,
+            List.of(),
             FirewallOperation.WayBack.NOT_NEEDED,
             false,
             List.of(101));

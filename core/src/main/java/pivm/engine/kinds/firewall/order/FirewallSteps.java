@@ -29,9 +29,21 @@ public record FirewallSteps(List<Step> steps, Map<FirewallScope, List<String>> n
    * @param node a guest's node; for other owners, any node that is online
    * @param fresh true for a guest that the plan creates, clones or restores: whatever firewall it
    *     has by then is replaced
+   * @param only unless empty, the parts to replace
    */
   public record Target(
-      FirewallScope scope, FirewallConfig config, GuestType type, String node, boolean fresh) {}
+      FirewallScope scope,
+      FirewallConfig config,
+      GuestType type,
+      String node,
+      boolean fresh,
+      List<String> only) {
+
+    public Target(
+        FirewallScope scope, FirewallConfig config, GuestType type, String node, boolean fresh) {
+      this(scope, config, type, node, fresh, List.of());
+    }
+  }
 
   /**
    * @param inventory its firewall must have been read

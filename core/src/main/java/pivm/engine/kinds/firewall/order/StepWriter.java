@@ -103,8 +103,12 @@ final class StepWriter {
             FirewallFile.lines(before),
             edits,
             target.fresh(),
+            target.only(),
             wayBack,
-            batch.awaited || (target.fresh() && on && target.config().isOn("enable", false)),
+            batch.awaited
+                || (target.fresh()
+                    && on
+                    && target.config().isOn("enable", !target.only().isEmpty())),
             affected.stream().map(FirewallScope::vmid).filter(vmid -> vmid != 0).sorted().toList());
     String id = id(batch.owner);
     ids.put(batch, id);
