@@ -21,6 +21,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.state.FirewallFiles;
 import pivm.simulator.state.Pool;
 
 /** The agent applies commits within the safety rails, and nothing else. */
@@ -323,5 +324,21 @@ class GitopsTest extends FollowedScene {
                     .filter(task -> task.type().equals("vzcreate"))
                     .count());
     assertThat(creations).isEqualTo(3);
+  }
+
+  @Test
+  void aManualChangeToTheClustersFirewallIsDrift() throws Exception {
+    git.write("cluster/firewall.json", "{\"rules\": [\"IN SSH(ACCEPT)\"]}");
+    commit("A rule");
+    follow();
+    look(ExitCode.DONE);
+
+    simulation
+        .cluster()
+        .loadFirewall(FirewallFiles.CLUSTER, "[RULES]\nIN Telnet(ACCEPT)\nIN SSH(ACCEPT)\n");
+    assertThat(look(ExitCode.DIFFERENCES).out())
+        .contains("1 object differs", "pivm gitops reset firewall", "Telnet");
+    run(ExitCode.DONE, "gitops", "reset", "firewall", "--yes");
+    look(ExitCode.DONE);
   }
 }

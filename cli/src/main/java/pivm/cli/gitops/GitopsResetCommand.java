@@ -39,7 +39,9 @@ public final class GitopsResetCommand implements Command {
       for (String word : call.parsed().parameters()) {
         List<ClusterCollection> rows = SelectedResources.collections(manager, word);
         rows.forEach(row -> kinds.add(ResourceKinds.of(row)));
-        if (rows.isEmpty()) {
+        if (SelectedResources.isFirewall(manager, word)) {
+          kinds.add(ResourceKinds.FIREWALL);
+        } else if (rows.isEmpty()) {
           kinds.add(ResourceKinds.GUESTS);
           guests.add(word);
         }

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.access.AccessPromise;
 import pivm.engine.model.manifest.Finding;
@@ -45,9 +46,7 @@ public final class PromiseFiles {
           workspace,
           manifest.read(KnownKeys.builtIn()).findings().stream().filter(Finding::isError).toList());
     }
-    JsonTree.Member list =
-        JsonTreeReader.read(text) instanceof JsonTree.Obj top ? top.find(Promises.LIST) : null;
-    return list != null && list.value() instanceof JsonTree.Arr lines
+    return list(text) instanceof JsonTree.Arr lines
         ? lines.elements().stream().flatMap(line -> Stream.ofNullable(line.scalar())).toList()
         : List.of();
   }
@@ -56,10 +55,7 @@ public final class PromiseFiles {
   private static boolean areValid(String text, Consumer<String> parse) {
     try {
       String key = '"' + Promises.LIST + '"';
-      if (text.indexOf(key) == text.lastIndexOf(key)
-          && JsonTreeReader.read(text) instanceof JsonTree.Obj top
-          && top.find(Promises.LIST) instanceof JsonTree.Member list
-          && list.value() instanceof JsonTree.Arr lines) {
+      if (text.indexOf(key) == text.lastIndexOf(key) && list(text) instanceof JsonTree.Arr lines) {
         lines.elements().forEach(line -> parse.accept(String.valueOf(line.scalar())));
         return true;
       }
@@ -67,5 +63,11 @@ public final class PromiseFiles {
     } catch (JsonTreeReader.Malformed | IllegalArgumentException invalid) {
       return false;
     }
+  }
+
+  private static @Nullable JsonTree list(String text) {
+    JsonTree.Member list =
+        JsonTreeReader.read(text) instanceof JsonTree.Obj top ? top.find(Promises.LIST) : null;
+    return list == null ? null : list.value();
   }
 }

@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.guest.EntryErrors;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.inventory.Inventory;
@@ -52,12 +52,19 @@ record CommitTree(Commit commit, Path folder, Workspace workspace) {
     return declared(NewerKeys.of(workspace));
   }
 
-  /** Returns the collections in which the commit declares at least one object. */
-  List<ResourceKind<DesiredObjects>> declaredCollections() {
-    return ResourceKinds.COLLECTIONS.stream()
-        .filter(
-            kind -> !ManifestFile.of(workspace, kind).read(KnownKeys.builtIn()).value().isEmpty())
+  /**
+   * Returns the collections, and the firewall, if the commit declares at least one of their
+   * objects.
+   */
+  List<ResourceKind<?>> declaredObjectKinds() {
+    return Stream.<ResourceKind<?>>concat(
+            ResourceKinds.COLLECTIONS.stream().filter(kind -> !value(kind).isEmpty()),
+            Stream.of(ResourceKinds.FIREWALL).filter(kind -> !value(kind).owners().isEmpty()))
         .toList();
+  }
+
+  private <T> T value(ResourceKind<T> kind) {
+    return ManifestFile.of(workspace, kind).read(KnownKeys.builtIn()).value();
   }
 
   /**

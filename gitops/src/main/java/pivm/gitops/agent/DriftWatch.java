@@ -55,7 +55,7 @@ record DriftWatch(CommitRun runs, Store store) {
     // Other guests that wait for a commit may have manual changes in other fields.
     compared.removeIf(vmid -> left.ofGuest(vmid).has("power") || left.ofGuest(vmid).isAll());
     Instant now = runs.time().now();
-    var kinds = new TreeSet<ResourceKind<?>>(tree.declaredCollections());
+    var kinds = new TreeSet<ResourceKind<?>>(tree.declaredObjectKinds());
     kinds.removeIf(kind -> state.left().resources().contains(kind.word()));
     if (!compared.isEmpty()) {
       kinds.add(ResourceKinds.GUESTS);

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +103,7 @@ public final class LoadFailures {
 
   /** Proxmox skips an entry with the prefix 0, but not an alias that stands for one. */
   private static Stream<String> networks(String set, FirewallConfig own, FirewallConfig cluster) {
-    return Stream.ofNullable(own.ipsets().get(set))
+    return Optional.ofNullable(own.ipsets().get(set)).stream()
         .flatMap(one -> one.entries().stream())
         .filter(entry -> !entry.cidr().endsWith("/0") && !own.isDormant(set, entry))
         .map(entry -> network(entry.cidr(), own, cluster));

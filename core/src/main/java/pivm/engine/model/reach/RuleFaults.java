@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.AddressNames;
@@ -75,7 +76,7 @@ final class RuleFaults {
             : Stream.empty();
     return Stream.of(
             LoadFailures.ofClusterSets(
-                state.cluster(), Stream.ofNullable(state.nodes().get(node)).toList())
+                state.cluster(), Optional.ofNullable(state.nodes().get(node)).stream().toList())
                 .stream(),
             own.flatMap(this::unloadable),
             guests.stream()
