@@ -2,6 +2,7 @@ package pivm.cli.guests;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.FollowedCluster;
@@ -47,16 +48,18 @@ public final class GuestRemoveCommand implements Command {
       }
       if (manager.declared().guests().guest(vmid) != null && isGone(manager, vmid)) {
         call.printProgress("Guest " + vmid + " no longer exists, so nothing is destroyed.");
-        takeOut(call, vmid);
+        takeOut(call, new ManifestChange.RemoveDestroyed(vmid));
         return ExitCode.DONE;
       }
       // The guest is not destroyed unless its entry can be removed afterwards.
-      new ManifestTexts(call.workspace()).apply(List.of(new ManifestChange.RemoveGuests(vmid)));
+      new ManifestTexts(call.workspace()).apply(List.of(new ManifestChange.RemoveDestroyed(vmid)));
       var destroy = new Request.Act(vmid, new GuestActionPlanner.Destroy());
       var flow = new ApplyFlow(call, manager, destroy);
       ExitCode exit = flow.apply();
-      if (!ActionFollowUp.of(manager, destroy, flow.outcome()).destroyed().isEmpty()) {
-        takeOut(call, vmid);
+      Map<Integer, String> destroyed =
+          ActionFollowUp.of(manager, destroy, flow.outcome()).destroyed();
+      if (!destroyed.isEmpty()) {
+        takeOut(call, new ManifestChange.RemoveDestroyed(destroyed));
       }
       return exit;
     }
@@ -70,7 +73,7 @@ public final class GuestRemoveCommand implements Command {
       throws InterruptedException {
     ManifestChange change =
         gone
-            ? new ManifestChange.RemoveGuests(vmid)
+            ? new ManifestChange.RemoveDestroyed(vmid)
             : new ManifestChange.SetFields(vmid, List.of("state=absent"));
     call.printProgress(
         gone
@@ -105,8 +108,8 @@ public final class GuestRemoveCommand implements Command {
     return true;
   }
 
-  private static void takeOut(CommandCall call, int vmid) throws IOException {
-    ManifestTexts.write(call.workspace(), List.of(new ManifestChange.RemoveGuests(vmid)))
+  private static void takeOut(CommandCall call, ManifestChange removal) throws IOException {
+    ManifestTexts.write(call.workspace(), List.of(removal))
         .files()
         .forEach(
             file -> call.printProgress("It was removed from " + call.shell().relative(file) + "."));

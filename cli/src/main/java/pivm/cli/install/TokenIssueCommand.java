@@ -79,7 +79,9 @@ public final class TokenIssueCommand implements Command {
       throw failed(
           ExitCode.FAILED,
           "No token " + id + " was found among those that you may see.",
-          "To create it: pivm token add " + NodeCommand.quoted(id) + ", then pivm apply access");
+          "To look with your own login, add --login USER@REALM. To create it: pivm token add "
+              + NodeCommand.quoted(id)
+              + ", then pivm apply access");
     }
     if (!prompt.confirmPlan(
         "Whatever uses " + id + " stops working until it gets the new secret. Replace it?")) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
+import pivm.engine.model.access.Administrators;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
@@ -91,21 +92,20 @@ public final class PivmRole {
   private PivmRole() {}
 
   public static final String EDITS_ROLES = "Sys.Modify";
-  public static final String EDITS_PERMISSIONS = "Permissions.Modify";
-  public static final Set<String> EDIT_USERS =
+  private static final Set<String> EDIT_USERS =
       Set.of("User.Modify", "Group.Allocate", "Realm.Allocate");
 
   /** Returns true if a privilege must not reach {@code /access}, where it allows gaining more. */
   public static boolean raises(String privilege) {
     return privilege.equals(EDITS_ROLES)
-        || privilege.equals(EDITS_PERMISSIONS)
+        || privilege.equals(Administrators.GRANTS)
         || EDIT_USERS.contains(privilege);
   }
 
   /** True if whoever meets a requirement can give access to others, or gain more. */
   public static boolean changesAccess(RequiredPrivileges needed) {
     String privilege = needed.privileges().getFirst();
-    return privilege.equals(EDITS_PERMISSIONS)
+    return privilege.equals(Administrators.GRANTS)
         || (needed.paths().getFirst().startsWith("/access")
             && !AccessRights.isReadPrivilege(privilege));
   }

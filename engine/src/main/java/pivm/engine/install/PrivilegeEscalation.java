@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.access.AccessHolder;
+import pivm.engine.model.access.Administrators;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.PivmRole;
@@ -16,11 +18,9 @@ import pivm.proxmox.Proxmox;
 /**
  * A user or token that can raise its own privileges.
  *
- * <p>Below {@code /access}, Sys.Modify edits roles, User.Modify creates tokens for other users and
- * changes memberships, Group.Allocate deletes groups, and Realm.Allocate changes the server that
- * checks logins (pve-access-control, src/PVE/API2: Role.pm, User.pm, Group.pm, Domains.pm). With
- * VM.Allocate, Pool.Allocate or Datastore.Allocate, a user can only pass on privileges that it has
- * (ACL.pm).
+ * <p>Besides the routes of {@link Administrators}, Group.Allocate counts: deleting a group lifts
+ * its restrictions. With VM.Allocate, Pool.Allocate or Datastore.Allocate, a user can only pass on
+ * privileges that it has (ACL.pm).
  *
  * @param privileges the privileges that allow it
  * @param commands the commands that prevent it without affecting any other path; empty for an
@@ -55,12 +55,12 @@ public record PrivilegeEscalation(String principal, SortedSet<String> privileges
       if (rights == null || raising.isEmpty() || (!own && managesUsers(rights))) {
         continue;
       }
-      if (raising.contains(PivmRole.EDITS_PERMISSIONS)) {
+      if (raising.contains(Administrators.GRANTS)) {
         found.add(new PrivilegeEscalation(principal, raising, ""));
         continue;
       }
       String limited = limited(proxmox, principal, raising);
-      String user = principal.split("!", 2)[0];
+      String user = AccessHolder.account(principal).user();
       boolean guessed = limited.contains("!") && Observer.rightsOf(proxmox, user) == null;
       String commands =
           commands(access, grants, limited, rights)
@@ -86,7 +86,11 @@ public record PrivilegeEscalation(String principal, SortedSet<String> privileges
 
   /** Returns true for someone who administers users, whose access PIVM must not take away. */
   public static boolean managesUsers(AccessRights rights) {
-    return raising(rights).stream().anyMatch(one -> !one.equals(PivmRole.EDITS_ROLES));
+    return rights.has("/", Administrators.GRANTS)
+        || rights.byPath().entrySet().stream()
+            .filter(one -> one.getKey().startsWith(ACCESS))
+            .flatMap(one -> one.getValue().stream())
+            .anyMatch(one -> PivmRole.raises(one) && !one.equals(PivmRole.EDITS_ROLES));
   }
 
   /** Proxmox lists {@code /access} unless the user has no privileges there. */
@@ -100,11 +104,8 @@ public record PrivilegeEscalation(String principal, SortedSet<String> privileges
   }
 
   private static boolean raises(String path, String privilege) {
-    return switch (privilege) {
-      case PivmRole.EDITS_ROLES -> path.equals(ACCESS);
-      case PivmRole.EDITS_PERMISSIONS -> path.equals("/") || path.startsWith(ACCESS);
-      default -> PivmRole.EDIT_USERS.contains(privilege) && path.startsWith(ACCESS);
-    };
+    return Administrators.mayBeRoute(path, privilege)
+        || (privilege.equals("Group.Allocate") && path.startsWith(ACCESS));
   }
 
   /**
@@ -113,7 +114,7 @@ public record PrivilegeEscalation(String principal, SortedSet<String> privileges
    * has less than its user is known to be separated.
    */
   private static String limited(Proxmox proxmox, String principal, SortedSet<String> raising) {
-    String user = principal.split("!", 2)[0];
+    String user = AccessHolder.account(principal).user();
     @Nullable AccessRights owner = Observer.rightsOf(proxmox, user);
     if (owner == null) {
       // Limiting a user whose rights are unknown could lock an administrator out.

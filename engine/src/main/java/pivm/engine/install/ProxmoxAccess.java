@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.ObjectReader;
-import pivm.engine.kinds.datacenter.access.AccessNames;
 import pivm.engine.kinds.datacenter.access.AccessRows;
 import pivm.engine.kinds.datacenter.access.PermissionId;
 import pivm.engine.kinds.datacenter.access.PermissionRows;
+import pivm.engine.model.access.AccessHolder;
 import pivm.engine.workers.collection.CollectionReading;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -45,7 +45,7 @@ public final class ProxmoxAccess {
   /** Returns the names of a user's tokens; empty if the user doesn't exist. */
   List<String> tokens(String user) {
     return reader().objects(AccessRows.TOKENS, "").keySet().stream()
-        .filter(id -> AccessNames.user(id).equals(user))
+        .filter(id -> AccessHolder.account(id).user().equals(user))
         .map(id -> id.substring(user.length() + 1))
         .toList();
   }

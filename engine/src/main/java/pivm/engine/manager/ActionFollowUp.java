@@ -5,13 +5,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.request.Request;
@@ -36,13 +39,13 @@ import pivm.proxmox.ProxmoxException;
  *
  * @param fields for each entry that declares a different value, the fields as a user would type
  *     them
- * @param destroyed the guests whose entries go
+ * @param destroyed the guests whose entries go, with their last names if these are known
  * @param cause the reason why the guests are held until git has the same values
  * @param done what was done: {@code moved to pve-2}
  */
 public record ActionFollowUp(
     SortedMap<Integer, List<String>> fields,
-    SortedSet<Integer> destroyed,
+    Map<Integer, String> destroyed,
     Hold.Cause cause,
     String done) {
 
@@ -61,7 +64,7 @@ public record ActionFollowUp(
       done.addAll(reached(manager, others, act.action()));
     }
     try {
-      return of(manager, done, act.action());
+      return of(manager, done, act.action(), outcome.prepared().planned().inventory().guests());
     } catch (ProxmoxException unread) {
       manager.keepHolds();
       throw unread;
@@ -84,7 +87,7 @@ public record ActionFollowUp(
       fields.put(
           vmid, List.of(isLeftRunning(restore, outcome) ? "state=running" : "state=stopped"));
     }
-    return new ActionFollowUp(fields, new TreeSet<>(), Hold.Cause.CHANGED, "restored");
+    return new ActionFollowUp(fields, Map.of(), Hold.Cause.CHANGED, "restored");
   }
 
   /** True if a restore starts its guest. */
@@ -98,7 +101,7 @@ public record ActionFollowUp(
   public static ActionFollowUp ofInterrupted(ClusterManager manager, Request.Act act) {
     SortedSet<Integer> held =
         new ActionHolds(manager.answers()).among(act.vmids(), manager.declared().guests());
-    return of(manager, reached(manager, held, act.action()), act.action());
+    return of(manager, reached(manager, held, act.action()), act.action(), Map.of());
   }
 
   /**
@@ -147,7 +150,10 @@ public record ActionFollowUp(
   }
 
   private static ActionFollowUp of(
-      ClusterManager manager, SortedSet<Integer> vmids, GuestActionPlanner action) {
+      ClusterManager manager,
+      SortedSet<Integer> vmids,
+      GuestActionPlanner action,
+      Map<Integer, ObservedGuest> before) {
     String done =
         switch (action) {
           case GuestActionPlanner.Start _ -> "started";
@@ -160,9 +166,17 @@ public record ActionFollowUp(
     return new ActionFollowUp(
         // An empty selection would mean all guests.
         vmids.isEmpty() ? new TreeMap<>() : fields(manager, vmids, action),
-        action instanceof GuestActionPlanner.Destroy ? vmids : new TreeSet<>(),
+        action instanceof GuestActionPlanner.Destroy ? names(vmids, before) : Map.of(),
         action.power() == null ? Hold.Cause.CHANGED : Hold.Cause.SWITCHED,
         done);
+  }
+
+  private static Map<Integer, String> names(
+      Set<Integer> vmids, Map<Integer, ObservedGuest> guests) {
+    return vmids.stream()
+        .collect(
+            Collectors.toMap(
+                vmid -> vmid, vmid -> guests.containsKey(vmid) ? guests.get(vmid).name() : ""));
   }
 
   /** Returns the edits of the manifests, one for each group of guests with the same fields. */
@@ -220,7 +234,7 @@ public record ActionFollowUp(
           .forEach(file -> told.add(workspace.relative(file) + " now says " + text + "."));
     }
     if (!destroyed.isEmpty()) {
-      ManifestTexts.write(workspace, List.of(new ManifestChange.RemoveGuests(destroyed)))
+      ManifestTexts.write(workspace, List.of(new ManifestChange.RemoveDestroyed(destroyed)))
           .files()
           .forEach(file ->
               told.add("The destroyed guest was removed from " + workspace.relative(file) + "."));

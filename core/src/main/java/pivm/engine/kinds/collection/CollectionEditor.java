@@ -114,6 +114,13 @@ public final class CollectionEditor {
     return edited.text();
   }
 
+  /** Takes entries out of the manifest, so that they declare nothing. */
+  public static String without(ClusterCollection row, String text, List<String> ids) {
+    var edited = new CollectionText(row, text);
+    ids.forEach(edited::remove);
+    return edited.text();
+  }
+
   private static Map<String, Setting> settings(ClusterCollection row, String text, String id) {
     DesiredObject entry = CollectionReader.read(row, row.manifest(), text).value().entry(row, id);
     return new TreeMap<>(entry == null ? Map.of() : entry.settings());

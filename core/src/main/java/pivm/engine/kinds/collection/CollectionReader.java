@@ -121,7 +121,9 @@ public final class CollectionReader {
     for (JsonTree promise : all.elements()) {
       try {
         if (promise instanceof JsonTree.Text text) {
-          row.family().checkPromise(text.value());
+          row.family()
+              .checkPromise(text.value())
+              .forEach(warning -> found.warning(promise.start(), warning));
         } else {
           found.error(
               promise.start(),

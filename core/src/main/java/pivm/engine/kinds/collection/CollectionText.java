@@ -98,6 +98,18 @@ final class CollectionText {
             : new TextEdit(text).replace(member, value);
   }
 
+  void remove(String id) {
+    JsonTree.Obj entry = entry(id);
+    JsonTree.Member member = top().find(row.list());
+    if (entry != null && member != null && member.value() instanceof JsonTree.Arr list) {
+      text =
+          new TextEdit(text)
+              .remove(
+                  list,
+                  list.elements().stream().map(JsonTree::start).toList().indexOf(entry.start()));
+    }
+  }
+
   /** Takes a field out of an entry, if it is there. */
   void unset(String id, String field) {
     JsonTree.Obj entry = entry(id);

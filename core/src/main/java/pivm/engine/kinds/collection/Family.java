@@ -2,7 +2,6 @@ package pivm.engine.kinds.collection;
 
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.Finding;
@@ -18,7 +17,7 @@ public final class Family {
   private FamilyCommit commit = FamilyCommit.IMMEDIATE;
   private Check check = _ -> List.of();
   private Set<Trait> traits = Set.of();
-  private @Nullable Consumer<String> promiseParser;
+  private @Nullable Function<String, List<String>> promiseParser;
 
   /** Special treatment that a family can ask for. */
   public enum Trait {
@@ -77,17 +76,16 @@ public final class Family {
   /**
    * Gives the manifest a list of promises. Only called where the family is defined.
    *
-   * @param parser throws an {@link IllegalArgumentException} that says what is wrong with one
+   * @param parser returns the warnings, or throws an {@link IllegalArgumentException} that says
+   *     what is wrong with one
    */
-  public Family promising(Consumer<String> parser) {
+  public Family promising(Function<String, List<String>> parser) {
     promiseParser = parser;
     return this;
   }
 
-  void checkPromise(String sentence) {
-    if (promiseParser != null) {
-      promiseParser.accept(sentence);
-    }
+  List<String> checkPromise(String sentence) {
+    return promiseParser == null ? List.of() : promiseParser.apply(sentence);
   }
 
   /** Returns the manifest's members besides its {@link #lists}. */

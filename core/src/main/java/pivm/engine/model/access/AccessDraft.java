@@ -91,6 +91,15 @@ public final class AccessDraft {
     };
   }
 
+  /**
+   * True if a call creates or enables a user. It needs no permissions to gain by that: an OpenID
+   * login can put it into groups.
+   */
+  public static boolean opensLogin(ApiCall call) {
+    return call.path().equals("/access/users")
+        || (call.path().startsWith("/access/users/") && flag(call, "enable", false));
+  }
+
   /** Returns the realm that a call creates, changes or removes; null for other calls. */
   public static @Nullable String realmOf(ApiCall call) {
     return call.path().startsWith("/access/domains") ? id(call, 3, "realm") : null;
@@ -220,7 +229,7 @@ public final class AccessDraft {
   private void realm(ApiCall call, String name) {
     if (!deletes(call)) {
       realms.putIfAbsent(name, call.parameters().getOrDefault("type", ""));
-    } else if (!name.equals("pam") && !name.equals("pve")) {
+    } else if (!AccessState.isBuiltInRealm(name)) {
       realms.remove(name);
     }
   }

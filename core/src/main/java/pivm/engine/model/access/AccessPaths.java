@@ -77,15 +77,27 @@ public final class AccessPaths {
   static List<String> usable(Set<String> privileges, String path) {
     List<String> areas =
         switch (kind(path)) {
-          case "" -> List.of("Sys.", "Permissions.");
+          case "" -> List.of("Sys.", "Datastore.Audit", "Permissions.");
           case "access" ->
               List.of("Sys.Audit", "Sys.Modify", "User.", "Group.", "Realm.", "Permissions.");
           case "pool" -> List.of("Pool.", "VM.", "Datastore.", "Permissions.");
           default -> List.of("");
         };
     return privileges.stream()
-        .filter(one -> counts(one, path) && areas.stream().anyMatch(one::startsWith))
+        .filter(one ->
+            opensMonitor(one, privileges, path)
+                || (counts(one, path) && areas.stream().anyMatch(one::startsWith)))
         .sorted()
         .toList();
+  }
+
+  /**
+   * QEMU's monitor checks these on the VM (qemu-server, src/PVE/API2/Qemu.pm {@code monitor}).
+   * Sys.Audit only reads, so it is no news for somebody who sees the guest.
+   */
+  private static boolean opensMonitor(String privilege, Set<String> held, String path) {
+    return ((privilege.equals("Sys.Audit") && !held.contains("VM.Audit"))
+            || privilege.equals("Sys.Modify"))
+        && (path.startsWith("/vms") || path.startsWith("/pool"));
   }
 }

@@ -77,6 +77,13 @@ public record AccessPromise(
     }
   }
 
+  /** Returns the likely mistakes that can be found without a cluster. */
+  public List<String> warnings() {
+    return AccessVerb.find(question.action()) == null
+        ? KnownPrivileges.warnings(question.action())
+        : List.of();
+  }
+
   /** True if any of the lines depends on the pools' storages. */
   public static boolean concernStorages(List<String> lines) {
     return lines.stream()

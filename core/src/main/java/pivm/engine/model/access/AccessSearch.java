@@ -1,10 +1,12 @@
 package pivm.engine.model.access;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds where holders have some privileges, and why. Holders that are alike are evaluated once. */
@@ -15,6 +17,7 @@ public final class AccessSearch {
   private final AccessRegions regions;
   private final @Nullable List<String> wanted;
   private final Map<Object, List<AccessGrant>> known = new HashMap<>();
+  private final Map<Administrators.Route, BitSet> ofMembers = new HashMap<>();
 
   /**
    * @param wanted the privileges of which any one is enough; null for all that are of use
@@ -29,7 +32,40 @@ public final class AccessSearch {
   }
 
   public List<AccessGrant> of(AccessHolder holder) {
-    return known.computeIfAbsent(evaluator.profile(holder), _ -> search(holder));
+    return known.computeIfAbsent(
+        evaluator.profile(holder), _ -> wanted == null ? search(holder) : withManaged(holder));
+  }
+
+  /** Adds what a holder can only do as a member of a group that it manages. */
+  private List<AccessGrant> withManaged(AccessHolder holder) {
+    List<AccessGrant> grants = new ArrayList<>(search(holder));
+    BitSet covered = covered(grants.stream());
+    GroupManagers managers = administrators.managers();
+    for (Administrators.Route route : managers.routes(holder)) {
+      BitSet theirs =
+          ofMembers.computeIfAbsent(
+              route,
+              _ ->
+                  covered(
+                      managers.behind(route).stream().flatMap(member -> search(member).stream())));
+      BitSet more = AccessObjects.without(theirs, covered);
+      if (!more.isEmpty()) {
+        covered.or(more);
+        grants.add(
+            indirect(
+                more,
+                "can issue the tokens of somebody who can",
+                evaluator.on(holder, route.path()),
+                route.privilege()));
+      }
+    }
+    return grants;
+  }
+
+  private static BitSet covered(Stream<AccessGrant> grants) {
+    var all = new BitSet();
+    grants.forEach(grant -> all.or(grant.objects()));
+    return all;
   }
 
   private List<AccessGrant> search(AccessHolder holder) {

@@ -128,9 +128,16 @@ public record AccessState(
 
   /** True if a directory decides who is in a group. Proxmox names these {@code NAME-REALM}. */
   public boolean isSynced(String group) {
-    return realms.keySet().stream()
-        .anyMatch(
-            realm -> !realm.equals("pam") && !realm.equals("pve") && group.endsWith("-" + realm));
+    return realms.keySet().stream().anyMatch(realm -> isSyncedGroup(group, realm));
+  }
+
+  /** True if a sync or an OpenID login of the realm would give a group this name. */
+  public static boolean isSyncedGroup(String group, String realm) {
+    return !isBuiltInRealm(realm) && group.endsWith("-" + realm);
+  }
+
+  public static boolean isBuiltInRealm(String realm) {
+    return realm.equals("pam") || realm.equals("pve");
   }
 
   /** Returns the accounts, followed by the groups that can get members without any plan. */

@@ -77,6 +77,10 @@ public enum AccessVerb {
     return WordList.split(words).getFirst();
   }
 
+  List<String> privileges() {
+    return WordList.split(privileges);
+  }
+
   /** Returns the privileges that allow this on a path; empty if the verb means nothing there. */
   public List<String> privileges(String path) {
     String area =
@@ -85,7 +89,7 @@ public enum AccessVerb {
           case "", "access" -> "Sys.";
           default -> "";
         };
-    return WordList.split(privileges).stream()
+    return privileges().stream()
         .filter(one -> this == GRANT || (one.startsWith(area) && AccessPaths.counts(one, path)))
         .toList();
   }

@@ -1,10 +1,10 @@
 package pivm.engine.model.access;
 
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +14,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Administrators {
   public static final String GRANTS = "Permissions.Modify";
-  private static final String GROUPS = "/access/groups";
 
   /** A privilege that makes its holder an administrator, or lets it become one. */
   public record Route(String path, String privilege) {
     public String text() {
       return privilege + " on " + path;
+    }
+
+    /** Returns this route, or the one with which a holder can grant it; null if it has neither. */
+    @Nullable Route heldBy(AccessHolder holder, AccessEvaluator evaluator) {
+      Set<String> held = evaluator.on(holder, path).privileges();
+      return held.contains(privilege)
+          ? this
+          : held.contains(GRANTS) ? new Route(path, GRANTS) : null;
     }
   }
 
@@ -28,28 +35,33 @@ public final class Administrators {
       List.of(
           new Route("/", GRANTS),
           new Route("/access", "Sys.Modify"),
-          new Route(GROUPS, "User.Modify"),
+          new Route(GroupManagers.GROUPS, GroupManagers.MANAGES),
           new Route("/access/realm", "Realm.Allocate"));
 
   private final AccessEvaluator evaluator;
-  private final List<Route> routes = new ArrayList<>(ROUTES);
+  private final GroupManagers managers;
+  private final Map<Route, Boolean> leading = new HashMap<>();
 
   public Administrators(AccessEvaluator evaluator) {
     this.evaluator = evaluator;
-    AccessState state = evaluator.state();
-    Set<String> delegated =
-        state.entries().stream().map(AccessEntry::path).collect(Collectors.toSet());
-    // Whoever manages an administrator's group can issue that administrator's tokens.
-    Stream.concat(
-            state.users().keySet().stream().map(AccessHolder::account),
-            state.groups().stream().map(AccessHolder::group))
-        .filter(this::includes)
-        .flatMap(one -> state.groupsOf(one).stream())
-        .map(group -> GROUPS + "/" + group)
-        .filter(delegated::contains)
-        .distinct()
-        .sorted()
-        .forEach(path -> routes.add(new Route(path, "User.Modify")));
+    managers = new GroupManagers(evaluator);
+  }
+
+  /**
+   * For callers who only know one account's listed privileges: true if one of them is a route, or
+   * may be one through inheritance from {@code /access} or through a group's members.
+   */
+  public static boolean mayBeRoute(String path, String privilege) {
+    return ROUTES.stream()
+        .filter(route -> privilege.equals(GRANTS) || privilege.equals(route.privilege()))
+        .anyMatch(route ->
+            (route.path() + "/").startsWith(path + "/")
+                || (route.path().equals(GroupManagers.GROUPS)
+                    && path.startsWith(route.path() + "/")));
+  }
+
+  GroupManagers managers() {
+    return managers;
   }
 
   public boolean includes(AccessHolder holder) {
@@ -66,15 +78,22 @@ public final class Administrators {
 
   /** Returns null if the holder can't become an administrator. */
   public @Nullable Route route(AccessHolder holder) {
-    for (Route route : routes) {
-      Set<String> privileges = evaluator.on(holder, route.path()).privileges();
-      if (privileges.contains(route.privilege())) {
-        return route;
-      }
-      if (privileges.contains(GRANTS)) {
-        return new Route(route.path(), GRANTS);
-      }
-    }
-    return null;
+    Route own = ownRoute(holder);
+    return own != null
+        ? own
+        : managers.routes(holder).stream().filter(this::leadsOn).findFirst().orElse(null);
+  }
+
+  private boolean leadsOn(Route toGroup) {
+    return leading.computeIfAbsent(
+        toGroup,
+        _ -> managers.behind(toGroup).stream().anyMatch(member -> ownRoute(member) != null));
+  }
+
+  private @Nullable Route ownRoute(AccessHolder holder) {
+    return ROUTES.stream()
+        .flatMap(route -> Stream.ofNullable(route.heldBy(holder, evaluator)))
+        .findFirst()
+        .orElse(null);
   }
 }

@@ -56,6 +56,7 @@ public record PersonalSteps(Set<String> writes, Set<String> moves) {
     var write = (ObjectOperation) step.operation();
     return inventory.access() == null
         || AccessDraft.realmOf(write.call()) != null
+        || AccessDraft.opensLogin(write.call())
         || !write.needs().stream().allMatch(one -> one.holds(inventory.rights()));
   }
 

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -13,6 +15,8 @@ import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.datacenter.access.PermissionId;
+import pivm.engine.kinds.datacenter.access.PermissionRows;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.UpdateEditor;
 import pivm.engine.model.settings.SettingKeys;
@@ -50,6 +54,23 @@ final class KindTexts {
           object(other, entry.id(), removal);
         }
       }
+    }
+  }
+
+  /** Otherwise, a later guest with the same name or VMID would get them. */
+  void dropPermissions(Map<Integer, String> destroyed, GuestTexts guests) throws IOException {
+    ClusterCollection row = PermissionRows.PERMISSIONS;
+    Set<String> declared =
+        current(ResourceKinds.of(row)).orElse(DesiredObjects.NONE).objects().keySet();
+    List<String> ids =
+        declared.isEmpty()
+            ? List.of()
+            : PermissionId.onGuests(declared, destroyed, guests.desired());
+    if (!ids.isEmpty()) {
+      edit(
+          ResourceKinds.of(row),
+          CollectionImport.empty(row),
+          text -> CollectionEditor.without(row, text, ids));
     }
   }
 

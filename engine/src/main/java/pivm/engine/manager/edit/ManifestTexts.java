@@ -146,6 +146,10 @@ public final class ManifestTexts {
         case ManifestChange.SetFirewalls(var fields) -> firewalls(fields);
         case ManifestChange.AddGuest added -> add(added);
         case ManifestChange.RemoveGuests(var vmids) -> remove(vmids);
+        case ManifestChange.RemoveDestroyed(var names) -> {
+          kinds.dropPermissions(names, entries);
+          remove(new TreeSet<>(names.keySet()));
+        }
         case ManifestChange.AsItRuns(var vmids, boolean minimal) -> asItRuns(vmids, minimal);
         case ManifestChange.Ignore(var vmids, var fields) -> ignore(vmids, fields);
         case ManifestChange.EditEntries(var edits) -> edit(edits);

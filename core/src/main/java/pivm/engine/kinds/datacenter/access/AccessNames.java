@@ -21,32 +21,10 @@ public final class AccessNames {
 
   private AccessNames() {}
 
-  /** A user's name may contain both {@code @} and {@code !}. */
-  static boolean isToken(String id) {
-    return AccessHolder.account(id).type() == AccessHolder.Type.TOKEN;
-  }
-
-  /** Returns a token's user; any other id as it is. */
-  public static String user(String id) {
-    return AccessHolder.account(id).user();
-  }
-
-  static String realm(String user) {
-    return AccessHolder.account(user).realm();
-  }
-
-  static boolean isBuiltInRealm(String realm) {
-    return realm.equals("pam") || realm.equals("pve");
-  }
-
-  /** True if a sync or an OpenID login of the realm would give a group this name. */
-  static boolean isSyncedGroup(String group, String realm) {
-    return !isBuiltInRealm(realm) && group.endsWith("-" + realm);
-  }
-
   /** True for the user or token that PIVM is connected as, and for that token's user. */
   static boolean isConnected(String id, ObjectReader reader) {
-    return id.equals(reader.identity()) || id.equals(user(reader.identity()));
+    return id.equals(reader.identity())
+        || id.equals(AccessHolder.account(reader.identity()).user());
   }
 
   /** True for a listed user whose tokens PIVM itself works with. */

@@ -3,11 +3,8 @@ package pivm.engine.kinds.datacenter.access;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
-import java.util.TreeMap;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.FieldFormat;
-import pivm.engine.kinds.collection.ObjectDifference;
-import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.ValueKind;
@@ -64,12 +61,5 @@ final class Expiry {
 
   static Json.Obj read(Json.Obj listed) {
     return listed.integer(FIELD, 0) == 0 ? listed.without(FIELD) : listed;
-  }
-
-  /** Proxmox can't unset the field. */
-  static ObjectDifference written(ObjectDifference change) {
-    var fields = new TreeMap<>(change.written());
-    fields.replace(FIELD, new Setting.Unset(), Setting.of(NEVER));
-    return change.writing(fields);
   }
 }

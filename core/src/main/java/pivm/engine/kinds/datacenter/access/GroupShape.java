@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.model.access.AccessState;
 import pivm.proxmox.json.Json;
 
 /** Marks the groups that come from a directory. */
@@ -20,7 +21,7 @@ final class GroupShape extends KeyedShape {
     groups.replaceAll((id, group) ->
         group.with(
             AccessNames.PROVIDED,
-            Json.of(realms.stream().anyMatch(realm -> AccessNames.isSyncedGroup(id, realm)))));
+            Json.of(realms.stream().anyMatch(realm -> AccessState.isSyncedGroup(id, realm)))));
     return groups;
   }
 }

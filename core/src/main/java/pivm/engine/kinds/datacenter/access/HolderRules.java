@@ -1,6 +1,8 @@
 package pivm.engine.kinds.datacenter.access;
 
 import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
@@ -8,6 +10,7 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
@@ -38,7 +41,7 @@ class HolderRules implements CollectionRules {
         review.risk("delete {}", "any " + row.kind().plural() + " that it has");
         continue;
       }
-      facts.objects(row).keySet().stream()
+      startingWith(change.id(), facts.objects(row)).stream()
           .filter(id -> takesAlong(change.id(), row.kind(), id))
           .forEach(id -> review.risk("delete {}", row.subject(id)));
     }
@@ -51,11 +54,14 @@ class HolderRules implements CollectionRules {
 
   @Override
   public boolean takesAlong(String id, ObjectKind kind, String other) {
+    if (!other.startsWith(id)) {
+      return false;
+    }
     if (kind.equals(PermissionRows.PERMISSIONS.kind())) {
       String holder = PermissionId.of(other).holder();
-      return id.equals(holder) || id.equals(AccessNames.user(holder));
+      return id.equals(holder) || id.equals(AccessHolder.account(holder).user());
     }
-    return kind.equals(AccessRows.TOKENS.kind()) && id.equals(AccessNames.user(other));
+    return kind.equals(AccessRows.TOKENS.kind()) && id.equals(AccessHolder.account(other).user());
   }
 
   @Override
@@ -77,5 +83,9 @@ class HolderRules implements CollectionRules {
     if (row.toSee(id).holds(facts.inventory().rights()) && !facts.objects(row).containsKey(id)) {
       review.block(row.notCreated(id) + NearestName.hint(id, facts.objects(row).keySet()));
     }
+  }
+
+  static Set<String> startingWith(String prefix, SortedMap<String, ?> objects) {
+    return objects.subMap(prefix, prefix + Character.MAX_VALUE).keySet();
   }
 }

@@ -44,7 +44,7 @@ public final class PermissionRows {
 
   public static final Family FAMILY =
       Family.of("permissions", "Permissions", "docs/users.md", PERMISSIONS)
-          .promising(AccessPromise::parse);
+          .promising(line -> AccessPromise.parse(line).warnings());
 
   private PermissionRows() {}
 }

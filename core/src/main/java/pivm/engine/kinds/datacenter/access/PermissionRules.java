@@ -4,11 +4,14 @@ import static pivm.engine.kinds.datacenter.access.PermissionRows.NOT_PROPAGATED;
 import static pivm.engine.kinds.datacenter.access.PermissionRows.PROPAGATE;
 import static pivm.engine.kinds.datacenter.access.PermissionRows.ROLES;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
@@ -16,8 +19,10 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.access.AccessPaths;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.schema.NearestName;
@@ -102,7 +107,45 @@ final class PermissionRules implements CollectionRules {
             ? new DesiredObject(entry.place(), id, false, entry.settings())
                 .with(ROLES, Setting.of("NoAccess"))
             : entry);
+    dropDestroyed(all, guests, names, facts);
+    keepUncertain(all, facts);
     return all;
+  }
+
+  /** The entries of a guest that is declared absent aren't created again once it is gone. */
+  private static void dropDestroyed(
+      SortedMap<String, DesiredObject> all,
+      DesiredState guests,
+      Set<String> names,
+      ObjectFacts facts) {
+    var gone = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    for (DesiredGuest guest : guests.guests()) {
+      if (guest.power() == DesiredGuest.Power.ABSENT
+          && facts.inventory().wouldShow(guest.vmid())
+          && facts.inventory().guest(guest.vmid()) == null) {
+        gone.add(AccessPaths.guest(guest.vmid()));
+        Stream.ofNullable(guest.hostname())
+            .filter(name -> !names.contains(name))
+            .forEach(gone::add);
+      }
+    }
+    all.keySet()
+        .removeIf(
+            id -> !facts.objects().containsKey(id) && gone.contains(PermissionId.of(id).target()));
+  }
+
+  /** While a name is unresolved, it may mean any of its holder's guests, so none is undeclared. */
+  private static void keepUncertain(SortedMap<String, DesiredObject> all, ObjectFacts facts) {
+    var holders = new HashSet<String>();
+    for (DesiredObject entry : List.copyOf(all.values())) {
+      PermissionId id = PermissionId.of(entry.id());
+      if (!entry.absent() && !id.hasPath() && holders.add(id.holder())) {
+        HolderRules.startingWith(id.holder() + ":/vms/", facts.objects())
+            .forEach(held ->
+                all.putIfAbsent(
+                    held, new DesiredObject(entry.place(), held, false, new TreeMap<>())));
+      }
+    }
   }
 
   private static boolean seesAllGuests(ObjectFacts facts) {

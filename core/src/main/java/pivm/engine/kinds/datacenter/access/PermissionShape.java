@@ -18,6 +18,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectShape;
+import pivm.engine.model.access.AccessHolder;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -35,7 +36,7 @@ final class PermissionShape extends ObjectShape {
     SortedMap<String, Json.Obj> users = UserShape.users(reader);
     var objects = new TreeMap<String, Json.Obj>();
     held.forEach((id, roles) -> {
-      Json.Obj user = users.get(AccessNames.user(PermissionId.of(id).holder()));
+      Json.Obj user = users.get(AccessHolder.account(PermissionId.of(id).holder()).user());
       objects.put(
           id,
           fields(roles)

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.datacenter.access;
 
+import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
@@ -8,6 +9,8 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.access.AccessHolder;
+import pivm.engine.model.access.AccessState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
@@ -20,22 +23,22 @@ final class RealmRules implements CollectionRules {
 
   @Override
   public boolean isBuiltIn(String id, Json.Obj seen) {
-    return AccessNames.isBuiltInRealm(id) && !seen.has("tfa") && !seen.flag(DEFAULT);
+    return AccessState.isBuiltInRealm(id) && !seen.has("tfa") && !seen.flag(DEFAULT);
   }
 
   @Override
   public boolean isSpared(String id, ObjectReader reader) {
-    return AccessNames.isBuiltInRealm(id)
-        || AccessNames.realm(AccessNames.user(reader.identity())).equals(id);
+    return AccessState.isBuiltInRealm(id)
+        || AccessHolder.account(reader.identity()).realm().equals(id);
   }
 
   @Override
   public List<String> faults(DesiredObject entry) {
     String type = entry.value("type");
-    if (type != null && AccessNames.isBuiltInRealm(type) && !type.equals(entry.id())) {
+    if (type != null && AccessState.isBuiltInRealm(type) && !type.equals(entry.id())) {
       return List.of("only the built-in realm has the type " + type + "; use ldap, ad or openid");
     }
-    return entry.absent() && AccessNames.isBuiltInRealm(entry.id())
+    return entry.absent() && AccessState.isBuiltInRealm(entry.id())
         ? List.of("Proxmox never removes this built-in realm; delete the entry")
         : List.of();
   }
@@ -73,19 +76,24 @@ final class RealmRules implements CollectionRules {
     if (change.removes()) {
       return List.of("its users, their tokens and their permissions stay");
     }
-    return then.objects().entrySet().stream()
+    List<String> warnings = new ArrayList<>();
+    if (change.changes("tfa") && change.after().containsKey("tfa")) {
+      warnings.add("its users who haven't set up this second factor can no longer log in");
+    }
+    then.objects().entrySet().stream()
         .filter(one ->
             Setting.of("1").equals(change.written().get(DEFAULT))
                 && !one.getKey().equals(change.id())
                 && "1".equals(one.getValue().get(DEFAULT)))
         .map(one -> "realm " + one.getKey() + " is then no longer the default, even after an undo")
-        .toList();
+        .forEach(warnings::add);
+    return warnings;
   }
 
   @Override
   public boolean isNeededBy(String id, Operation operation) {
     return operation instanceof ObjectOperation write
         && write.kind().equals(AccessRows.USERS.kind())
-        && AccessNames.realm(write.id()).equals(id);
+        && AccessHolder.account(write.id()).realm().equals(id);
   }
 }

@@ -5,6 +5,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
 
@@ -15,7 +16,7 @@ final class TokenRules extends HolderRules {
     if (change.removes()) {
       review.risk("delete {}", "its secret");
     } else {
-      require(AccessRows.USERS, AccessNames.user(change.id()), facts, review);
+      require(AccessRows.USERS, AccessHolder.account(change.id()).user(), facts, review);
     }
     super.review(change, facts, review);
   }

@@ -8,6 +8,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectShape;
+import pivm.engine.model.access.AccessHolder;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -33,12 +34,16 @@ final class TokenShape extends ObjectShape {
   public ApiCall call(ApiCall.Method method, String path, String key) {
     return new ApiCall(
         method,
-        path + "/" + AccessNames.user(key) + "/token/" + key.substring(key.lastIndexOf('!') + 1),
+        path
+            + "/"
+            + AccessHolder.account(key).user()
+            + "/token/"
+            + key.substring(key.lastIndexOf('!') + 1),
         new TreeMap<>());
   }
 
   @Override
   public List<ApiCall> calls(ClusterCollection row, ObjectDifference change, ObjectFacts facts) {
-    return super.calls(row, Expiry.written(change), facts);
+    return super.calls(row, AccountDefaults.written(change), facts);
   }
 }

@@ -14,6 +14,7 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
@@ -27,12 +28,13 @@ final class UserRules extends HolderRules {
   private static final String GROUPS = "groups";
 
   private static boolean isSynced(String id) {
-    return !AccessNames.isBuiltInRealm(AccessNames.realm(id));
+    return !AccessState.isBuiltInRealm(AccessHolder.account(id).realm());
   }
 
   private static List<String> groups(String id, @Nullable String all, boolean synced) {
     return CollectionField.words(all).stream()
-        .filter(group -> AccessNames.isSyncedGroup(group, AccessNames.realm(id)) == synced)
+        .filter(
+            group -> AccessState.isSyncedGroup(group, AccessHolder.account(id).realm()) == synced)
         .toList();
   }
 
@@ -95,9 +97,19 @@ final class UserRules extends HolderRules {
     if (change.removes()) {
       review.risk("delete {}", "its password and second factors");
     } else if (change.action() == ChangeAction.CREATE && isSynced(change.id())) {
-      require(AccessRows.REALMS, AccessNames.realm(change.id()), facts, review);
+      require(AccessRows.REALMS, AccessHolder.account(change.id()).realm(), facts, review);
+    } else if (change.action() == ChangeAction.CHANGE
+        && isFromSetup(change.before()) != isFromSetup(change.after())) {
+      review.block(
+          "PIVM recognizes its own users by the comment \""
+              + AccessNames.SETUP_COMMENT
+              + "\"; leave comment out");
     }
     super.review(change, facts, review);
+  }
+
+  private static boolean isFromSetup(Map<String, String> fields) {
+    return fields.getOrDefault("comment", "").startsWith(AccessNames.SETUP_COMMENT);
   }
 
   @Override
@@ -106,7 +118,7 @@ final class UserRules extends HolderRules {
         ? List.of()
         : List.of(
             RequiredPrivileges.on(
-                "/access/realm/" + AccessNames.realm(change.id()),
+                "/access/realm/" + AccessHolder.account(change.id()).realm(),
                 "add and remove users",
                 "Realm.AllocateUser"));
   }
@@ -114,6 +126,10 @@ final class UserRules extends HolderRules {
   @Override
   public List<String> warnings(ObjectDifference change, ObjectFacts then) {
     String id = change.id();
+    if (change.removes() && isSynced(id)) {
+      return List.of(
+          "a sync or login may create it again, enabled and without its second factors and tokens; to keep it out, declare \"enable\": false");
+    }
     if (change.removes()) {
       return List.of(
           "an undo can't restore its password, second factors and tokens; to disable it instead, declare \"enable\": false");

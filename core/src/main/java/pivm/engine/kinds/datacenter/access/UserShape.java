@@ -22,7 +22,13 @@ final class UserShape extends KeyedShape {
     for (Json.Obj user : reader.call(ApiCall.get("/access/users").with("full", true)).objects()) {
       String id = user.text("userid", "");
       boolean own = AccessNames.isPivms(user);
-      users.put(id, Expiry.read(user).without("userid").with(AccessNames.PROVIDED, Json.of(own)));
+      // In old configurations, keys holds the secrets of second factors.
+      users.put(
+          id,
+          Expiry.read(user)
+              .without("userid")
+              .without("keys")
+              .with(AccessNames.PROVIDED, Json.of(own)));
     }
     return users;
   }
@@ -34,6 +40,6 @@ final class UserShape extends KeyedShape {
 
   @Override
   public List<ApiCall> calls(ClusterCollection row, ObjectDifference change, ObjectFacts facts) {
-    return super.calls(row, Expiry.written(change), facts);
+    return super.calls(row, AccountDefaults.written(change), facts);
   }
 }

@@ -62,7 +62,7 @@ public sealed interface ManifestChange {
     }
   }
 
-  /** Removes the entries of guests that no longer exist. */
+  /** Removes the entries of guests, and nothing else. */
   record RemoveGuests(SortedSet<Integer> guests) implements ManifestChange {
     public RemoveGuests {
       guests = sorted(guests);
@@ -70,6 +70,21 @@ public sealed interface ManifestChange {
 
     public RemoveGuests(int guest) {
       this(new TreeSet<>(List.of(guest)));
+    }
+  }
+
+  /**
+   * Removes the entries of destroyed guests, and the permissions that Proxmox deleted with them.
+   *
+   * @param names the guests' last names in Proxmox by VMID; empty text if unknown
+   */
+  record RemoveDestroyed(Map<Integer, String> names) implements ManifestChange {
+    public RemoveDestroyed {
+      names = Map.copyOf(names);
+    }
+
+    public RemoveDestroyed(int guest) {
+      this(Map.of(guest, ""));
     }
   }
 
