@@ -159,4 +159,16 @@ class ConnectionPromisesTest extends CollectionsFixture {
     guests(existing(202, "'state': 'template'"));
     assertThat(pivm("plan")).contains("nothing matches db any more");
   }
+
+  @Test
+  void rulesThatANodeCannotLoadYetAreCheckedToo() throws IOException {
+    simulation
+        .cluster()
+        .loadFirewall(
+            FirewallFiles.CLUSTER, "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -p tcp -dport ntp\n");
+    guests(existing(202, "'firewall': ['IN ACCEPT']"));
+    assertThat(pivm("plan")).contains("would break the promise");
+    guests(existing(202, "'firewall': ['IN ACCEPT -source @web']"));
+    assertThat(pivm("plan")).contains("not enforced: iptables on pve-1", "write 123");
+  }
 }

@@ -35,6 +35,8 @@ public final class ClusterNetwork {
   private final Map<End, List<Chain>> chains = new HashMap<>();
   private final Map<Chain, Bounds<PacketSet>> accepted = new HashMap<>();
 
+  private boolean assumesLoaded;
+
   private record End(Address host, String card, boolean v6, boolean inbound) {}
 
   /** Templates never run, and a rehearsal's copy is isolated, so neither is a host. */
@@ -52,6 +54,15 @@ public final class ClusterNetwork {
         Stream.of(Addresses.V4, Addresses.V6)
             .map(family -> Addresses.UNICAST.and(family).minus(taken))
             .toList();
+  }
+
+  /**
+   * Evaluates even the rules that a node can't load, because they take effect as soon as it can.
+   */
+  public static ClusterNetwork onceLoaded(Inventory inventory, FirewallState state) {
+    var network = new ClusterNetwork(inventory, state);
+    network.assumesLoaded = true;
+    return network;
   }
 
   public Inventory inventory() {
@@ -103,7 +114,8 @@ public final class ClusterNetwork {
     if (unread != null && (card == null || card.firewall())) {
       return List.of(Chain.unknown("the cluster's firewall is unknown: " + unread));
     }
-    String failure = failures.computeIfAbsent(endpoint.node(), this::failedUpdate);
+    String failure =
+        assumesLoaded ? "" : failures.computeIfAbsent(endpoint.node(), this::failedUpdate);
     if (!failure.isEmpty() && (card == null || card.firewall())) {
       return List.of(Chain.unknown(failure));
     }
@@ -135,13 +147,13 @@ public final class ClusterNetwork {
   }
 
   /** Returns why a node can't load its rules; empty if it can. */
-  private String failedUpdate(String node) {
+  public String failedUpdate(String node) {
+    if (state.isOff()) {
+      return "";
+    }
     var faults = new RuleFaults(state);
     if (!state.usesNftables(node)) {
-      // The order of calls is checked without hosts, once for each call.
-      return inventory.node(node) == null
-          ? ""
-          : faults.stoppingIptables(node, inventory.guests().values());
+      return faults.stoppingIptables(node, inventory.guests().values());
     }
     return Stream.concat(
                 Stream.of(FirewallScope.CLUSTER, FirewallScope.node(node)),

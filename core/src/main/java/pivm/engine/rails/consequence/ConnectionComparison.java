@@ -77,8 +77,8 @@ public final class ConnectionComparison implements ClusterComparison {
         new ConnectionPlan(
             request,
             steps,
-            new ClusterNetwork(request.inventory(), was),
-            new ClusterNetwork(after, will));
+            ClusterNetwork.onceLoaded(request.inventory(), was),
+            ClusterNetwork.onceLoaded(after, will));
     List<Consequence> all = new ArrayList<>(ConnectionPromiseChanges.of(plan));
     ConnectionUses uses = request.access().uses();
     if (uses != null) {

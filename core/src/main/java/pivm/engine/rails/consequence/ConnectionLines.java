@@ -60,9 +60,10 @@ final class ConnectionLines {
     ClusterNetwork after =
         all.isEmpty()
             ? plan.after()
-            : new ClusterNetwork(
+            : ClusterNetwork.onceLoaded(
                 plan.after().inventory().withGuests(comparable), plan.after().state());
     all.addAll(unfiltered());
+    all.addAll(unloaded());
     for (Step step : plan.steps()) {
       if (step.operation() instanceof NetworkOperation.Restage back) {
         all.add(
@@ -89,6 +90,25 @@ final class ConnectionLines {
                 : host.endpoints().getFirst().settings() == null
                     ? "its network cards are only known afterwards"
                     : null;
+  }
+
+  private List<Consequence> unloaded() {
+    List<Consequence> all = new ArrayList<>();
+    for (String node : plan.after().inventory().nodes().keySet()) {
+      String why = plan.after().failedUpdate(node);
+      if (!why.isEmpty()) {
+        all.add(
+            ConnectionPlan.remark(
+                Subject.node(node),
+                Direction.UNKNOWN,
+                "not enforced: " + why,
+                plan.before().failedUpdate(node).isEmpty()
+                    ? Approval.of("keep " + node + " from loading its rules")
+                        .about("unloaded", node)
+                    : null));
+      }
+    }
+    return all;
   }
 
   private List<Consequence> unfiltered() {

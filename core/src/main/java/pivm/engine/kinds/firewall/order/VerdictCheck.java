@@ -128,7 +128,7 @@ final class VerdictCheck {
   }
 
   private ClusterNetwork network(Map<FirewallScope, FirewallConfig> all) {
-    return new ClusterNetwork(
+    return ClusterNetwork.onceLoaded(
         withoutHosts, new FirewallState(all, before.unread(), before.nodes(), before.sdn()));
   }
 
