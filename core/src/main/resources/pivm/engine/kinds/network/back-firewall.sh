@@ -1,4 +1,5 @@
 # The variant for a firewall: "arm SECONDS ID FILE" saves a file below /etc/pve.
+# shellcheck disable=SC2034,SC2154 # It shares its variables with the script that it is joined with.
 #
 # All nodes share that file, and each has a timer. The mark says that the change is still open: the
 # first node to confirm or revert removes it, so that no other node restores an outdated file.
