@@ -3,6 +3,7 @@ package pivm.proxmox.command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,10 @@ public final class CommandProxmox implements Proxmox {
 
   /** The status with which Proxmox reports that it can't connect to another node. */
   private static final int NO_CONNECTION = 595;
+
+  /** The time limits of a read's attempts. The last one allows for a slow storage. */
+  private static final List<Duration> READ_LIMITS =
+      List.of(Duration.ofSeconds(40), Duration.ofSeconds(120));
 
   private final CommandRunner runner;
   private final String localNode;
@@ -154,10 +159,11 @@ public final class CommandProxmox implements Proxmox {
       if (!node.equals(localNode) && isDamagedByForwarding(call) && others.reaches(node)) {
         words.addAll(0, List.of("env", "LC_ALL=C.UTF-8"));
       } else if (node.equals(localNode) || command.input() == null) {
-        return runner.run(words, command.input(), lines);
+        return call.isRead() ? read(call, words) : runner.run(words, command.input(), lines);
       }
+      Duration limit = call.isRead() ? READ_LIMITS.getLast() : null;
       NodeShell.Result remote =
-          others.run(node, new NodeShell.Task(words, command.input(), null), lines);
+          others.run(node, new NodeShell.Task(words, command.input(), limit), lines);
       return new CommandRunner.Result(remote.exitCode(), remote.output(), remote.errors());
     } catch (IOException missing) {
       throw new ProxmoxException.Unreachable(
@@ -185,6 +191,33 @@ public final class CommandProxmox implements Proxmox {
   private static boolean isDamagedByForwarding(ApiCall call) {
     return call.parameters().values().stream()
         .anyMatch(value -> value.isEmpty() || value.chars().anyMatch(one -> one > 0x7F));
+  }
+
+  /**
+   * {@code pvesh} forwards calls over ssh without keep-alives, so it waits forever if packets get
+   * dropped. A new connection often works.
+   */
+  private CommandRunner.Result read(ApiCall call, List<String> words)
+      throws IOException, InterruptedException {
+    for (Duration limit : READ_LIMITS) {
+      CommandRunner.Result result = runner.runWithin(words, limit);
+      List<String> other = SchemalessReads.replacement(call, result);
+      if (other != null) {
+        result = runner.runWithin(other, limit);
+      }
+      if (result.exitCode() != NodeShell.Result.TIMED_OUT) {
+        return result;
+      }
+    }
+    throw ProxmoxErrors.of(
+        call,
+        NO_CONNECTION,
+        "pvesh got no answer from "
+            + node(call)
+            + " within "
+            + READ_LIMITS.getLast().toSeconds()
+            + " seconds",
+        Map.of());
   }
 
   private static void delete(Path file) {

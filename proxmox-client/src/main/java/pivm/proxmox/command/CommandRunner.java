@@ -2,6 +2,7 @@ package pivm.proxmox.command;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,15 @@ public interface CommandRunner {
   default Result runHiding(List<String> command, List<String> hidden, Consumer<String> lines)
       throws IOException, InterruptedException {
     throw new IOException("its arguments would expose the secret to other users");
+  }
+
+  /**
+   * Runs a command without standard input. A process that exceeds the limit is stopped, and gets
+   * the exit code {@link NodeShell.Result#TIMED_OUT}.
+   */
+  default Result runWithin(List<String> command, Duration limit)
+      throws IOException, InterruptedException {
+    return run(command);
   }
 
   /** Runs a command without standard input. */

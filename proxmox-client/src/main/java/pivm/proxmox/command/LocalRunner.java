@@ -2,6 +2,7 @@ package pivm.proxmox.command;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -35,12 +36,22 @@ record LocalRunner(@Nullable Path folder) implements CommandRunner {
   @Override
   public Result run(List<String> command, @Nullable String input, Consumer<String> lines)
       throws IOException, InterruptedException {
-    List<String> line = new ArrayList<>(command);
+    return run(new NodeShell.Task(command, input, null), lines);
+  }
+
+  @Override
+  public Result runWithin(List<String> command, Duration limit)
+      throws IOException, InterruptedException {
+    return run(new NodeShell.Task(command, null, limit), _ -> {});
+  }
+
+  private Result run(NodeShell.Task task, Consumer<String> lines)
+      throws IOException, InterruptedException {
+    List<String> line = new ArrayList<>(task.command());
     if (folder != null) {
-      line.set(0, folder.resolve(command.getFirst()).toString());
+      line.set(0, folder.resolve(line.getFirst()).toString());
     }
-    NodeShell.Result ended =
-        RunningCommand.run(line, new NodeShell.Task(command, input, null), lines, MAX_OUTPUT);
+    NodeShell.Result ended = RunningCommand.run(line, task, lines, MAX_OUTPUT);
     return new Result(ended.exitCode(), ended.output(), ended.errors());
   }
 }

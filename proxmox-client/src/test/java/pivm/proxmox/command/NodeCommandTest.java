@@ -299,4 +299,17 @@ class NodeCommandTest {
     assertThat(own.exitCode()).isEqualTo(3);
     assertThat(own.output().strip()).isNotEmpty().isNotEqualTo(ours);
   }
+
+  @Test
+  void theFirewallsOptionsAreReadEvenIfPveshCrashes() {
+    var proxmox =
+        new CommandProxmox(
+            (words, _, _) ->
+                words.getFirst().equals("pvesh")
+                    ? new CommandRunner.Result(255, "", "unknown schema type (not an object?)\n")
+                    : new CommandRunner.Result(0, "{\"enable\":1}", ""),
+            "a");
+    assertThat(proxmox.call(ApiCall.get("/cluster/firewall/options")).asObject().flag("enable"))
+        .isTrue();
+  }
 }
