@@ -66,6 +66,7 @@ record DriftWatch(CommitRun runs, Store store) {
 
     PlanningResult planned;
     SortedSet<Integer> corrected;
+    PromiseReport promises;
     SortedSet<Field> differ;
     SortedMap<Field, Instant> since;
     var log = new DriftLog(store);
@@ -76,7 +77,7 @@ record DriftWatch(CommitRun runs, Store store) {
       corrected = corrected(manager);
       Workspace settings = runs.settings();
       BackupCoverage.notify(manager, planned.inventory(), ClusterName.notices(settings), "");
-      PromiseReport.read(manager, planned.inventory()).notify(ClusterName.notices(settings), now);
+      promises = PromiseReport.read(manager, planned.inventory());
       differ = DriftLog.fields(planned.plan());
       since = new TreeMap<>(log.seen(differ, compared, planned.inventory(), now));
       differ.removeIf(field -> GuestValues.covers(left.ofGuest(field.vmid()), field.path()));
@@ -85,6 +86,11 @@ record DriftWatch(CommitRun runs, Store store) {
         manager.authors(planned.inventory());
       }
     }
+    if (promises.isBroken() && differ.isEmpty() && objects(planned.plan(), state).isEmpty()) {
+      // A new status sends its own notification.
+      return state.compared(broken(promises, now), now);
+    }
+    promises.notify(ClusterName.notices(runs.settings()), now);
     SortedSet<Field> back = new TreeSet<>(differ);
     back.removeIf(
         field -> !corrected.contains(field.vmid()) || state.left().guests().contains(field.vmid()));
@@ -118,6 +124,14 @@ record DriftWatch(CommitRun runs, Store store) {
       return all;
     }
     return manager.guests(List.of(setting.strip().split("[,\\s]+")));
+  }
+
+  private SyncStatus broken(PromiseReport promises, Instant now) {
+    return SyncStatus.of(
+        SyncStatus.State.DIFFERS,
+        StatusSentence.of(promises.headline()).typed(" Details: " + command("health")),
+        promises.broken().stream().limit(MOST_DETAILS).toList(),
+        now);
   }
 
   private SyncStatus status(

@@ -67,7 +67,7 @@ public final class CommitManifests {
       return folder;
     }
     List<TreeFile> wanted = wanted(mirror.files(commit, below));
-    if (wanted.stream().noneMatch(file -> file.path().startsWith(GUESTS + "/"))) {
+    if (wanted.stream().map(TreeFile::path).noneMatch(CommitManifests::suffices)) {
       throw new GitException(
           GitException.Kind.UNUSABLE,
           "it has no manifests: there is no " + (below.isEmpty() ? "" : below + "/") + GUESTS);
@@ -163,5 +163,12 @@ public final class CommitManifests {
         Files.deleteIfExists(file);
       }
     }
+  }
+
+  /** Rules, permissions and their promises also make sense without declared guests. */
+  private static boolean suffices(String path) {
+    return path.startsWith(GUESTS + "/")
+        || path.equals(ResourceKinds.FIREWALL.path())
+        || path.equals("cluster/permissions.json");
   }
 }

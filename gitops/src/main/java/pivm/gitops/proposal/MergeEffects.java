@@ -10,6 +10,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.TrialReport;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Rail;
 import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanComment;
 import pivm.engine.report.plan.PlanReport;
@@ -41,6 +42,8 @@ record MergeEffects(
     boolean tries) {
   /** Forges accept 65,536 characters. */
   private static final int LONGEST = 50_000;
+
+  private static final String BREAKS = "This would break a promise.";
 
   /**
    * The comment for a pull request.
@@ -102,9 +105,16 @@ record MergeEffects(
     try {
       PlanningResult planned =
           request.own() ? cluster.plan(base, merged) : cluster.planUntrusted(base, merged);
-      return tries && request.own() && planned != null
-          ? tried(cluster, merged, planned)
-          : planned(planned);
+      if (!request.own()) {
+        Summary part = planned(planned);
+        return new Summary(
+            part.good(),
+            true,
+            part.status(),
+            part.text()
+                + "\nFor a fork, only the guests' settings are compared: no firewall rules, promises or other manifests.\n");
+      }
+      return tries && planned != null ? tried(cluster, merged, planned) : planned(planned);
     } catch (PivmException wrong) {
       if (wrong.exit() != ExitCode.BAD_MANIFEST) {
         // An internal error doesn't belong in a comment.
@@ -130,7 +140,7 @@ record MergeEffects(
     planned.plan().steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
     if (guests.isEmpty()) {
       return new Summary(
-          true,
+          plan.good(),
           true,
           plan.status(),
           plan.text() + "\nNo guests would change, so nothing was tested.\n");
@@ -140,7 +150,7 @@ record MergeEffects(
       String details =
           open || report.lines().isEmpty() ? "" : "\n" + PlanComment.code(report.lines());
       return new Summary(
-          !report.broke(),
+          plan.good() && !report.broke(),
           true,
           report.summary() + " " + plan.status(),
           plan.text() + "\n**" + report.summary() + "**\n" + details);
@@ -208,8 +218,12 @@ record MergeEffects(
     PlanReport report =
         PlanReport.of(
             planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
-    return new Summary(
-        true, true, PlanComment.answer(report, dates()), PlanComment.of(report, dates(), open));
+    String text = PlanComment.of(report, dates(), open);
+    String status = PlanComment.answer(report, dates());
+    // Unlike a hold or a lack of memory, this doesn't pass with time.
+    return report.verdicts().stream().anyMatch(one -> one.isBlocked() && one.rail() == Rail.PROMISE)
+        ? Summary.failed(BREAKS + " " + status, text + "\n" + BREAKS + "\n")
+        : new Summary(true, true, status, text);
   }
 
   private static Summary failed(String sentence, List<String> findings) {

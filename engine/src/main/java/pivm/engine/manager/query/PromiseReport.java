@@ -61,6 +61,15 @@ public record PromiseReport(List<PromiseResult> results) {
     return results.stream().anyMatch(PromiseResult::isBroken);
   }
 
+  /** Returns a sentence for each broken promise. */
+  public List<String> broken() {
+    return results.stream().filter(PromiseResult::isBroken).map(PromiseResult::sentence).toList();
+  }
+
+  public String headline() {
+    return CountedNouns.of(broken().size(), "promise is", "promises are") + " broken.";
+  }
+
   public boolean isComplete() {
     return results.stream().allMatch(one -> one.isKept() || one.isBroken());
   }
@@ -84,16 +93,8 @@ public record PromiseReport(List<PromiseResult> results) {
 
   /** Sends one notification for each set of broken promises. */
   public void notify(NoticeSender sender, Instant now) throws InterruptedException {
-    List<String> broken =
-        results.stream().filter(PromiseResult::isBroken).map(PromiseResult::sentence).toList();
-    if (!broken.isEmpty()) {
-      sender.sendOnce(
-          new Notice(
-              Notice.Event.DRIFT,
-              CountedNouns.of(broken.size(), "promise is", "promises are") + " broken.",
-              broken,
-              "pivm health"),
-          now);
+    if (isBroken()) {
+      sender.sendOnce(new Notice(Notice.Event.DRIFT, headline(), broken(), "pivm health"), now);
     }
   }
 }

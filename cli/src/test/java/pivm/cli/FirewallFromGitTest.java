@@ -1,0 +1,179 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.simulator.config.Kind;
+import pivm.simulator.state.FirewallFiles;
+
+/** The agent applies rules, watches them, and keeps promises. */
+class FirewallFromGitTest extends FollowedScene {
+  private static final String ON = "[OPTIONS]\nenable: 1\n";
+  private static final String PROMISE = "'promises': ['never internet -> 203 22']";
+
+  @Override
+  int speed() {
+    return 500;
+  }
+
+  @Override
+  Map<String, String> environment() {
+    var all = new HashMap<>(super.environment());
+    all.put("PIVM_NOTIFICATIONS_MAIL", "ops@example.org");
+    all.put("PIVM_NOTIFICATIONS_EVENTS", "drift");
+    all.put("PIVM_NOTIFICATIONS_SENDMAIL", folder.resolve("sendmail").toString());
+    return all;
+  }
+
+  @BeforeEach
+  void addGuests() throws IOException {
+    Files.setPosixFilePermissions(
+        Files.writeString(
+            folder.resolve("sendmail"), "#!/bin/sh\ncat >> " + folder.resolve("mails") + "\n"),
+        PosixFilePermissions.fromString("rwx------"));
+    for (int i : List.of(1, 3)) {
+      simulation
+          .cluster()
+          .addGuest(
+              Kind.LXC,
+              200 + i,
+              "pve-1",
+              "hostname: app-%d\nnet0: name=eth0,bridge=vmbr0,firewall=1,hwaddr=BC:24:11:00:00:0%<d,ip=10.5.0.%<d/24,type=veth\nrootfs: local-lvm:vm-20%<d-disk-0,size=4G\n"
+                  .formatted(i),
+              true);
+    }
+    write(FirewallFiles.CLUSTER, ON);
+    write(FirewallFiles.guest(203), ON);
+  }
+
+  private void write(String path, String text) {
+    simulation.cluster().change(cluster -> cluster.firewall().write(path, text));
+  }
+
+  private String file(String path) {
+    return simulation.cluster().with(cluster -> cluster.firewall().read(path));
+  }
+
+  private void cluster(String fields) throws Exception {
+    git.write(ResourceKinds.FIREWALL.path(), "{" + fields.replace('\'', '"') + "}");
+    git.commit("Firewall");
+  }
+
+  private void guests(String address, String rule) throws Exception {
+    commit(
+        "Guests",
+        CONTAINER.formatted(
+            201, "\"net0\": \"name=eth0,bridge=vmbr0,firewall=1,ip=" + address + "/24\""),
+        CONTAINER.formatted(203, "\"firewall\": [\"" + rule + "\"]"));
+  }
+
+  @Test
+  void theClustersRulesAreAppliedWatchedAndReset() throws Exception {
+    cluster("'groups': {'web': ['IN HTTP(ACCEPT)']}");
+    follow();
+    look(ExitCode.DONE);
+    cluster("'groups': {'web': ['IN HTTPS(ACCEPT)']}");
+    look(ExitCode.DONE);
+    String applied = file(FirewallFiles.CLUSTER);
+    assertThat(applied).contains("HTTPS(").doesNotContain("HTTP(");
+    write(FirewallFiles.CLUSTER, applied.replace("HTTPS", "Telnet"));
+    assertThat(look(ExitCode.DIFFERENCES).out()).contains("Telnet", "pivm gitops reset firewall");
+    run(ExitCode.DONE, "gitops", "reset", "firewall", "--yes");
+    assertThat(file(FirewallFiles.CLUSTER)).isEqualTo(applied);
+    look(ExitCode.DONE);
+  }
+
+  @Test
+  void aGuestsRulesAndSetsFollowCommitsAndAreWatched() throws Exception {
+    String path = FirewallFiles.guest(203);
+    guests("10.5.0.1", "IN HTTP(ACCEPT) -source @201");
+    cluster("'groups': {'web': ['IN HTTP(ACCEPT) -source @201']}");
+    follow();
+    look(ExitCode.DONE);
+    guests("10.5.0.1", "IN HTTPS(ACCEPT) -source @201");
+    look(ExitCode.DONE);
+    assertThat(file(path)).contains("HTTPS(", "10.5.0.1").doesNotContain("HTTP(");
+    guests("10.5.0.9", "IN HTTPS(ACCEPT) -source @201");
+    look(ExitCode.DONE);
+    assertThat(List.of(file(path), file(FirewallFiles.CLUSTER)))
+        .allSatisfy(text -> assertThat(text).contains("10.5.0.9").doesNotContain("10.5.0.1"));
+    write(path, file(path).replace("HTTPS", "Telnet"));
+    assertThat(look(ExitCode.DIFFERENCES).out()).contains("Telnet", "pivm gitops reset 203");
+    cluster("'groups': {'web': []}");
+    pivm().run("gitops", "run", "--once");
+    assertThat(file(path)).contains("Telnet");
+    run(ExitCode.DONE, "gitops", "reset", "203", "--yes");
+    assertThat(file(path)).doesNotContain("Telnet");
+    look(ExitCode.DONE);
+  }
+
+  @Test
+  void aCommitThatBreaksAPromiseIsBlocked() throws Exception {
+    cluster(PROMISE);
+    follow();
+    look(ExitCode.DONE);
+    guests("10.5.0.1", "IN SSH(ACCEPT)");
+    InProcess.Result result = pivm().run("gitops", "run", "--once");
+    assertThat(result.exit()).isNotEqualTo(ExitCode.DONE);
+    assertThat(result.out()).contains("never internet -> 203 22");
+    assertThat(file(FirewallFiles.guest(203))).isEqualTo(ON);
+    guests("10.5.0.1", "IN SSH(ACCEPT) -source @201");
+    look(ExitCode.DONE);
+    assertThat(file(FirewallFiles.guest(203))).contains("SSH");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aPullRequestThatBreaksAPromiseFails(boolean hidden) throws Exception {
+    cluster(PROMISE);
+    try (var gitea = new GiteaStandIn(folder.resolve("gitea"), git)) {
+      gitea.hidden = hidden;
+      String token = "file:" + Files.writeString(folder.resolve("token"), "deploy-bot\n");
+      run(
+          ExitCode.DONE,
+          "gitops",
+          "enable",
+          gitea.address() + GiteaStandIn.NAME + ".git",
+          "--git-token",
+          token,
+          "--yes");
+      run(ExitCode.DONE, "gitops", "connect", "--forge-token", token);
+      git.run("checkout", "-q", "-B", "ssh");
+      guests("10.5.0.1", "IN SSH(ACCEPT)");
+      git.run("push", "-q", gitea.git().folder().toString(), "ssh");
+      gitea.pull("reviewer", "example/infra", "ssh", "Open SSH");
+      look(ExitCode.DONE);
+      assertThat(gitea.comments.values())
+          .singleElement()
+          .satisfies(one -> assertThat(one.text("body")).contains("blocked", "promise"));
+      assertThat(gitea.statuses.getLast().text("status")).isEqualTo("failure");
+    }
+  }
+
+  @Test
+  void aRepositoryOfOnlyPromisesNoticesAManualChange() throws Exception {
+    cluster(PROMISE);
+    follow();
+    look(ExitCode.DONE);
+    look(ExitCode.DONE);
+    assertThat(folder.resolve("mails")).doesNotExist();
+    write(FirewallFiles.guest(203), ON + "[RULES]\nIN SSH(ACCEPT)\n");
+    assertThat(look(ExitCode.DIFFERENCES).out())
+        .contains("1 promise is broken", "never internet -> 203 22");
+    look(ExitCode.DIFFERENCES);
+    assertThat(Files.readString(folder.resolve("mails"))).containsOnlyOnce("Subject:");
+    write(FirewallFiles.guest(203), ON);
+    look(ExitCode.DONE);
+  }
+}
