@@ -35,7 +35,7 @@ import pivm.proxmox.files.ClusterFilesystem;
 public final class FirewallReader {
   private static final String NOT_READ = "it wasn't read";
   private static final FirewallState.Sdn UNREAD_SDN =
-      new FirewallState.Sdn(null, Map.of(), Set.of());
+      new FirewallState.Sdn(null, Map.of(), Set.of(), Map.of());
 
   private final Proxmox proxmox;
   private final Observer observer;

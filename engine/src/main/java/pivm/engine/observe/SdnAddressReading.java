@@ -57,7 +57,9 @@ final class SdnAddressReading {
         refused.isEmpty()
             && (rights.hasBelow("/sdn/zones", "SDN.Audit")
                 || rights.hasBelow("/sdn/zones", "SDN.Allocate"));
-    return new FirewallState.Sdn(all ? sets : null, leases, routed);
+    var zoneOf = new HashMap<String, String>();
+    vnets.forEach(vnet -> zoneOf.put(vnet.text("vnet", ""), vnet.text("zone", "")));
+    return new FirewallState.Sdn(all ? sets : null, leases, routed, zoneOf);
   }
 
   private void vnet(String name, List<Json.Obj> subnets, boolean routing) {

@@ -193,6 +193,9 @@ final class DraftReview {
     }
     ObservedGuest guest = then.guest(draft.owner.vmid());
     if (guest != null && guest.config() != null) {
+      if (acceptsAll(draft.after)) {
+        draft.notes.add("its firewall rules block nothing incoming, because policy_in is ACCEPT");
+      }
       List<NetworkCard> cards = NetworkCard.of(guest.config());
       cards.stream()
           .filter(card -> !card.firewall())
@@ -224,5 +227,16 @@ final class DraftReview {
                 + " without the node option nftables");
       }
     }
+  }
+
+  /** True if the rules read like a list of what is allowed, but everything else is allowed too. */
+  private static boolean acceptsAll(FirewallConfig config) {
+    List<FirewallRule> incoming =
+        config.rules().stream()
+            .filter(rule -> rule.enabled() && rule.type() != FirewallRule.Type.OUT)
+            .toList();
+    return "ACCEPT".equals(config.options().get("policy_in"))
+        && !incoming.isEmpty()
+        && incoming.stream().allMatch(rule -> rule.action().equals("ACCEPT"));
   }
 }

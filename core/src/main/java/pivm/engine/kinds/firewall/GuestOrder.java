@@ -58,6 +58,20 @@ final class GuestOrder {
             .anyMatch(card -> card.firewall() && !filtered.contains(card.key()));
   }
 
+  /** True if a step removes a card from the firewall, so that the new rules aren't meant for it. */
+  private static boolean unfilters(Step step, Inventory inventory) {
+    ObservedGuest guest = inventory.guest(step.vmid());
+    if (guest == null || !(step.operation() instanceof Operation.Configure change)) {
+      return false;
+    }
+    Set<String> leaving = new HashSet<>(change.delete());
+    NetworkCard.of(guest.type(), Setting.values(change.set())).stream()
+        .filter(card -> !card.firewall())
+        .forEach(card -> leaving.add(card.key()));
+    return NetworkCard.of(guest.config()).stream()
+        .anyMatch(card -> card.firewall() && leaving.contains(card.key()));
+  }
+
   private static boolean starts(Step step) {
     return step.operation() instanceof Operation.Start
         || (step.operation() instanceof Operation.SetHa ha && ha.starts())
@@ -76,6 +90,13 @@ final class GuestOrder {
       }
     }
     owners.forEach((id, draft) -> placeInOwner(id, draft, inventory));
+    owners.forEach((id, draft) ->
+        afterUnlessAwaited(
+            id,
+            of(draft.owner.vmid()).stream()
+                .filter(step -> unfilters(step, inventory))
+                .map(Step::id)
+                .toList()));
     owners.forEach(this::placeAfterMembers);
     return List.copyOf(all.values());
   }
@@ -110,6 +131,12 @@ final class GuestOrder {
           .filter(step -> step.operation() instanceof CommitOperation)
           .forEach(step -> first.add(step.id()));
     }
+    afterUnlessAwaited(id, first);
+  }
+
+  /** Leaves out the steps that wait for this one. */
+  private void afterUnlessAwaited(String id, Collection<String> steps) {
+    var first = new HashSet<>(steps);
     var seen = new HashSet<String>();
     var next = new ArrayDeque<>(List.of(id));
     while (!next.isEmpty() && !first.isEmpty()) {

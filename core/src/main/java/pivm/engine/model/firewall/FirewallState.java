@@ -53,12 +53,14 @@ public record FirewallState(
    * @param sets the networks in each IP set of the scope {@code sdn}; null if they are unknown
    * @param leases the addresses that IPAM hands out, by MAC address in lower case
    * @param routed the vnets whose gateway is the node itself
+   * @param zones the zone of each vnet
    */
   public record Sdn(
       @Nullable Map<String, List<String>> sets,
       Map<String, List<Subnet>> leases,
-      Set<String> routed) {
-    public static final Sdn NONE = new Sdn(Map.of(), Map.of(), Set.of());
+      Set<String> routed,
+      Map<String, String> zones) {
+    public static final Sdn NONE = new Sdn(Map.of(), Map.of(), Set.of(), Map.of());
   }
 
   /** Returns an empty configuration for one that is unknown, too. */
@@ -100,6 +102,6 @@ public record FirewallState(
         leases.merge(
             mac, addresses, (old, first) -> Stream.concat(first.stream(), old.stream()).toList()));
     return new FirewallState(
-        configs, unread, nodes, new Sdn(sdn.sets(), leases, sdn.routed()), partial);
+        configs, unread, nodes, new Sdn(sdn.sets(), leases, sdn.routed(), sdn.zones()), partial);
   }
 }

@@ -139,10 +139,20 @@ public record FirewallOperation(
           case GUEST ->
               RequiredPrivileges.on(
                   "/vms/" + scope.id(), "change its firewall", "VM.Config.Network");
-          case VNET ->
-              RequiredPrivileges.on(
-                  "/sdn/zones/localnetwork/" + scope.id(), purpose, "SDN.Allocate");
+          case VNET -> inZone(null);
         });
+  }
+
+  /**
+   * Returns what a vnet's rules need.
+   *
+   * @param zone null if it is unknown, as just before the step; any zone counts then
+   */
+  public RequiredPrivileges inZone(@Nullable String zone) {
+    return RequiredPrivileges.on(
+        "/sdn/zones/" + (zone == null ? "localnetwork" : zone) + "/" + scope.id(),
+        "change the " + subject(),
+        "SDN.Allocate");
   }
 
   @Override

@@ -6,10 +6,14 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ContainerImageOperation;
+import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.operation.Work;
@@ -82,6 +86,8 @@ final class OperationPrivileges {
       case Operation.RegenerateCloudInit _ ->
           all.add(
               RequiredPrivileges.on(guest, "write its cloud-init drive", "VM.Config.Cloudinit"));
+      case FirewallOperation rules when rules.scope().level() == FirewallScope.Level.VNET ->
+          all.add(rules.inZone(zone(rules.scope().id(), before)));
       case Work work ->
           all.addAll(
               work.privileges(step.node(), before.request().actor() instanceof Actor.Commit));
@@ -259,5 +265,19 @@ final class OperationPrivileges {
               List.of("SDN.Use"),
               "use the bridge"));
     }
+  }
+
+  /** Returns a vnet's zone after the plan; null if it is unknown. */
+  private static @Nullable String zone(String vnet, ProjectedCluster before) {
+    for (Step step : before.plan().steps()) {
+      if (step.operation() instanceof ObjectOperation write
+          && write.id().equals(vnet)
+          && write.call().path().startsWith("/cluster/sdn/vnets")
+          && write.call().parameters().containsKey("zone")) {
+        return write.call().parameters().get("zone");
+      }
+    }
+    FirewallState state = before.inventory().firewall();
+    return state == null ? null : state.sdn().zones().get(vnet);
   }
 }

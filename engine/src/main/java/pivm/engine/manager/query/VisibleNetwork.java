@@ -57,7 +57,9 @@ public final class VisibleNetwork {
             all.configs(),
             all.unread(),
             nodes,
-            sdn ? all.sdn() : new FirewallState.Sdn(null, all.sdn().leases(), all.sdn().routed()))
+            sdn
+                ? all.sdn()
+                : new FirewallState.Sdn(null, all.sdn().leases(), all.sdn().routed(), Map.of()))
         .with(Map.of(), hidden);
   }
 

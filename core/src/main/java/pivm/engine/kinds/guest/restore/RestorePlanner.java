@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.StartCheck;
@@ -155,6 +156,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices, FormerTies ties) 
       notes.add("in that backup, the guest is named " + origin.otherName());
     }
     notes.addAll(isolation.notes());
+    notes.addAll(unfiltered(saved, desired.guest(vmid)));
     notes.addAll(found.passedOver(vmid, choices, inventory));
     notes.addAll(answer.warnings());
     if (old != null && kind == GuestType.LXC) {
@@ -169,6 +171,21 @@ public record RestorePlanner(int vmid, RestoreOptions choices, FormerTies ties) 
     }
     return restoring(
         restore, found.volume().id(), disks, chain, notes, subject(desired, inventory), inventory);
+  }
+
+  /** A restored guest gets its declared rules, but the cards of its backup. */
+  private static List<String> unfiltered(GuestConfig saved, @Nullable DesiredGuest entry) {
+    List<String> cards =
+        NetworkCard.of(saved).stream()
+            .filter(card -> !card.firewall())
+            .map(NetworkCard::key)
+            .toList();
+    return entry == null || entry.firewall().isEmpty() || cards.isEmpty()
+        ? List.of()
+        : List.of(
+            "its rules won't filter "
+                + SpelledNumbers.list(cards)
+                + ", for which the backup lacks firewall=1");
   }
 
   /** A guest that was meant to run is not given up for one that can't. */
