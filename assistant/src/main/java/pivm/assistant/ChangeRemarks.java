@@ -23,6 +23,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
@@ -57,6 +58,11 @@ record ChangeRemarks(PlanningResult planned) {
           || steps.stream().anyMatch(ChangeRemarks::makesGuest)) {
         remarks.addAll(change.notes());
         remarks.addAll(keys(vmid));
+      } else if (change.fields().stream().anyMatch(FirewallDiff::has)) {
+        // These say why rules have no effect.
+        change
+            .notes()
+            .forEach(note -> remarks.add(UntrustedText.withNames(note, planned.inventory())));
       } else {
         change.marked().stream()
             .filter(note -> note.marks().contains(MarkedNote.Mark.MANUAL_CHANGE))

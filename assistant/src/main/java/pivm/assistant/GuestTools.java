@@ -65,7 +65,10 @@ record GuestTools(ToolContext context) {
             + ": "
             + (state == GuestState.SYNC ? "in sync with git" : state.text()));
     switch (part) {
-      case "config" -> lines.addAll(config(guest.config()));
+      case "config" -> {
+        lines.addAll(config(guest.config()));
+        lines.addAll(new FirewallText(context).ofGuest(vmid));
+      }
       case "preflight" -> lines.addAll(preflight(vmid));
       case "history" -> lines.addAll(history(vmid));
       default -> {
