@@ -98,6 +98,27 @@ class AccessSideEffectsTest extends GrantingFixture {
   }
 
   @Test
+  void oldSyncOptionsAreNeitherImportedNorAccepted() throws IOException {
+    api(
+        ApiCall.post("/access/domains")
+            .with("realm", "corp")
+            .with("type", "ad")
+            .with("domain", "a.org")
+            .with("server1", "a")
+            .with("sync-defaults-options", "purge=1,remove-vanished=acl,scope=both"));
+    assertThat(api(ApiCall.get("/access/domains/corp")).toString()).contains("purge");
+
+    applied(here().run("import", "access"));
+
+    assertThat(folder.resolve("cluster/access.json"))
+        .content()
+        .contains("remove-vanished")
+        .doesNotContain("purge");
+    declare("realms", "{'id': 'corp', 'sync-defaults-options': 'full=1'}");
+    assertThat(pivm("validate")).contains("write remove-vanished");
+  }
+
+  @Test
   void aRemovedGuestTakesItsEntriesAlongAndAForgottenOneDoesNot() throws IOException {
     guests(existing(102, "'memory': 512"));
     declare("permissions", BY_NAME + ",\n" + MARIA + ",\n" + BY_PATH);

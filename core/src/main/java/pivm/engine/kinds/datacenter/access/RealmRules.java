@@ -34,6 +34,11 @@ final class RealmRules implements CollectionRules {
 
   @Override
   public List<String> faults(DesiredObject entry) {
+    String sync = entry.value(RealmShape.SYNC);
+    if (sync != null && !RealmShape.withoutOldOptions(sync).equals(sync)) {
+      return List.of(
+          "Proxmox no longer stores full and purge; write remove-vanished, with entry;properties for full and acl for purge");
+    }
     String type = entry.value("type");
     if (type != null && AccessState.isBuiltInRealm(type) && !type.equals(entry.id())) {
       return List.of("only the built-in realm has the type " + type + "; use ldap, ad or openid");
