@@ -28,6 +28,8 @@ import pivm.proxmox.ProxmoxException;
 final class GuardedChange {
   private static final String WORKED = "worked: ";
   private static final String ENABLE = "enable";
+  private static final String DIFFERS =
+      "it differs from the plan, so somebody else may have changed it during the run";
 
   private final FirewallOperation work;
   private final String node;
@@ -37,7 +39,7 @@ final class GuardedChange {
   private final FirewallConfig before;
   private final FirewallConfig after;
 
-  /** True if all edits were sent, and their result was read. */
+  /** True if all edits were sent, and nothing is known to differ. */
   private boolean complete;
 
   GuardedChange(FirewallOperation work, String node, WorkContext context, NodeTimers timers) {
@@ -143,10 +145,12 @@ final class GuardedChange {
       }
       sender.send(found, edits(found), this::checkpoint);
       timers.renewIfDue();
+      // By commands, reading all lists can outlast the timers, so it follows their confirmation.
       return work.wayBack() == WayBack.TRIAL_MINUTE
+              || work.wayBack() == WayBack.TIMER
               || asStored(sender.read()).equals(work.after(asStored(found)))
           ? null
-          : "it differs from the plan, so somebody else may have changed it during the run";
+          : DIFFERS;
     } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable lost) {
       throw lost;
     } catch (Stopped | ProxmoxException stop) {
@@ -200,16 +204,16 @@ final class GuardedChange {
     String problem = broken(working);
     if (problem == null) {
       problem =
-          work.wayBack() == WayBack.TRIAL_MINUTE && stopped == null ? endTrial() : endTimers();
+          work.wayBack() == WayBack.TRIAL_MINUTE && stopped == null ? endTrial() : timers.confirm();
     }
     if (problem != null) {
       return revert(problem);
     }
     if (stopped == null) {
-      return done();
+      return work.wayBack() == WayBack.TIMER ? checkConfirmed() : done();
     }
     return sender.wrote()
-        ? WorkEnd.failed(subject() + " isn't as planned: " + stopped + "; plan again")
+        ? notAsPlanned(stopped)
         : WorkEnd.refused(subject() + " wasn't changed: " + stopped);
   }
 
@@ -245,15 +249,19 @@ final class GuardedChange {
     }
   }
 
-  /** A node that restarts reverts at once, so the first node's answer isn't enough. */
-  private @Nullable String endTimers() throws InterruptedException {
-    String late = timers.confirm();
-    return late == null
-            && complete
-            && work.wayBack() == WayBack.TIMER
-            && sender.read().equals(before)
-        ? "a node's timer ended before the change was confirmed"
-        : late;
+  /** A node that restarts reverts at once, so the first node's confirmation isn't enough. */
+  private WorkEnd checkConfirmed() throws InterruptedException {
+    FirewallConfig found = asStored(sender.read());
+    if (found.equals(after)) {
+      return done();
+    }
+    return found.equals(before)
+        ? revert("a node's timer ended before the change was confirmed")
+        : notAsPlanned(DIFFERS);
+  }
+
+  private WorkEnd notAsPlanned(String why) {
+    return WorkEnd.failed(subject() + " isn't as planned: " + why + "; plan again");
   }
 
   private @Nullable String endTrial() throws InterruptedException {
