@@ -224,6 +224,11 @@ class SafeRestoreTest {
   private void killAndResume(String node, String call, boolean sent) throws IOException {
     try (var scene =
         new RestoreScene(Shape.ZFS, folder, "VM.Replicate", "Sys.Console", "Sys.Modify")) {
+      // At some times of the day, the nightly job would prune the wanted backup during the test.
+      scene
+          .simulation
+          .cluster()
+          .change(cluster -> cluster.backupJobs().values().forEach(job -> job.put("enabled", "0")));
       scene.set(100, "description", "wanted");
       Volume wanted = scene.simulation.cluster().addBackup(100, "nas", Duration.ofSeconds(9));
       scene.set(100, "description", "broken");

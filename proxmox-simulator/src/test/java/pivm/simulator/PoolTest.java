@@ -56,10 +56,9 @@ class PoolTest {
   @Test
   void whatWasGrantedOnAPoolGoesWithIt() {
     done("POST", Map.of("poolid", "one"));
+    lab.ask("POST", "/access/users", Map.of("userid", "eva@pve"));
     lab.ask(
-        "PUT",
-        "/access/acl",
-        Map.of("path", "/pool/one", "users", "root@pam", "roles", "PVEAdmin"));
+        "PUT", "/access/acl", Map.of("path", "/pool/one", "users", "eva@pve", "roles", "PVEAdmin"));
     assertThat(lab.ask("GET", "/access/acl", Map.of()).bodyText()).contains("/pool/one");
     done("DELETE", Map.of("poolid", "one"));
     assertThat(lab.ask("GET", "/access/acl", Map.of()).bodyText()).doesNotContain("/pool/one");

@@ -34,7 +34,7 @@ class HoldTest {
           """
           [{"type": "vm", "vmid": 210, "hostname": "web", "template": "local:iso/debian.iso",
             "storage": "local-lvm:8", "memory": 1024, "node": "pve-01", "pool": "shop",
-            "needs": ["db"],
+            "needs": ["db"], "firewall": ["IN DROP"],
             "ha": {"state": "started", "failback": true, "max_restart": 2, "max_relocate": 1,
                    "rules": ["near"]},
             "setup": {"packages": ["nginx"], "script": "setup/web.sh"},
@@ -51,6 +51,7 @@ class HoldTest {
   static Stream<Map.Entry<String, DesiredGuest>> others() throws ReflectiveOperationException {
     var others = new TreeMap<String, DesiredGuest>();
     changed(ENTRY, "").forEach((path, record) -> others.put(path, (DesiredGuest) record));
+    others.keySet().removeIf(path -> path.contains("firewall.places"));
     return others.entrySet().stream();
   }
 

@@ -80,7 +80,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
   /** A promise may name any guest or user. */
   private List<Fact> promises(Inventory inventory) {
     PromiseReport report =
-        new Visibility(rights).seesEverything() && rights.hasBelow("/access", "Sys.Audit")
+        new Visibility(rights).seesEverything() && new Visibility(rights).seesPermissions()
             ? lastPromises(inventory)
             : null;
     return report == null
@@ -90,7 +90,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
                 new Fact(
                     one.isBroken() ? "Broken promise" : "Unchecked promise",
                     one.promise() + ": " + one.finding() + ".",
-                    "/firewall"))
+                    one.promise().contains(" can ") ? "/datacenter/permissions" : "/firewall"))
             .toList();
   }
 
