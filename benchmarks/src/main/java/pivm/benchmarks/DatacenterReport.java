@@ -14,6 +14,7 @@ import java.util.function.ToDoubleFunction;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
+import pivm.proxmox.json.JsonText;
 
 /**
  * Measures what the datacenter's objects add to a plan, and how the cost of creating them grows.
@@ -110,6 +111,14 @@ record DatacenterReport(Processes processes, int rounds) {
     SampleDatacenter.declare(folder, families, objects);
     var environment = new HashMap<>(cluster.environment());
     environment.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
-    return processes.run(folder, environment, "apply", ClusterCollections.EVERY, "--yes");
+    environment.put("PIVM_ACTOR", "human");
+    List<String> words = new ArrayList<>(List.of("apply", ClusterCollections.EVERY, "--yes"));
+    JsonText.read(
+            processes.run(folder, environment, "plan", ClusterCollections.EVERY, "--json").output())
+        .asObject()
+        .get("confirmations")
+        .objects()
+        .forEach(question -> words.addAll(List.of("--confirm", question.text("id", ""))));
+    return processes.run(folder, environment, words.toArray(String[]::new));
   }
 }

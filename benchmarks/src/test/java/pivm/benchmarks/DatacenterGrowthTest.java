@@ -20,6 +20,7 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Question;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
@@ -48,9 +49,18 @@ class DatacenterGrowthTest {
           ClusterManager.open(
               new Workspace(own, own, own, environment, Map.of(), _ -> {}),
               new ManagerCaller(new Actor.Human("test"), "test", NetworkConfirmation.NOBODY))) {
+        List<String> ids =
+            manager
+                .plan(Request.Reconcile.usual())
+                .planned()
+                .reviewed()
+                .openConfirmations()
+                .stream()
+                .map(Question::id)
+                .toList();
         RunResult run =
             Objects.requireNonNull(
-                manager.apply(Request.Reconcile.usual(), List.of(), new Unattended()).run());
+                manager.apply(Request.Reconcile.usual(), ids, new Unattended()).run());
         assertThat(run.steps()).hasSize(objects).allMatch(step -> step.status() == StepStatus.DONE);
         long calls = cluster.calls();
         List<String> reads = cluster.recordCalls();

@@ -80,7 +80,10 @@ class ConnectionPlansTest extends CollectionsFixture {
     card(202, "firewall=0,ip=10.0.0.2/24");
 
     assertThat(pivm("plan"))
-        .contains("no longer filtered on net0", "internet and local hosts → db opens everything");
+        .contains(
+            "no longer filtered on net0",
+            "internet, all nodes → db opens everything (",
+            "web → db opens everything but tcp 5432");
     assertThat(asked(new Actor.Timer("guests"))).containsExactly("lxc 202 db");
     applied(here().confirmed("apply"));
   }
@@ -101,5 +104,16 @@ class ConnectionPlansTest extends CollectionsFixture {
 
     assertThat(asked(new Actor.Human("mara"))).isEmpty();
     assertThat(asked(new Actor.Assistant("client"))).containsExactly("lxc 203 lab");
+  }
+
+  @Test
+  void whatStaysOpenOverIpv6IsNotCalledClosed() throws IOException {
+    guest(simulation, 203, "dual", "10.0.0.3/24,ip6=fd00::3/64");
+    guests(existing(203, "'firewall': ['IN HTTPS(ACCEPT) -source ::/0']"));
+
+    assertThat(pivm("plan"))
+        .contains(
+            "internet → dual closes everything but tcp 443",
+            "internet → dual closes tcp 443 over IPv4, but not over IPv6");
   }
 }

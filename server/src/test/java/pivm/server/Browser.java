@@ -244,7 +244,10 @@ final class Browser implements AutoCloseable {
   @Override
   public void close() {
     socket.abort();
+    // Its other processes would go on writing to the profile while that is being deleted.
+    List<ProcessHandle> children = process.descendants().toList();
     process.destroy();
     process.onExit().join();
+    children.forEach(ProcessHandle::destroyForcibly);
   }
 }

@@ -17,6 +17,7 @@ import pivm.engine.model.action.Action;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 import pivm.server.service.EntryEditRequest;
+import pivm.server.service.FirewallView;
 import pivm.server.service.GuestSelection;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.LoggedInUser;
@@ -35,6 +36,9 @@ class TakenOverTest {
     }
     if (type == PageRequest.class) {
       return new PageRequest(Action.POWER_OFF, 100);
+    }
+    if (type == FirewallView.Search.class) {
+      return new FirewallView.Search("", "", "", 1);
     }
     if (type == List.class) {
       return List.of();

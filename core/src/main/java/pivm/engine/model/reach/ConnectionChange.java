@@ -15,11 +15,13 @@ public record ConnectionChange(
   /**
    * @param certain false if it depends on something unknown, such as an address from DHCP
    * @param v6 true if it only holds for IPv6
+   * @param onlyV4 true if what closes stays open over IPv6
    */
-  public record Kind(boolean opens, boolean certain, boolean v6, SourcePorts ports) {
+  public record Kind(
+      boolean opens, boolean certain, boolean v6, boolean onlyV4, SourcePorts ports) {
     /** Returns the words that follow the services; empty if all their connections change. */
     public String limit() {
-      return (v6 ? " over IPv6" : "")
+      return (v6 ? " over IPv6" : onlyV4 ? " over IPv4, but not over IPv6" : "")
           + (ports == SourcePorts.CHOSEN ? " for certain source ports" : "");
     }
   }

@@ -166,13 +166,17 @@ public final class ConnectionChanges {
               .forEach(one -> byChange.computeIfAbsent(one, _ -> new ArrayList<>()).add(card)));
       List<Line> lines = new ArrayList<>();
       byChange.forEach((change, its) -> {
-        Host peer = peer(change.senders(), host);
-        if (peer != null) {
+        List<Host> peers = peers(change.senders(), host);
+        if (!peers.isEmpty()) {
           lines.add(
               new Line(
                   change,
                   its.size() == cards.size() ? "" : String.join(", ", its),
-                  reasons(change, peer, host, its.getFirst())));
+                  peers.stream()
+                      .flatMap(peer -> reasons(change, peer, host, its.getFirst()).stream())
+                      .distinct()
+                      .limit(MOST_REASONS)
+                      .toList()));
         }
       });
       return lines;
@@ -197,17 +201,19 @@ public final class ConnectionChanges {
       return inbound ? table.reaching(own, ports) : table.reachedFrom(own, ports);
     }
 
-    /** Picks one of the peers to explain a change with; null if the host is its only peer. */
-    private @Nullable Host peer(Senders all, Host host) {
+    /** Picks a few peers to explain a change with; none if the host is its only peer. */
+    private List<Host> peers(Senders all, Host host) {
+      List<Host> some = new ArrayList<>();
       if (!all.outside().isEmpty()) {
         Endpoint outside = Endpoint.outside("", Addresses.typical(all.outside()));
-        return new Host(outside.host(), List.of(outside));
+        some.add(new Host(outside.host(), List.of(outside)));
       }
-      return all.hosts().stream()
+      all.hosts().stream()
           .mapToObj(senders::get)
           .filter(one -> !one.subject().equals(host.subject()))
-          .findFirst()
-          .orElse(null);
+          .limit(2L - some.size())
+          .forEach(some::add);
+      return some;
     }
 
     private List<String> reasons(RowChanges.Change change, Host peer, Host host, String card) {

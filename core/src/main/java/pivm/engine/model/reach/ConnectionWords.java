@@ -32,10 +32,13 @@ public final class ConnectionWords {
   /** Names one end. A single host at the other end isn't missed among its own peers. */
   public String end(ConnectionChange.End end, ConnectionChange.End other) {
     List<String> parts = new ArrayList<>();
-    if (end.hasInternet()) {
-      return end.hosts().isEmpty() ? Party.INTERNET : Party.INTERNET + " and local hosts";
+    int self = other.hosts().size() == 1 && !end.hosts().contains(other.hosts().getFirst()) ? 1 : 0;
+    if (end.hasInternet()
+        && !end.hosts().isEmpty()
+        && end.hosts().size() + self >= guests.size() + nodes.size()) {
+      return Party.INTERNET + " and local hosts";
     }
-    parts.add(some(Addresses.texts(end.outside())));
+    parts.add(end.hasInternet() ? Party.INTERNET : some(Addresses.texts(end.outside())));
     List<Subject> apart = other.hosts().size() == 1 ? other.hosts() : List.of();
     parts.add(
         hosts(

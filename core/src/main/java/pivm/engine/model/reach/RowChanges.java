@@ -21,6 +21,9 @@ final class RowChanges {
       Pieces<Bounds<Senders>> before,
       Pieces<Bounds<Senders>> after) {}
 
+  /** Regrouping takes quadratic time, and hardly shortens a long list. */
+  private static final int MOST_REGROUPED = 32;
+
   private final NumberSet taken;
   private final Senders ignored;
   private final Senders added;
@@ -66,16 +69,62 @@ final class RowChanges {
                             Addresses.isInternet(more.outside())
                                 ? Senders.at(Addresses.V6)
                                 : Senders.NONE));
-        var kind = new ConnectionChange.Kind(opens, certain, rows.v6, rows.ports);
-        found
-            .map(one -> one.without(taken))
-            .byValue()
-            .forEach((senders, services) ->
-                changes.add(new Change(kind, senders, services.and(rows.ports.services()))));
+        Pieces<Senders> overV6 =
+            opens || rows.v6
+                ? Pieces.all(Senders.NONE)
+                : found.with(afterOverV6(all, rows.ports), RowChanges::stillOpen);
+        changes.addAll(
+            lines(
+                new ConnectionChange.Kind(opens, certain, rows.v6, false, rows.ports),
+                found.with(overV6, Senders::minus)));
+        changes.addAll(
+            lines(new ConnectionChange.Kind(opens, certain, false, true, rows.ports), overV6));
       }
     }
-    changes.removeIf(one -> one.senders.isEmpty() || one.services.isEmpty());
     return changes;
+  }
+
+  private static Pieces<Bounds<Senders>> afterOverV6(List<Rows> all, SourcePorts ports) {
+    return all.stream().filter(one -> one.v6 && one.ports == ports).findFirst().orElseThrow().after;
+  }
+
+  private static Senders stillOpen(Senders closed, Bounds<Senders> v6) {
+    boolean internet =
+        Addresses.isInternet(closed.outside()) && Addresses.isInternet(v6.possible().outside());
+    return closed.and(
+        new Senders(v6.possible().hosts(), internet ? NumberSet.ALL : NumberSet.NONE));
+  }
+
+  private List<Change> lines(ConnectionChange.Kind kind, Pieces<Senders> found) {
+    List<Change> byService = new ArrayList<>();
+    found
+        .byValue()
+        .forEach((senders, services) ->
+            byService.add(new Change(kind, senders, services.and(kind.ports().services()))));
+    byService.removeIf(one -> one.senders.isEmpty() || one.services.isEmpty());
+    return (byService.size() > MOST_REGROUPED ? byService : bySender(byService))
+        .stream()
+            .map(one -> new Change(kind, one.senders.without(taken), one.services))
+            .filter(one -> !one.senders.isEmpty())
+            .toList();
+  }
+
+  /** Gives each sender a single line, so that no line seems to take back what another says. */
+  private static List<Change> bySender(List<Change> byService) {
+    List<Change> lines = List.of();
+    for (Change next : byService) {
+      List<Change> split = new ArrayList<>();
+      Senders rest = next.senders;
+      for (Change line : lines) {
+        split.add(
+            new Change(line.kind, line.senders.and(next.senders), line.services.or(next.services)));
+        split.add(new Change(line.kind, line.senders.minus(next.senders), line.services));
+        rest = rest.minus(line.senders);
+      }
+      split.add(new Change(next.kind, rest, next.services));
+      lines = split.stream().filter(one -> !one.senders.isEmpty()).toList();
+    }
+    return lines;
   }
 
   private static Senders gained(Bounds<Senders> was, Bounds<Senders> will, boolean certain) {

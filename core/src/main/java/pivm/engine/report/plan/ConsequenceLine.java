@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.CountedNouns;
@@ -76,8 +77,10 @@ public record ConsequenceLine(
                 line -> line.section.title(), LinkedHashMap::new, Collectors.toList()));
   }
 
-  public ConsequenceLine withText(String other) {
-    return new ConsequenceLine(section, direction, names, other, worse);
+  /** Returns a copy in which the names and the text have passed a filter. */
+  public ConsequenceLine filtered(UnaryOperator<String> filter) {
+    return new ConsequenceLine(
+        section, direction, names.stream().map(filter).toList(), filter.apply(text), worse);
   }
 
   /** {@code db-1, web-01 to web-34}. */

@@ -167,7 +167,7 @@ public final class PlanFilter {
   /** Returns the consequences for the guests that the user may see. */
   public List<ConsequenceLine> consequences(PlanningResult planned) {
     return ConsequenceLine.of(planned.reviewed().consequences(), visibility::sees).stream()
-        .map(line -> line.withText(text(line.text())))
+        .map(line -> line.filtered(this::text))
         .toList();
   }
 
