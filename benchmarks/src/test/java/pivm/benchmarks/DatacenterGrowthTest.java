@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.ResourceKinds;
@@ -15,12 +16,13 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.Question;
+import pivm.engine.rails.Answer;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
@@ -49,18 +51,9 @@ class DatacenterGrowthTest {
           ClusterManager.open(
               new Workspace(own, own, own, environment, Map.of(), _ -> {}),
               new ManagerCaller(new Actor.Human("test"), "test", NetworkConfirmation.NOBODY))) {
-        List<String> ids =
-            manager
-                .plan(Request.Reconcile.usual())
-                .planned()
-                .reviewed()
-                .openConfirmations()
-                .stream()
-                .map(Question::id)
-                .toList();
         RunResult run =
             Objects.requireNonNull(
-                manager.apply(Request.Reconcile.usual(), ids, new Unattended()).run());
+                manager.apply(Request.Reconcile.usual(), List.of(), new Approving()).run());
         assertThat(run.steps()).hasSize(objects).allMatch(step -> step.status() == StepStatus.DONE);
         long calls = cluster.calls();
         List<String> reads = cluster.recordCalls();
@@ -72,13 +65,17 @@ class DatacenterGrowthTest {
     }
   }
 
-  private record Unattended() implements ApplyClient, ApplyClient.ProgressListener {
+  private record Approving() implements ApplyClient, ApplyClient.ProgressListener {
     @Override
     public void settled(List<RunResumer.Report> reports) {}
 
     @Override
     public PlanDecision decide(PreparedPlan prepared) {
-      return new PlanDecision.Run();
+      return new PlanDecision.Run(
+          PlanApprovals.questions(prepared.planned()).stream()
+              .map(one -> Answer.typed(one, Answer.When.NOW, one.word()))
+              .toList(),
+          new TreeSet<>());
     }
 
     @Override
