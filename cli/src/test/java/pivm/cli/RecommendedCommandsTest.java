@@ -70,6 +70,8 @@ class RecommendedCommandsTest {
           Map.entry("pct move-volume", Set.of("--target-vmid", "--delete")),
           Map.entry("pct reboot", Set.of("--timeout")),
           Map.entry("pveum acl modify", Set.of("--users", "--tokens", "--groups", "--roles")),
+          Map.entry("pveum acl list", Set.of()),
+          Map.entry("pveum passwd", Set.of()),
           Map.entry("pveum role add", Set.of("--privs")),
           Map.entry("pveum role modify", Set.of("--privs", "--append")),
           Map.entry("pveum user permissions", Set.of("--path")),

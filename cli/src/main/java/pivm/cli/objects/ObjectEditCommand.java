@@ -199,7 +199,7 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
             ExitCode.FAILED,
             List.of(
                 "PIVM only sets the first password of a new user. Nothing was changed.",
-                "To change it, use Datacenter > Permissions > Users, or pveum passwd on a node."),
+                "To change it, use Datacenter > Permissions > Users, or on a node: pveum passwd USER"),
             null);
       }
       SecretReference reference = SecretReference.parse(word[1]);

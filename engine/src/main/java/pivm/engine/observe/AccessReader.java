@@ -3,10 +3,12 @@ package pivm.engine.observe;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
 import pivm.engine.model.access.AccessEntry;
@@ -27,7 +29,10 @@ public final class AccessReader {
   private final Proxmox proxmox;
   private final Inventory seen;
 
-  private AccessReader(Proxmox proxmox, Inventory seen) {
+  private final Map<String, Set<String>> poolStorages;
+
+  private AccessReader(Proxmox proxmox, Inventory seen, Map<String, Set<String>> poolStorages) {
+    this.poolStorages = poolStorages;
     this.proxmox = proxmox;
     this.seen = seen;
   }
@@ -40,8 +45,17 @@ public final class AccessReader {
    * @throws ProxmoxException if a call fails for another reason than missing privileges
    */
   public static AccessState read(Proxmox proxmox, Inventory seen, boolean storages) {
+    return read(proxmox, seen, storages, new ConcurrentHashMap<>());
+  }
+
+  /**
+   * @param poolStorages the pools that aren't read again; the others are added, from several
+   *     threads
+   */
+  public static AccessState read(
+      Proxmox proxmox, Inventory seen, boolean storages, Map<String, Set<String>> poolStorages) {
     try {
-      return new AccessReader(proxmox, seen).read(storages);
+      return new AccessReader(proxmox, seen, poolStorages).read(storages);
     } catch (ProxmoxException.Forbidden notForUs) {
       return AccessState.unreadable();
     }
@@ -114,7 +128,12 @@ public final class AccessReader {
             .filter(name -> !PoolRows.POOLS.rules().isOwn(name))
             .toList();
     List<Set<String>> members =
-        ParallelReads.map(names, name -> storages ? storages(name) : new HashSet<>());
+        ParallelReads.map(
+            names,
+            name ->
+                storages
+                    ? new HashSet<>(poolStorages.computeIfAbsent(name, this::storages))
+                    : new HashSet<>());
     var pools = new TreeMap<String, AccessState.Pool>();
     for (int i = 0; i < names.size(); i++) {
       pools.put(names.get(i), new AccessState.Pool(members.get(i)));

@@ -16,12 +16,15 @@ import pivm.engine.model.access.AccessState;
 import pivm.engine.model.access.AccessTransition;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.AccessReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.AccessSteps;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.rails.review.AccessBounds;
 import pivm.engine.rails.review.PersonalSteps;
 import pivm.engine.report.NameList;
@@ -47,6 +50,9 @@ final class AccessGuard implements StepGuard {
   private final AtomicInteger asked = new AtomicInteger();
   private volatile boolean mispredicted;
 
+  /** Each takes a call, so a pool is only read again after the run has changed it or a storage. */
+  private final Map<String, Set<String>> poolStorages = new ConcurrentHashMap<>();
+
   /**
    * @param person the approver's own connection; null if there is none
    */
@@ -56,7 +62,23 @@ final class AccessGuard implements StepGuard {
     this.rails = rails;
     this.person = person;
     personal = planned.reviewed().personal();
-    bounds = AccessBounds.of(planned.request(), planned.reviewed().runnable());
+    bounds =
+        onlyCreatesUnusedObjects(planned)
+            ? null
+            : AccessBounds.of(planned.request(), planned.reviewed().runnable());
+  }
+
+  /**
+   * New pools through which nobody gains anything aren't worth reading all permissions for each.
+   */
+  private static boolean onlyCreatesUnusedObjects(PlanningResult planned) {
+    return planned.reviewed().consequences().stream()
+            .noneMatch(one -> one.topic() == Consequence.Topic.ACCESS)
+        && planned.reviewed().runnable().stream()
+            .allMatch(step ->
+                !AccessSteps.isWrite(step)
+                    && step.operation() instanceof ObjectOperation write
+                    && write.action() == ChangeAction.CREATE);
   }
 
   @Override
@@ -83,7 +105,8 @@ final class AccessGuard implements StepGuard {
       return "an earlier change to access didn't have the predicted effect";
     }
     Inventory cluster = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
-    AccessState state = AccessReader.read(context.proxmox(), cluster, !step.onGuest());
+    AccessState state =
+        AccessReader.read(context.proxmox(), cluster, !step.onGuest(), poolStorages);
     if (!state.isComparable()) {
       return AccessGap.describe(state.gaps());
     }
@@ -175,6 +198,9 @@ final class AccessGuard implements StepGuard {
 
   @Override
   public void ended(Step step, boolean done) {
+    if (step.operation() instanceof ObjectOperation write) {
+      poolStorages.keySet().removeIf(pool -> write.isOfStorage() || pool.equals(write.id()));
+    }
     rails.ended(step, done);
   }
 }
