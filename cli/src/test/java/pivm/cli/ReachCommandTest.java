@@ -175,6 +175,14 @@ class ReachCommandTest extends CollectionsFixture {
   }
 
   @Test
+  void whatBothFamiliesShareIsListedOnce() {
+    container(204, "app", "ip=10.0.1.4/24,ip6=fd00::4/64");
+    container(205, "nas", "ip=10.0.1.5/24,ip6=fd00::5/64");
+    file("205", "[RULES];IN HTTP(ACCEPT);IN SSH(ACCEPT) -source 10.0.1.4");
+    assertThat(reach(0, "nas")).contains("tcp 80", "tcp 22 (IPv4)").doesNotContain("tcp 80 (IPv");
+  }
+
+  @Test
   void rulesWithoutEffectAreMentioned() {
     file(
         "203",

@@ -73,7 +73,20 @@ record FirewallsImport(Map<FirewallScope, List<String>> fields, boolean complete
       newcomers.forEach(one -> guests.add(one.vmid()));
       edits.readAll(inventory, guests, leftOut::add).stream()
           .filter(one -> named || one.declared().isEmpty())
-          .forEach(one -> fields.put(one.owner(), one.all(leftOut::add)));
+          .forEach(one ->
+              fields.put(
+                  one.owner(),
+                  one.all(
+                      leftOut::add,
+                      part ->
+                          call.printProgress(
+                              "note: "
+                                  + PrintableText.line(part)
+                                  + " stays as it is, undeclared, because Proxmox's API wouldn't accept it"))));
+      if (fields.values().stream().anyMatch(own -> !own.isEmpty())) {
+        call.printProgress(
+            "note: at the first change, Proxmox drops a .fw file's comment lines and the lines that it can't parse; keep a copy of hand-written files");
+      }
       if (required && guests.size() < inventory.guests().size()) {
         call.printProgress(
             "note: only declared guests get their rules; to import the others too: pivm import --all");

@@ -174,6 +174,6 @@ public final class LossText {
     return (words.matches("(?s)[a-z-]*\\d.*|pve-.*|(?:lxc|vm) \\d.*")
             ? words
             : Character.toUpperCase(words.charAt(0)) + words.substring(1))
-        + ".";
+        + (words.endsWith("?") ? "" : ".");
   }
 }

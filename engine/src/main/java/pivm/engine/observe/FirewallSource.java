@@ -10,9 +10,17 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.files.ClusterFilesystem;
 
 /** Reads the firewall for its planner and its import. */
 public record FirewallSource(Proxmox proxmox, Observer observer) implements FirewallFacts {
+  @Override
+  public List<String> file(FirewallScope owner) {
+    ClusterFilesystem files = observer.files();
+    String text = files == null ? null : files.text(owner.file());
+    return text == null ? List.of() : text.lines().toList();
+  }
+
   @Override
   public Inventory withConfigs(Inventory inventory, Collection<FirewallScope> owners) {
     return FirewallReader.whole(proxmox, observer, inventory, owners);

@@ -212,7 +212,7 @@ public final class RunProgress {
       sentences.add(done.getFirst().sentence(took));
     } else if (!done.isEmpty()) {
       sentences.add(countWithNoun(done) + " done in " + took + ".");
-    } else if (items.stream().anyMatch(TrackedObject::changed)) {
+    } else if (items.stream().anyMatch(item -> item.changed() || item.failedHalfWay())) {
       sentences.add("The run ended half-way.");
     } else {
       sentences.add("Nothing was finished.");

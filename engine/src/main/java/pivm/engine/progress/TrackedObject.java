@@ -13,6 +13,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.DrainOperation;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.ChangeEffect;
@@ -200,6 +201,12 @@ final class TrackedObject {
   /** True if a step has changed or destroyed something, whether or not the others succeeded. */
   boolean changed() {
     return destroying || done.stream().anyMatch(PartialResult::changes);
+  }
+
+  /** True if a step has failed after it had written something. */
+  boolean failedHalfWay() {
+    return results.stream()
+        .anyMatch(result -> result.message().contains(FirewallOperation.NOT_AS_PLANNED));
   }
 
   private RunSummary.Line left(StepResult result) {

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.AddressNames;
+import pivm.engine.model.firewall.CommentCheck;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallRule;
@@ -86,6 +87,7 @@ final class DraftReview {
 
   private List<String> problems(OwnerDraft draft) {
     List<String> problems = new ArrayList<>(newLoadFailures(draft.owner));
+    problems.addAll(damagedComments(draft));
     Set<String> old =
         NameUse.in(draft.owner, draft.before).stream()
             .map(use -> use.list() + use.line())
@@ -95,7 +97,9 @@ final class DraftReview {
         problems.add(
             "firewall "
                 + FirewallParts.place(use.list(), use.index())
-                + " needs a name that has to be declared and applied first (pivm apply firewall): the "
+                + (use.hasWrongCase(this::after)
+                    ? " names the "
+                    : " needs a name that has to be declared and applied first (pivm apply firewall): the ")
                 + use.missing(this::after));
       }
     }
@@ -123,6 +127,29 @@ final class DraftReview {
             }
           }
         });
+    return problems;
+  }
+
+  /** Those of rules are checked with their rules. */
+  private static List<String> damagedComments(OwnerDraft draft) {
+    List<String> problems = new ArrayList<>();
+    for (String part : FirewallParts.differing(draft.before, draft.after)) {
+      Set<String> old = Set.copyOf(FirewallParts.lines(draft.before, part));
+      List<String> lines = FirewallParts.lines(draft.after, part);
+      for (int i = 0; FirewallParts.isNamed(part) && i < lines.size(); i++) {
+        String line = lines.get(i);
+        String problem =
+            CommentCheck.problem(
+                i == 0 && !part.startsWith(FirewallParts.ALIASES)
+                    ? line
+                    : FirewallConfig.Entry.parse(line).comment());
+        if (problem != null
+            && !old.contains(line)
+            && (i == 0 || part.startsWith(FirewallParts.IPSETS))) {
+          problems.add("firewall " + FirewallParts.words(part) + " is invalid: " + problem);
+        }
+      }
+    }
     return problems;
   }
 

@@ -85,7 +85,9 @@ public final class FirewallCheck {
                 certain ? Finding.Severity.ERROR : Finding.Severity.WARNING,
                 firewall.places().of(use.list(), use.index()),
                 "",
-                (certain ? "there is no " : "unless the cluster has it, there is no ")
+                (certain || use.hasWrongCase(this::config)
+                        ? "there is no "
+                        : "unless the cluster has it, there is no ")
                     + use.missing(this::config)));
       }
     }

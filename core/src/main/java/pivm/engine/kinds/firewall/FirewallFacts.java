@@ -14,6 +14,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 public interface FirewallFacts {
   Inventory withConfigs(Inventory inventory, Collection<FirewallScope> owners);
 
+  /** Returns the lines of an owner's file; none if only the API can be read. */
+  List<String> file(FirewallScope owner);
+
   /** Adds the addresses of the nodes, of SDN and of some guests. */
   Inventory withAddresses(Inventory inventory, Predicate<ObservedGuest> guests);
 

@@ -66,16 +66,28 @@ public record FirewallImport(
       if (vmids.contains(guest.vmid())
           && !guest.compared().firewall().isEmpty()
           && Objects.requireNonNull(inventory.firewall()).configs().containsKey(owner)) {
-        all.put(owner, of(owner, inventory, guest.firewall()).all(_ -> {}));
+        all.put(owner, of(owner, inventory, guest.firewall()).all(_ -> {}, _ -> {}));
       }
     }
     all.values().removeIf(List::isEmpty);
     return all;
   }
 
-  /** Also declares the declared parts that the configuration lacks as absent. */
-  public List<String> all(Consumer<String> leftOut) {
+  /**
+   * Also declares the declared parts that the configuration lacks as absent.
+   *
+   * @param unwritable is told about options and aliases that only a hand-written file can have
+   */
+  public List<String> all(Consumer<String> leftOut, Consumer<String> unwritable) {
     Set<String> parts = parts();
+    for (String part : List.copyOf(parts)) {
+      if ((part.startsWith(FirewallParts.OPTIONS) || part.startsWith(FirewallParts.ALIASES))
+          && !declared.parts().contains(part)
+          && read(part, value(part)).hasErrors()) {
+        parts.remove(part);
+        unwritable.accept(FirewallParts.words(part) + " of " + owner);
+      }
+    }
     parts.addAll(declared.parts());
     return fields(parts, leftOut);
   }
@@ -116,17 +128,7 @@ public record FirewallImport(
     boolean invalid = false;
     for (String part : due) {
       Json value = value(part);
-      ReadManifest<DeclaredFirewall> read =
-          FirewallManifest.ofOwner(
-              owner.level(),
-              Json.object()
-                  .put("lenient", true)
-                  .put(
-                      FirewallParts.section(part),
-                      part.equals(FirewallParts.RULES)
-                          ? value
-                          : Json.object().put(FirewallParts.name(part), value).build())
-                  .build());
+      ReadManifest<DeclaredFirewall> read = read(part, value);
       if (read.hasErrors()
           || !FirewallParts.lines(
                   new SameSpelling(config, owner.level(), true).of(read.value().config()), part)
@@ -159,7 +161,7 @@ public record FirewallImport(
         && (declared.cards() || !declared.parts().contains(FirewallParts.RULES))) {
       fields.add("cards=false");
     }
-    if (invalid && !declared.lenient()) {
+    if (invalid && (declared.isEmpty() || !declared.lenient())) {
       fields.add("lenient=true");
     }
     return fields;
@@ -208,5 +210,18 @@ public record FirewallImport(
 
   private static Json list(List<String> lines) {
     return Json.array(lines.stream().map(Json::of).toList());
+  }
+
+  private ReadManifest<DeclaredFirewall> read(String part, Json value) {
+    return FirewallManifest.ofOwner(
+        owner.level(),
+        Json.object()
+            .put("lenient", true)
+            .put(
+                FirewallParts.section(part),
+                part.equals(FirewallParts.RULES)
+                    ? value
+                    : Json.object().put(FirewallParts.name(part), value).build())
+            .build());
   }
 }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
+import pivm.engine.model.firewall.DroppedLines;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallScope.Level;
 import pivm.engine.model.firewall.FirewallState;
@@ -36,12 +37,15 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.reach.ConnectionWords;
 import pivm.engine.rails.prediction.PredictedState;
+import pivm.engine.report.NameList;
 
 /**
  * Adds the firewall to a plan. It comes after all other kinds, and after commands on guests too,
  * because rules name guests as the plan leaves them.
  */
 public final class FirewallPlanner {
+  private static final int MOST_LINES = 20;
+
   private final FirewallRequest request;
   private final FirewallFacts facts;
   private final Plan plan;
@@ -166,6 +170,24 @@ public final class FirewallPlanner {
     drafts.values().stream()
         .filter(draft -> compared.containsKey(draft.owner))
         .forEach(review::note);
+    drafts.values().stream()
+        .filter(draft -> !draft.fresh && draft.changes())
+        .forEach(this::noteDroppedLines);
+  }
+
+  private void noteDroppedLines(OwnerDraft draft) {
+    List<String> numbers =
+        DroppedLines.of(facts.file(draft.owner), draft.before).stream()
+            .map(String::valueOf)
+            .toList();
+    if (!numbers.isEmpty()) {
+      draft.notes.add(
+          "Proxmox will drop the comment lines and unusable lines of /etc/pve/"
+              + draft.owner.file()
+              + (numbers.size() == 1 ? " (line " : " (lines ")
+              + NameList.some(numbers, MOST_LINES)
+              + "); an undo doesn't restore them, so keep a copy");
+    }
   }
 
   private FirewallState state() {

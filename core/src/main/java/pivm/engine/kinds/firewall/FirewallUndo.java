@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -116,7 +117,9 @@ public final class FirewallUndo {
         .forEach(set -> parts.remove(set.part()));
     for (String part : List.copyOf(parts)) {
       if (!state.unread().containsKey(owner)
-          && !isBetween(lines(state.config(owner), part), lines(old, part), lines(made, part))) {
+          && (!isBetween(lines(state.config(owner), part), lines(old, part), lines(made, part))
+              || isReordered(
+                  lines(state.config(owner), part), lines(old, part), lines(made, part)))) {
         parts.remove(part);
         remains.add(
             new UndoRemainder(
@@ -139,6 +142,20 @@ public final class FirewallUndo {
   }
 
   private static Set<String> lines(FirewallConfig config, String part) {
-    return Set.copyOf(FirewallParts.lines(config, part));
+    return new LinkedHashSet<>(FirewallParts.lines(config, part));
+  }
+
+  /** Only a run that moves rules and hasn't finished leaves a third order. */
+  private static boolean isReordered(Set<String> now, Set<String> old, Set<String> made) {
+    return !sameOrder(now, made)
+        && !(now.equals(old) && sameOrder(now, old))
+        && (now.equals(made) || sameOrder(old, made));
+  }
+
+  private static boolean sameOrder(Set<String> one, Set<String> other) {
+    return one.stream()
+        .filter(other::contains)
+        .toList()
+        .equals(other.stream().filter(one::contains).toList());
   }
 }

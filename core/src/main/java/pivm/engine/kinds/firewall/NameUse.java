@@ -2,6 +2,7 @@ package pivm.engine.kinds.firewall;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -104,6 +105,12 @@ record NameUse(
 
   /** {@code IP set ofice}, with its scope and the name that was probably meant. */
   String missing(Function<FirewallScope, FirewallConfig> configs) {
+    if (hasWrongCase(configs)) {
+      return FirewallParts.words(named)
+          + "; Proxmox stores such names in lower case, so write "
+          + name().toLowerCase(Locale.ROOT)
+          + " in the rule";
+    }
     return FirewallParts.words(named)
         + (scope.equals("guest") ? " of the guest" : "")
         + NearestName.hint(
@@ -112,5 +119,12 @@ record NameUse(
                 .flatMap(one -> names(configs.apply(one)).stream())
                 .filter(one -> !one.equals(name()))
                 .toList());
+  }
+
+  /** True if the missing name exists in lower case. */
+  boolean hasWrongCase(Function<FirewallScope, FirewallConfig> configs) {
+    return new NameUse(owner, list, index, line, named.toLowerCase(Locale.ROOT), scope)
+            .keeper(configs)
+        != null;
   }
 }

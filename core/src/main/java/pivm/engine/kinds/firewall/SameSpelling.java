@@ -4,10 +4,12 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallConfig.Entry;
@@ -69,6 +71,13 @@ record SameSpelling(FirewallConfig seen, FirewallScope.Level level, boolean leni
       return new FirewallConfig.IpSet(set.comment(), old.entries());
     }
     var spelled = new HashMap<String, String>();
+    // Of several entries with one address, a write keeps the first.
+    if (lenient
+        && new HashSet<>(set.entries()).containsAll(old.entries())
+        && addresses(set).equals(addresses(old))
+        && addresses(set).size() < set.entries().size()) {
+      return new FirewallConfig.IpSet(set.comment(), old.entries());
+    }
     old.entries().forEach(one -> spelled.put(RuleSpelling.address(one.cidr()), one.cidr()));
     return new FirewallConfig.IpSet(
         set.comment(),
@@ -101,5 +110,9 @@ record SameSpelling(FirewallConfig seen, FirewallScope.Level level, boolean leni
     } catch (IllegalArgumentException unwritable) {
       return List.of(rule);
     }
+  }
+
+  private static Set<String> addresses(FirewallConfig.IpSet set) {
+    return set.entries().stream().map(Entry::cidr).collect(Collectors.toSet());
   }
 }

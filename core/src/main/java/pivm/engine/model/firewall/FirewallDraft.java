@@ -59,10 +59,10 @@ public final class FirewallDraft {
     String name = edit.name();
     Entry entry = Entry.parse(edit.text());
     switch (edit.action()) {
-      case SET_OPTIONS -> {
-        options.putAll(edit.options());
-        options.values().removeIf(String::isEmpty);
-      }
+      case SET_OPTIONS ->
+          edit.options()
+              .forEach(
+                  (key, value) -> options.compute(key, (_, _) -> value.isEmpty() ? null : value));
       case ADD_ALIAS, SET_ALIAS ->
           aliases.put(
               name.toLowerCase(Locale.ROOT),

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallConfig.Alias;
 import pivm.engine.model.firewall.FirewallConfig.Entry;
@@ -18,7 +19,7 @@ import pivm.engine.model.firewall.FirewallConfig.IpSet;
 
 /** Converts between a configuration and the lines of a {@code .fw} file. */
 public final class FirewallFile {
-  private static final Pattern SECTION =
+  static final Pattern SECTION =
       Pattern.compile(
           "(?i)\\[(options|aliases|rules|ipset|group)(?:\\s+(\\S+))?]\\s*(?:#\\s*(.*))?");
 
@@ -34,11 +35,23 @@ public final class FirewallFile {
   private final Map<String, Group> groups = new HashMap<>();
   private final List<FirewallRule> rules = new ArrayList<>();
 
-  private FirewallFile() {}
+  private final boolean exact;
+
+  private FirewallFile(boolean exact) {
+    this.exact = exact;
+  }
 
   /** Like Proxmox, this skips the lines that it can't parse. */
   public static FirewallConfig parse(List<String> lines) {
-    var file = new FirewallFile();
+    return read(lines, new FirewallFile(false));
+  }
+
+  /** Variant of {@link #parse} that leaves invalid rules as they are spelled. */
+  public static FirewallConfig stored(List<String> lines) {
+    return read(lines, new FirewallFile(true));
+  }
+
+  private static FirewallConfig read(List<String> lines, FirewallFile file) {
     MatchResult section = null;
     List<String> body = new ArrayList<>();
     for (String line : lines) {
@@ -72,8 +85,9 @@ public final class FirewallFile {
       }
       place = next;
     }
-    return config.options().entrySet().stream()
-            .allMatch(one -> OPTION.matcher(one.getKey() + ": " + one.getValue()).matches())
+    return config.equals(stored(lines))
+            && config.options().entrySet().stream()
+                .allMatch(one -> OPTION.matcher(one.getKey() + ": " + one.getValue()).matches())
         ? config
         : null;
   }
@@ -111,7 +125,10 @@ public final class FirewallFile {
     }
   }
 
-  private static List<FirewallRule> rules(List<String> lines) {
+  private List<FirewallRule> rules(List<String> lines) {
+    if (exact) {
+      return lines.stream().flatMap(line -> Stream.ofNullable(FirewallRule.stored(line))).toList();
+    }
     List<FirewallRule> rules = new ArrayList<>();
     for (String line : lines) {
       try {

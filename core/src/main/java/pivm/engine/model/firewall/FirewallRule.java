@@ -3,6 +3,7 @@ package pivm.engine.model.firewall;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +37,10 @@ public record FirewallRule(
   public static final String REJECT = "REJECT";
 
   private static final Pattern WITH_MACRO = Pattern.compile("(\\S+)\\((\\w+)\\)");
+  private static final Pattern STORED_START =
+      Pattern.compile("(?i)(\\|?)(in|out|forward|group)\\s+(\\S+)\\s*");
+  private static final Pattern STORED_OPTION =
+      Pattern.compile("(-[ip]|--?(?:source|dest|proto|[ds]port|log|icmp-type)) (\\S+)\\s*");
   private static final Pattern SPACE = Pattern.compile("\\h+");
 
   /** The direction of a rule, unless it stands for a group's rules. */
@@ -119,6 +124,44 @@ public record FirewallRule(
         halves.length == 1 ? "" : halves[1].strip());
   }
 
+  /** Reads a line as Proxmox does, without correcting it. Returns null if it is no rule. */
+  public static @Nullable FirewallRule stored(String line) {
+    String[] halves = line.strip().split("#", 2);
+    Matcher start = STORED_START.matcher(halves[0]);
+    if (!start.lookingAt()) {
+      return null;
+    }
+    Type type = type(start.group(2));
+    var fields = new EnumMap<Field, String>(Field.class);
+    Matcher option = STORED_OPTION.matcher(halves[0]);
+    for (int at = start.end(); at < halves[0].length(); at = option.end()) {
+      if (!option.region(at, halves[0].length()).lookingAt()
+          || (type == Type.GROUP && !option.group(1).equals("-i"))) {
+        return null;
+      }
+      fields.put(Field.of(option.group(1)), option.group(2));
+    }
+    Matcher call = WITH_MACRO.matcher(start.group(3));
+    boolean macro =
+        type != Type.GROUP
+            && call.matches()
+            && List.of(ACCEPT, DROP, REJECT).contains(call.group(2));
+    return RuleCheck.LOG_LEVELS.contains(fields.getOrDefault(Field.LOG, "nolog"))
+        ? new FirewallRule(
+            start.group(1).isEmpty(),
+            type,
+            macro ? call.group(2) : start.group(3),
+            macro ? call.group(1) : "",
+            fields,
+            halves.length == 1 ? "" : kept(halves[1]))
+        : null;
+  }
+
+  /** Proxmox drops the comment 0 at its next write. */
+  private static String kept(String comment) {
+    return comment.strip().equals("0") ? "" : comment.strip();
+  }
+
   private static Type type(String word) {
     for (Type type : Type.values()) {
       if (type.name().equalsIgnoreCase(word)) {
@@ -169,7 +212,7 @@ public record FirewallRule(
         text.apply("action"),
         text.apply("macro"),
         fields,
-        text.apply("comment"));
+        kept(text.apply("comment")));
   }
 
   /** Returns the API's parameters, without the empty ones. */

@@ -53,6 +53,9 @@ public final class RuleCheck {
   public static @Nullable String refusal(
       FirewallRule rule, @Nullable Level level, AddressNames names) {
     String problem = problem(rule, level, names);
+    if (problem == null) {
+      problem = CommentCheck.problem(rule.comment());
+    }
     if (problem != null) {
       return problem;
     }

@@ -44,6 +44,9 @@ public record FirewallOperation(
   public static final ObjectKind KIND =
       new ObjectKind("firewall", "firewall", "firewall", ObjectKind.CreationVerb.CREATED, false);
 
+  /** Part of the message of a step that has failed, and left some of its writes. */
+  public static final String NOT_AS_PLANNED = " isn't as planned: ";
+
   /** The operation's name in journals. This name must never change. */
   static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of("change-firewall", FirewallOperation.class);
@@ -79,7 +82,7 @@ public record FirewallOperation(
   }
 
   public FirewallConfig before() {
-    return FirewallFile.parse(from);
+    return FirewallFile.stored(from);
   }
 
   public FirewallConfig after() {

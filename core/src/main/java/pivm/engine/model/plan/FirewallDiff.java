@@ -24,6 +24,7 @@ import pivm.engine.model.manifest.DeclaredFirewall;
  * position, any other its new one.
  */
 public final class FirewallDiff {
+  private static final int MOST_ENTRIES = 20;
   private static final String MOVED = "at position ";
   private static final String NO_COMMENT = "present";
 
@@ -130,6 +131,22 @@ public final class FirewallDiff {
   /** Returns the lines that show a change's firewall fields: {@code + rule 2: IN SSH(ACCEPT)}. */
   public static List<String> text(List<FieldChange> fields) {
     return fields.stream().filter(FirewallDiff::has).flatMap(FirewallDiff::text).toList();
+  }
+
+  /** Keeps the first lines that each IP set gains or loses, and counts the rest. */
+  public static List<String> withFewEntries(List<String> lines) {
+    var counts = new LinkedHashMap<String, Integer>();
+    List<String> few = new ArrayList<>();
+    for (String line : lines) {
+      if (!line.startsWith(" IP set ", 1)
+          || counts.merge(line.split(":", 2)[0], 1, Integer::sum) <= MOST_ENTRIES) {
+        few.add(line);
+      }
+    }
+    counts.values().removeIf(count -> count <= MOST_ENTRIES);
+    counts.forEach(
+        (set, count) -> few.add(set + ": " + (count - MOST_ENTRIES) + " more (--json lists all)"));
+    return few;
   }
 
   /** Shows a field on one line, and without comments, which anybody may have written. */

@@ -2,6 +2,7 @@ package pivm.engine.model.reach;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,15 @@ final class ReachLines {
   private final Map<Row, List<ConnectionChange.End>> senders = new LinkedHashMap<>();
 
   /** One end of some connections, and the card at their other end. */
-  private record Row(ConnectionChange.End end, String otherCard, ReachAnswer.Outcome outcome) {}
+  private record Row(ConnectionChange.End end, String otherCard, ReachAnswer.Outcome outcome) {
+    Row over(String family) {
+      return new Row(
+          end,
+          otherCard,
+          new ReachAnswer.Outcome(
+              outcome.services(), family, outcome.leaving(), outcome.entering()));
+    }
+  }
 
   ReachLines(ClusterNetwork network) {
     this.network = network;
@@ -46,11 +55,12 @@ final class ReachLines {
   /** Returns the open connections first, and the closed ones last. */
   List<ReachAnswer.Line> lines(boolean inbound) {
     var receivers = new LinkedHashMap<Row, List<ConnectionChange.End>>();
-    senders.forEach((row, all) ->
-        receivers
-            .computeIfAbsent(
-                new Row(joined(all), row.end.card(), row.outcome), _ -> new ArrayList<>())
-            .add(row.end));
+    withFamiliesJoined()
+        .forEach((row, all) ->
+            receivers
+                .computeIfAbsent(
+                    new Row(joined(all), row.end.card(), row.outcome), _ -> new ArrayList<>())
+                .add(row.end));
     var words = new ConnectionWords(network);
     List<ReachAnswer.Line> lines = new ArrayList<>();
     receivers.forEach((row, all) -> {
@@ -73,5 +83,20 @@ final class ReachLines {
             ends.stream().flatMap(one -> one.hosts().stream()).distinct().toList(),
             ends.getFirst().card(),
             NumberSet.union(ends.stream().map(ConnectionChange.End::outside).toList()));
+  }
+
+  /** An outcome that a sender has over both IPv4 and IPv6 is listed once. */
+  private Map<Row, List<ConnectionChange.End>> withFamiliesJoined() {
+    var rows = new LinkedHashMap<Row, List<ConnectionChange.End>>();
+    senders.forEach((row, all) -> {
+      var twins =
+          new HashSet<>(
+              senders.getOrDefault(
+                  row.over(row.outcome.family().equals("IPv4") ? "IPv6" : "IPv4"), List.of()));
+      all.forEach(one ->
+          rows.computeIfAbsent(twins.contains(one) ? row.over("") : row, _ -> new ArrayList<>())
+              .add(one));
+    });
+    return rows;
   }
 }

@@ -60,7 +60,7 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
                     subject.isGuest()
                         ? names.getOrDefault(subject.vmid(), subject.name())
                         : subject.name()),
-                subject.isGuest() ? "guest" : subject.type(),
+                subject.isGuest() ? "guest" : subject.type().isEmpty() ? "setting" : subject.type(),
                 lines.stream()
                     .filter(line -> line.state() != StepState.BLOCKED)
                     .map(StepLine::step)

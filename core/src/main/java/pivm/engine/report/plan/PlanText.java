@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.rails.Question;
 import pivm.engine.report.LineWrapper;
 import pivm.engine.report.OutputMedium;
@@ -182,7 +183,7 @@ public final class PlanText {
       cells.add(line.values());
       String status = status(line);
       cells.add(status.equals(line.word()) ? "" : status);
-      cells.addAll(line.newGuests().before(line.notes()));
+      cells.addAll(line.newGuests().before(FirewallDiff.withFewEntries(line.notes())));
       cells.removeIf(String::isEmpty);
       line(PrintableText.line(String.join("  ", cells)).replace(LineWrapper.TIE, ' '));
     }

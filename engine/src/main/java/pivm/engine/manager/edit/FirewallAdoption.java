@@ -26,8 +26,10 @@ import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.edit.FirewallAssignment;
 import pivm.engine.model.manifest.edit.LineList;
+import pivm.engine.model.manifest.row.VmidText;
 import pivm.engine.observe.FirewallSource;
 import pivm.engine.observe.ObservationRequest;
+import pivm.proxmox.ProxmoxException;
 
 /** Completes edits of the firewall with what the cluster has. */
 public record FirewallAdoption(ClusterManager manager) {
@@ -148,8 +150,7 @@ public record FirewallAdoption(ClusterManager manager) {
     for (String field : fields) {
       FirewallAssignment edit = parsed(field, owner);
       if (edit.verb().isEmpty() || edit.part().equals(Promises.LIST)) {
-        known.add(edit.part());
-        all.add(field);
+        all.add(known.add(edit.part()) && edit.setsBareAlias() ? withComment(owner, edit) : field);
         continue;
       }
       FirewallImport present = declared.parts().contains(edit.part()) ? null : read(owner);
@@ -173,6 +174,18 @@ public record FirewallAdoption(ClusterManager manager) {
                   fields.size() == 1));
     }
     return all;
+  }
+
+  /** An alias that isn't declared yet keeps the comment that it has in Proxmox. */
+  private String withComment(FirewallScope owner, FirewallAssignment edit) {
+    String name = String.join(".", edit.path()) + "=";
+    try {
+      String former = String.join("", FirewallParts.lines(read(owner).config(), edit.part()));
+      return name + edit.keepingComment(owner.vmid() == 0 ? former : VmidText.escape(former));
+    } catch (PivmException | ProxmoxException unread) {
+      // The edit also works without the cluster, and the plan shows a comment that it removes.
+      return name + edit.value();
+    }
   }
 
   private static FirewallAssignment parsed(String field, FirewallScope owner) {

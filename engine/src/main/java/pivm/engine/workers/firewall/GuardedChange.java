@@ -126,7 +126,7 @@ final class GuardedChange {
 
   /** Spells a configuration as the operation stores it. */
   private static FirewallConfig asStored(FirewallConfig config) {
-    return FirewallFile.parse(FirewallFile.lines(config));
+    return FirewallFile.stored(FirewallFile.lines(config));
   }
 
   private String subject() {
@@ -261,7 +261,7 @@ final class GuardedChange {
   }
 
   private WorkEnd notAsPlanned(String why) {
-    return WorkEnd.failed(subject() + " isn't as planned: " + why + "; plan again");
+    return WorkEnd.failed(subject() + FirewallOperation.NOT_AS_PLANNED + why + "; plan again");
   }
 
   private @Nullable String endTrial() throws InterruptedException {

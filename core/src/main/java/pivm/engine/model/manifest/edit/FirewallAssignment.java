@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope.Level;
 import pivm.engine.model.manifest.Promises;
@@ -143,7 +144,11 @@ public record FirewallAssignment(List<String> path, String verb, int position, S
           text,
           top,
           place,
-          isList() ? Json.array(lines().stream().map(Json::of).toList()) : Json.of(value));
+          isList()
+              ? Json.array(lines().stream().map(Json::of).toList())
+              : Json.of(
+                  keepingComment(
+                      find(top, place) instanceof JsonTree.Text old ? old.value() : "")));
     }
     JsonTree list = find(top, place);
     if (!(list instanceof JsonTree.Arr) && !part().equals(Promises.LIST)) {
@@ -173,5 +178,20 @@ public record FirewallAssignment(List<String> path, String verb, int position, S
         .map(String::strip)
         .filter(line -> !line.isEmpty())
         .toList();
+  }
+
+  /** Returns the value, with an alias's former comment unless it has a # of its own. */
+  public String keepingComment(String former) {
+    String comment = FirewallConfig.Entry.parse(former).comment();
+    return setsBareAlias() && !comment.isEmpty() ? value + " # " + comment : value;
+  }
+
+  /** True if it gives an alias an address, and says nothing about its comment. */
+  public boolean setsBareAlias() {
+    return path.getFirst().equals(FirewallParts.ALIASES)
+        && verb.isEmpty()
+        && !value.isEmpty()
+        && !value.contains("#")
+        && !JSON.matcher(value).matches();
   }
 }

@@ -9,6 +9,7 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.AddressNames;
+import pivm.engine.model.firewall.CommentCheck;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallConfig.Entry;
 import pivm.engine.model.firewall.FirewallRule;
@@ -93,7 +94,7 @@ final class FirewallLines {
         part,
         list,
         (line, at) -> {
-          FirewallRule rule = FirewallRule.parse(line);
+          FirewallRule rule = rule(line, at);
           boolean malformed =
               MaintainedSet.ENDS.stream()
                   .map(rule::get)
@@ -107,6 +108,19 @@ final class FirewallLines {
         });
   }
 
+  private FirewallRule rule(String line, int at) {
+    try {
+      return FirewallRule.parse(line);
+    } catch (IllegalArgumentException wrong) {
+      FirewallRule stored = lenient ? FirewallRule.stored(line) : null;
+      if (stored == null) {
+        throw wrong;
+      }
+      invalid(at, wrong.getMessage());
+      return stored;
+    }
+  }
+
   List<Entry> entries(String part, JsonTree list) {
     var seen = new HashSet<String>();
     return read(
@@ -114,6 +128,7 @@ final class FirewallLines {
         list,
         (line, at) -> {
           Entry entry = Entry.parse(line);
+          invalid(at, CommentCheck.problem(entry.comment()));
           invalid(
               at,
               entry.cidr().endsWith("/0")
@@ -131,6 +146,7 @@ final class FirewallLines {
 
   FirewallConfig.Alias alias(JsonTree.Member member) {
     Entry value = Entry.parse(line(member));
+    invalid(member.value().start(), CommentCheck.problem(value.comment()));
     invalid(member.value().start(), noNetwork((value.nomatch() ? "!" : "") + value.cidr()));
     return new FirewallConfig.Alias(
         member.name(), value.cidr().replaceFirst("^([\\d.]+)/32$|/128$", "$1"), value.comment());

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.CommentCheck;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope.Level;
@@ -180,7 +181,12 @@ final class FirewallSections {
   private static String comment(JsonTree.Member named, FirewallLines lines) {
     JsonTree.Member comment =
         named.value() instanceof JsonTree.Obj object ? object.find("comment") : null;
-    return comment != null ? lines.line(comment) : "";
+    if (comment == null) {
+      return "";
+    }
+    String text = lines.line(comment);
+    lines.invalid(comment.value().start(), CommentCheck.problem(text));
+    return text;
   }
 
   private JsonTree list(JsonTree.Member named, String field) {
