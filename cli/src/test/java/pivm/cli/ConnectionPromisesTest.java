@@ -171,4 +171,23 @@ class ConnectionPromisesTest extends CollectionsFixture {
     guests(existing(202, "'firewall': ['IN ACCEPT -source @web']"));
     assertThat(pivm("plan")).contains("not enforced: iptables on pve-1", "write 123");
   }
+
+  @Test
+  void aGuestsBreachDoesNotBlockTheClustersRules() throws IOException {
+    SafeFile.write(
+        folder.resolve("cluster/firewall.json"),
+        "{'promises': ['never internet -> db'], 'rules': ['IN SSH(ACCEPT) -source 10.9.9.9']}"
+            .replace('\'', '"'));
+    guests(existing(202, "'firewall': ['IN ACCEPT -p tcp -dport 5432']"));
+    assertThat(pivm("plan")).contains("10.9.9.9").containsOnlyOnce("would break the promise");
+  }
+
+  @Test
+  void theClustersBreachDoesNotBlockAGuestsRules() throws IOException {
+    SafeFile.write(
+        folder.resolve("cluster/firewall.json"),
+        "{'promises': ['never internet -> db'], 'options': {'enable': false}}".replace('\'', '"'));
+    guests(existing(202, "'firewall': ['IN SSH(ACCEPT) -source 10.9.9.9']"));
+    assertThat(pivm("plan")).contains("10.9.9.9").containsOnlyOnce("would break the promise");
+  }
 }

@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.access.AccessEntry;
 import pivm.engine.model.access.AccessEvaluator;
@@ -68,7 +70,12 @@ public record AccessAnswer(
         user,
         objects,
         rows,
-        user == null ? List.of() : notes(user, evaluator, objects, rows.isEmpty()),
+        user == null
+            ? (question == null ? wouldBeAdministrators(evaluator, now) : List.of())
+            : Stream.concat(
+                    notes(user, evaluator, objects, rows.isEmpty()).stream(),
+                    limitByUser(user, question, evaluator, objects).stream())
+                .toList(),
         certain ? "" : AccessGap.describe(state.gaps()),
         certain ? "" : grants.command(AccessGap.missing(state, grants.rights())));
   }
@@ -90,6 +97,44 @@ public record AccessAnswer(
     return deciding.isEmpty()
         ? List.of()
         : List.of("Decided by " + AccessEntry.text(deciding) + ".");
+  }
+
+  /** A list of privileges doesn't show who can get more of them. */
+  private static List<String> wouldBeAdministrators(AccessEvaluator evaluator, Instant now) {
+    var administrators = new Administrators(evaluator);
+    List<AccessHolder> holders =
+        evaluator.state().holders().stream()
+            .filter(one ->
+                evaluator.state().inactivity(one, now) == null
+                    && !administrators.includes(one)
+                    && administrators.route(one) != null)
+            .toList();
+    return holders.isEmpty()
+        ? List.of()
+        : List.of(
+            AccessHolder.text(holders)
+                + " can become administrator, and then grant access and do everything else.");
+  }
+
+  private static Optional<String> limitByUser(
+      AccessHolder token,
+      @Nullable AccessQuestion question,
+      AccessEvaluator evaluator,
+      AccessObjects objects) {
+    var asked = question == null ? null : question.privileges(evaluator.state());
+    return objects.paths().stream()
+        .flatMap(path ->
+            evaluator.withheld(token, path).stream()
+                .filter(one -> asked == null || asked.contains(one))
+                .map(one ->
+                    "The token is limited by its user: "
+                        + token.user()
+                        + " lacks "
+                        + one
+                        + " on "
+                        + path
+                        + "."))
+        .findFirst();
   }
 
   public String headline() {

@@ -100,6 +100,18 @@ public final class AccessDraft {
         || (call.path().startsWith("/access/users/") && flag(call, "enable", false));
   }
 
+  /** Returns the role that a call creates, changes or removes; null for other calls. */
+  public static @Nullable String roleOf(ApiCall call) {
+    return call.path().startsWith("/access/roles") ? id(call, 3, "roleid") : null;
+  }
+
+  /** Returns the path whose permissions a call writes; the root for other calls. */
+  public static String pathOf(ApiCall call) {
+    return call.path().equals("/access/acl")
+        ? AccessPaths.normalize(call.parameters().getOrDefault("path", ""))
+        : "/";
+  }
+
   /** Returns the realm that a call creates, changes or removes; null for other calls. */
   public static @Nullable String realmOf(ApiCall call) {
     return call.path().startsWith("/access/domains") ? id(call, 3, "realm") : null;

@@ -123,7 +123,7 @@ public final class AccessEvaluator {
     return entries.getOrDefault(holder.word(), Map.of());
   }
 
-  private static List<AccessEntry> denying(List<AccessEntry> all) {
+  static List<AccessEntry> denying(List<AccessEntry> all) {
     return all.stream().filter(one -> one.role().equals(AccessState.NO_ACCESS)).toList();
   }
 
@@ -145,6 +145,27 @@ public final class AccessEvaluator {
     return access.entries().stream()
         .filter(one -> !Collections.disjoint(privileges(one.role()), privileges))
         .distinct()
+        .toList();
+  }
+
+  /** Returns the roles in the entries of the holder with this word. */
+  public List<String> rolesOf(String word) {
+    return entries.getOrDefault(word, Map.of()).values().stream()
+        .flatMap(List::stream)
+        .map(AccessEntry::role)
+        .toList();
+  }
+
+  /**
+   * Returns the privileges that a separated token is granted on a path, but that its user lacks.
+   */
+  public List<String> withheld(AccessHolder token, String path) {
+    if (!isSeparated(token)) {
+      return List.of();
+    }
+    Set<String> held = on(token, path).privileges();
+    return AccessPaths.usable(withPools(token, path).privileges(), path).stream()
+        .filter(one -> !held.contains(one))
         .toList();
   }
 

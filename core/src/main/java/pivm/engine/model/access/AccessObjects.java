@@ -3,12 +3,14 @@ package pivm.engine.model.access;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -119,12 +121,25 @@ public final class AccessObjects {
                     .toList());
       }
       if (some.cardinality() > MOST_NAMES) {
-        parts.add(CountedNouns.of(some.cardinality(), noun));
+        parts.add(
+            noun.equals("path")
+                ? outermost(paths(some))
+                : CountedNouns.of(some.cardinality(), noun));
       } else {
         paths(some).forEach(path -> parts.add(name(noun, path)));
       }
     });
     return String.join(", ", parts);
+  }
+
+  /** Names the paths nearest to the root, and counts the others. */
+  private static String outermost(List<String> paths) {
+    return paths.stream()
+            .sorted(Comparator.comparingInt(path -> AccessPaths.levels(path).size()))
+            .limit(MOST_NAMES)
+            .collect(Collectors.joining(", "))
+        + " and "
+        + CountedNouns.of(paths.size() - MOST_NAMES, "more path");
   }
 
   private String name(String noun, String path) {

@@ -33,7 +33,7 @@ public final class AccessPaths {
   }
 
   /** Returns {@code /}, {@code /vms} and {@code /vms/100} for {@code /vms/100}. */
-  static List<String> levels(String path) {
+  public static List<String> levels(String path) {
     List<String> levels = new ArrayList<>(List.of("/"));
     for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
       levels.add(path.substring(0, end));

@@ -18,9 +18,11 @@ public final class AccessPromiseCheck {
 
   private final AccessPromise promise;
   private final AccessState state;
+  private final AccessEvaluator evaluator;
   private final AccessObjects objects;
   private final BitSet selected;
   private final AccessSearch search;
+  private final AccessRegions regions;
   private final Instant now;
 
   /**
@@ -35,7 +37,9 @@ public final class AccessPromiseCheck {
     this.promise = promise;
     this.objects = objects;
     this.now = now;
+    this.evaluator = evaluator;
     state = evaluator.state();
+    regions = new AccessRegions(objects, List.of(evaluator));
     selected = objects.setOf(AccessQuestion.paths(promise.question().target(), inventory));
     search = new AccessSearch(evaluator, objects, promise.question().privileges(state));
   }
@@ -144,7 +148,19 @@ public final class AccessPromiseCheck {
     search.of(holder).stream()
         .filter(grant -> !grant.indirect())
         .forEach(grant -> rest.andNot(grant.objects()));
-    return List.of(new Breach(rest, "no deciding entry allows it"));
+    var byReason = new LinkedHashMap<String, BitSet>();
+    for (BitSet region : rest.isEmpty() ? List.<BitSet>of() : regions.of(holder)) {
+      List<AccessEntry> denying =
+          AccessEvaluator.denying(evaluator.on(holder, objects.first(region)).entries());
+      byReason
+          .computeIfAbsent(
+              denying.isEmpty() ? "no deciding entry allows it" : AccessEntry.text(denying),
+              _ -> new BitSet())
+          .or(AccessObjects.both(region, rest));
+    }
+    return byReason.entrySet().stream()
+        .map(one -> new Breach(one.getValue(), one.getKey()))
+        .toList();
   }
 
   /** {@code can delete db-1: PVEVMAdmin on /vms}. */

@@ -2,6 +2,7 @@ package pivm.engine.rails.consequence;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.access.AccessChange;
 import pivm.engine.model.access.AccessDifference;
 import pivm.engine.model.access.AccessDraft;
+import pivm.engine.model.access.AccessEntry;
 import pivm.engine.model.access.AccessEvaluator;
 import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.AccessObjects;
@@ -62,7 +64,27 @@ final class AccessChanges {
     new AccessDifference(baseline, plan.will(), objects, plan.request().now())
         .changes()
         .forEach((change, holders) -> found.add(judged(change, holders, objects, changed)));
+    found.addAll(limitedTokens());
     return found;
+  }
+
+  /** Warns of new permissions of tokens that exceed those of their users. */
+  private List<Consequence> limitedTokens() {
+    Set<AccessEntry> old = new HashSet<>(plan.was().state().entries());
+    return plan.will().state().entries().stream()
+        .filter(entry ->
+            !old.contains(entry) && !plan.will().withheld(entry.holder(), entry.path()).isEmpty())
+        .map(entry ->
+            AccessLine.about(
+                    List.of(entry.holder()),
+                    Consequence.Direction.CHANGED,
+                    "is limited by its user: "
+                        + entry.holder().user()
+                        + " lacks privileges that the token is granted on "
+                        + entry.path())
+                .asking(null))
+        .distinct()
+        .toList();
   }
 
   /** Adds the paths that lose their entries, unless their objects go too. */
@@ -104,7 +126,7 @@ final class AccessChanges {
         !change.wider()
             ? "reduce your own or PIVM's access"
             : !guests.isEmpty()
-                ? "give others more access"
+                ? "give those listed under Access more privileges on the changed guests"
                 : change.administrator() ? "let {} become administrator" : "give {} more access";
     return line.asking(
         Consequence.Approval.of(words, words)

@@ -1,6 +1,7 @@
 package pivm.engine.rails.consequence;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -8,6 +9,7 @@ import java.util.stream.Collectors;
 import pivm.engine.model.access.AccessDraft;
 import pivm.engine.model.access.AccessEvaluator;
 import pivm.engine.model.access.AccessGap;
+import pivm.engine.model.access.AccessPaths;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
@@ -116,8 +118,8 @@ public final class AccessComparison implements ClusterComparison {
   }
 
   /**
-   * Leaves out the changes to other accounts and groups, so that a revocation doesn't wait for a
-   * grant.
+   * Leaves out the changes to other accounts, groups, roles and paths, so that a revocation doesn't
+   * wait for a grant.
    */
   @Override
   public List<Step> causes(Consequence consequence, List<Step> shared) {
@@ -125,14 +127,54 @@ public final class AccessComparison implements ClusterComparison {
     if (!data.has(AccessLine.DEPENDS_ON)) {
       return shared;
     }
-    Set<String> names =
-        data.list(AccessLine.DEPENDS_ON).stream().map(Json::asText).collect(Collectors.toSet());
-    return shared.stream().filter(step -> !names.isEmpty() && affects(step, names)).toList();
+    Set<String> names = texts(data, AccessLine.DEPENDS_ON);
+    Set<String> levels =
+        data.list("changes").stream()
+            .flatMap(one -> texts(one.asObject(), "paths").stream())
+            .flatMap(path -> AccessPaths.levels(path).stream())
+            .collect(Collectors.toSet());
+    return shared.stream()
+        .filter(step ->
+            !names.isEmpty() && affects(step, names) && (levels.isEmpty() || reaches(step, levels)))
+        .toList();
   }
 
-  /** True unless a step is limited to other accounts and groups than the named ones. */
+  /**
+   * True unless a step only writes permissions on other paths. Those on pools reach the members.
+   */
+  private static boolean reaches(Step step, Set<String> levels) {
+    return AccessEffects.calls(step).stream()
+        .map(AccessDraft::pathOf)
+        .anyMatch(path -> levels.contains(path) || AccessPaths.kind(path).equals("pool"));
+  }
+
+  @Override
+  public Extent extent(Consequence one) {
+    Json.Obj data = Objects.requireNonNull(one.detail()).data();
+    if (!data.has("changes") && !data.has("paths")) {
+      return Extent.whole(one);
+    }
+    Set<String> what = new HashSet<>(texts(data, "paths"));
+    if (data.flag("administrator")) {
+      what.add("administrator");
+    }
+    for (Json change : data.list("changes")) {
+      Set<String> paths = texts(change.asObject(), "paths");
+      texts(change.asObject(), "privileges")
+          .forEach(privilege -> paths.forEach(path -> what.add(privilege + path)));
+    }
+    return Extent.of(one, texts(data, "holders"), what);
+  }
+
+  private static Set<String> texts(Json.Obj data, String name) {
+    return data.list(name).stream().map(Json::asText).collect(Collectors.toSet());
+  }
+
+  /** True unless a step is limited to other accounts, groups and roles than the named ones. */
   static boolean affects(Step step, Set<String> names) {
     return AccessEffects.calls(step).stream()
+        .filter(call ->
+            AccessDraft.roleOf(call) == null || names.contains("role:" + AccessDraft.roleOf(call)))
         .map(AccessDraft::holdersOf)
         .anyMatch(holders ->
             holders.isEmpty() || holders.stream().anyMatch(one -> names.contains(one.word())));

@@ -53,7 +53,7 @@ record AccessPlan(
         .toList();
   }
 
-  /** Returns the words for the holders, their users and their groups. */
+  /** Returns the words for the holders, their users, their groups and their roles. */
   List<String> related(List<AccessHolder> holders) {
     var words = new TreeSet<String>();
     for (AccessHolder holder : holders) {
@@ -62,6 +62,11 @@ record AccessPlan(
       Stream.of(was, will)
           .flatMap(one -> one.state().groupsOf(holder).stream())
           .forEach(group -> words.add(AccessHolder.group(group).word()));
+    }
+    for (String word : List.copyOf(words)) {
+      Stream.of(was, will)
+          .flatMap(one -> one.rolesOf(word).stream())
+          .forEach(role -> words.add("role:" + role));
     }
     return List.copyOf(words);
   }

@@ -9,7 +9,7 @@ import pivm.engine.rails.ReviewRequest;
  * A question about the whole cluster, such as who can reach what. Its answers relate several
  * objects, so they can't be compared guest by guest.
  */
-public interface ClusterComparison {
+interface ClusterComparison {
   /**
    * True if a step may change an answer. The question's facts are only read for plans with such a
    * step, so this can't depend on them.
@@ -26,11 +26,15 @@ public interface ClusterComparison {
   List<Consequence> compare(ReviewRequest request, List<Step> steps, Inventory after);
 
   /**
-   * Picks the causes of a consequence. Changes to the guests that it involves always count.
+   * Picks the possible causes of a consequence. Changes to the guests that it involves always
+   * count.
    *
    * @param shared the steps that concern the question and don't belong to a guest
    */
   default List<Step> causes(Consequence consequence, List<Step> shared) {
     return shared;
   }
+
+  /** Returns what a consequence covers that needs approval or is refused. */
+  Extent extent(Consequence one);
 }

@@ -17,7 +17,7 @@ public final class ClusterConsequences {
   private static final List<ClusterComparison> ALL =
       List.of(new ConnectionComparison(), new AccessComparison());
 
-  private final SequencedMap<Consequence, List<Step>> found = new LinkedHashMap<>();
+  private final SequencedMap<Consequence, CauseSearch.Causes> found = new LinkedHashMap<>();
 
   /**
    * @param steps in the order in which they run
@@ -32,8 +32,13 @@ public final class ClusterConsequences {
       if (!byGuest.isEmpty()) {
         after =
             after == null ? PredictedState.after(request.inventory(), steps, request.now()) : after;
+        var search = new CauseSearch(comparison, request, steps);
         for (Consequence one : comparison.compare(request, steps, after)) {
-          found.put(one, one.waits() ? causes(comparison, one, byGuest) : List.of());
+          found.put(
+              one,
+              one.waits()
+                  ? search.among(suspects(comparison, one, byGuest), one)
+                  : CauseSearch.Causes.NONE);
         }
       }
     }
@@ -45,7 +50,7 @@ public final class ClusterConsequences {
         .anyMatch(step -> ALL.stream().anyMatch(one -> one.concerns(step, before)));
   }
 
-  private static List<Step> causes(
+  private static List<Step> suspects(
       ClusterComparison comparison, Consequence one, Map<Integer, List<Step>> byGuest) {
     List<Step> causes = new ArrayList<>(comparison.causes(one, byGuest.getOrDefault(0, List.of())));
     one.involved().stream()
@@ -57,7 +62,14 @@ public final class ClusterConsequences {
 
   /** Returns the steps that wait because of a consequence. */
   public List<Step> causes(Consequence one) {
-    return found.getOrDefault(one, List.of());
+    return found.getOrDefault(one, CauseSearch.Causes.NONE).steps();
+  }
+
+  /** Returns the words to add to an effect if a step's part in it is uncertain; otherwise empty. */
+  public String reservation(Consequence one, Step step) {
+    return found.getOrDefault(one, CauseSearch.Causes.NONE).uncertain().contains(step.unit())
+        ? " together with other changes"
+        : "";
   }
 
   public List<Consequence> all() {

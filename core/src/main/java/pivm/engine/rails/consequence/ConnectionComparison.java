@@ -2,6 +2,7 @@ package pivm.engine.rails.consequence;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import pivm.engine.model.reach.ClusterNetwork;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.prediction.NodeAddressEffects;
+import pivm.proxmox.json.Json;
 
 /** Who can reach what, before and after a plan. */
 public final class ConnectionComparison implements ClusterComparison {
@@ -105,5 +107,16 @@ public final class ConnectionComparison implements ClusterComparison {
                 .filter(one -> one.rail() == Rail.LOCK_OUT)
                 .map(one -> one.advice().after("This would " + one.effect()) + ".")
                 .collect(Collectors.joining(" "));
+  }
+
+  @Override
+  public Extent extent(Consequence one) {
+    Json.Obj data = Objects.requireNonNull(one.detail()).data();
+    return data.has("from")
+        ? Extent.of(
+            one,
+            ConnectionPlan.parties(data.get("from").asObject()),
+            ConnectionPlan.parties(data.get("to").asObject()))
+        : Extent.whole(one);
   }
 }

@@ -1,7 +1,10 @@
 package pivm.engine.rails.consequence;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.NumberSet;
@@ -75,7 +78,7 @@ record ConnectionPlan(
         finding,
         0,
         approval,
-        new Detail(involved, data, refusal));
+        new Detail(involved, data, refusal, services));
   }
 
   /** Returns a line that isn't about particular connections. */
@@ -129,5 +132,19 @@ record ConnectionPlan(
         : end.hosts().stream().map(one -> one.address().id()).toList()
             + end.card()
             + Addresses.texts(end.outside());
+  }
+
+  /** Returns the hosts of an end in JSON, and one word for all other addresses. */
+  static Set<String> parties(Json.Obj end) {
+    Set<String> parties = new HashSet<>();
+    if (!end.flag("internet")) {
+      Stream.of("guests", "nodes")
+          .flatMap(key -> end.list(key).stream())
+          .forEach(one -> parties.add(one.toString()));
+    }
+    if (end.flag("internet") || !end.list("addresses").isEmpty()) {
+      parties.add(Party.INTERNET);
+    }
+    return parties;
   }
 }

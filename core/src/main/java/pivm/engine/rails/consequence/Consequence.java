@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.plan.Advice;
@@ -38,7 +39,13 @@ public record Consequence(
    * @param data the members in JSON
    * @param refusal why the causes are blocked; null if they aren't
    */
-  public record Detail(List<Address> involved, Json.Obj data, @Nullable Refusal refusal) {}
+  public record Detail(
+      List<Address> involved, Json.Obj data, @Nullable Refusal refusal, NumberSet services) {
+    /** Variant for an answer that isn't about particular services. */
+    public Detail(List<Address> involved, Json.Obj data, @Nullable Refusal refusal) {
+      this(involved, data, refusal, NumberSet.NONE);
+    }
+  }
 
   /**
    * The reason why no approval allows a consequence.

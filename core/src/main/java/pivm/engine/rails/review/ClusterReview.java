@@ -1,11 +1,13 @@
 package pivm.engine.rails.review;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Plan;
@@ -46,7 +48,11 @@ final class ClusterReview {
         for (Step step : possible.causes(one)) {
           verdicts.putIfAbsent(
               step.unit() + " " + refusal.effect(),
-              Verdict.blocked(refusal.rail(), step.id(), subject(step), "would " + refusal.effect())
+              Verdict.blocked(
+                      refusal.rail(),
+                      step.id(),
+                      subject(step),
+                      "would " + refusal.effect() + possible.reservation(one, step))
                   .advising(refusal.advice()));
         }
       }
@@ -103,15 +109,21 @@ final class ClusterReview {
    * @param runnable the steps that would run now
    */
   Set<String> unsafeAlone(List<Step> runnable) {
-    Set<Consequence.Approval> shown =
-        possible.all().stream()
-            .flatMap(one -> Stream.ofNullable(one.approval()))
-            .collect(Collectors.toSet());
+    Map<Consequence.Approval, Set<String>> asked = new HashMap<>();
+    for (Consequence one : possible.all()) {
+      if (one.approval() != null) {
+        possible
+            .causes(one)
+            .forEach(
+                step -> asked.computeIfAbsent(one.approval(), _ -> new HashSet<>()).add(step.id()));
+      }
+    }
     var partial = new ClusterConsequences(request, order(runnable).sorted());
     return partial.all().stream()
-        .filter(one -> one.refusal() != null || !shown.contains(one.approval()))
-        .flatMap(one -> partial.causes(one).stream())
-        .map(Step::id)
+        .flatMap(one ->
+            partial.causes(one).stream()
+                .map(Step::id)
+                .filter(id -> !asked.getOrDefault(one.approval(), Set.of()).contains(id)))
         .collect(Collectors.toSet());
   }
 }

@@ -44,6 +44,7 @@ final class ConsequenceReview {
           Consequence.Topic.BACKUP_RETENTION);
 
   private final ReviewRequest request;
+  private final ClusterConsequences cluster;
   private final List<Consequence> found;
 
   /** The consequences that need approval, by the first step of each change that causes them. */
@@ -59,6 +60,7 @@ final class ConsequenceReview {
   ConsequenceReview(
       ReviewRequest request, List<Step> steps, Set<String> inserted, ClusterConsequences cluster) {
     this.request = request;
+    this.cluster = cluster;
     var consequences = new Consequences(request.inventory(), steps, request.now());
     found = Stream.concat(consequences.all().stream(), cluster.all().stream()).toList();
     for (Consequence one : found) {
@@ -145,13 +147,14 @@ final class ConsequenceReview {
     waiting.forEach(step -> questions.apply(step).add(new PendingStep(step, List.of())));
   }
 
-  private static List<DestructiveAction> actions(Step step, Set<Consequence> consequences) {
+  private List<DestructiveAction> actions(Step step, Set<Consequence> consequences) {
     var guests = new LinkedHashMap<String, List<String>>();
     for (Consequence one : consequences) {
       Consequence.Approval words = Objects.requireNonNull(one.approval());
       guests
           .computeIfAbsent(
-              step.onGuest() && one.vmid() == step.vmid() ? words.own() : words.others(),
+              (step.onGuest() && one.vmid() == step.vmid() ? words.own() : words.others())
+                  + cluster.reservation(one, step),
               _ -> new ArrayList<>())
           .add(one.subject());
     }

@@ -73,7 +73,7 @@ class HolderRules implements CollectionRules {
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
     return done.removed()
         ? done.lost(
-            "any permissions that Proxmox deleted with it aren't restored",
+            "permissions that Proxmox deleted with it aren't restored, unless this plan lists them",
             "declare them, then run: pivm apply permissions")
         : List.of();
   }

@@ -36,7 +36,11 @@ final class RoleRules implements CollectionRules {
     for (String privilege : CollectionField.words(change.after().get("privs"))) {
       if (!known.contains(privilege)) {
         review.block(
-            "this cluster has no privilege " + privilege + NearestName.hint(privilege, known));
+            "this cluster has no privilege "
+                + privilege
+                + (privilege.equals("VM.Monitor")
+                    ? "; since Proxmox VE 9, use VM.GuestAgent.Audit or another VM.GuestAgent privilege for the guest agent, and Sys.Audit for the QEMU monitor"
+                    : NearestName.hint(privilege, known)));
       }
     }
   }

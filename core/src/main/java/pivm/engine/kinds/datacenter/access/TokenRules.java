@@ -32,7 +32,7 @@ final class TokenRules extends HolderRules {
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
     return done.removed()
         ? done.lost(
-            "its secret, and any permissions that Proxmox deleted with it, aren't restored",
+            "its secret, and any of its permissions that this plan doesn't list, aren't restored",
             issue(done.id()))
         : List.of();
   }

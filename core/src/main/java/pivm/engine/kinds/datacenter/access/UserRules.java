@@ -153,7 +153,7 @@ final class UserRules extends HolderRules {
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
     return done.removed()
         ? done.lost(
-            "its password, its second factors, and any tokens and permissions that Proxmox deleted with it aren't restored",
+            "its password, its second factors, and any of its tokens and permissions that this plan doesn't list aren't restored",
             "set them up again under Datacenter > Permissions")
         : List.of();
   }
