@@ -32,6 +32,13 @@ public record RuleService(String protocol, String ports, String sourcePorts) {
             .toList();
   }
 
+  /** True if a rule, valid or not, only matches some source ports. */
+  public static boolean hasSourcePorts(FirewallRule rule) {
+    return rule.has(Field.SOURCE_PORT)
+        || (RuleNames.of("macro").containsKey(rule.macro())
+            && ofMacro(rule.macro()).stream().anyMatch(part -> !part.sourcePorts.isEmpty()));
+  }
+
   private static String either(String ofMacro, String own, FirewallRule rule) {
     if (!ofMacro.isEmpty() && !own.isEmpty() && !ofMacro.equals(own)) {
       throw new IllegalArgumentException(

@@ -62,6 +62,9 @@ public record Chain(List<Match> matches) {
       return matches;
     }
     List<Match> met = matches.stream().filter(match -> match.packets().overlaps(packets)).toList();
+    if (!met.isEmpty() && met.getFirst().certain() && met.getFirst().packets().covers(packets)) {
+      return met.subList(0, 1);
+    }
     if (met.size() == 2 && !met.getFirst().packets().covers(packets)) {
       return met;
     }

@@ -30,6 +30,7 @@ public final class ConnectionChanges {
   private final ClusterNetwork after;
   private final NumberSet taken;
   private final boolean sameShared;
+  private final List<SourcePorts> choices;
   private final List<ConnectionChange> found = new ArrayList<>();
 
   private record Line(RowChanges.Change change, String card, List<String> reasons) {}
@@ -37,6 +38,7 @@ public final class ConnectionChanges {
   private ConnectionChanges(ClusterNetwork before, ClusterNetwork after) {
     this.before = before;
     this.after = after;
+    choices = SourcePorts.in(before.state(), after.state());
     taken = before.taken().or(after.taken());
     sameShared = shared(before.state()).equals(shared(after.state()));
   }
@@ -184,7 +186,7 @@ public final class ConnectionChanges {
 
     private List<RowChanges.Rows> rows(Host host, String card) {
       List<RowChanges.Rows> rows = new ArrayList<>();
-      for (SourcePorts ports : SourcePorts.values()) {
+      for (SourcePorts ports : choices) {
         for (boolean v6 : List.of(false, true)) {
           rows.add(
               new RowChanges.Rows(

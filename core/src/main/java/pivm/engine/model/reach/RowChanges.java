@@ -19,7 +19,25 @@ final class RowChanges {
       boolean v6,
       SourcePorts ports,
       Pieces<Bounds<Senders>> before,
-      Pieces<Bounds<Senders>> after) {}
+      Pieces<Bounds<Senders>> after) {
+    /**
+     * Cards with different rules often change in the same way. IPv6's rows also tell what stays
+     * open.
+     */
+    Rows narrowed() {
+      return v6
+          ? this
+          : new Rows(
+              false,
+              ports,
+              before.with(after, Rows::ifDifferent),
+              after.with(before, Rows::ifDifferent));
+    }
+
+    private static Bounds<Senders> ifDifferent(Bounds<Senders> own, Bounds<Senders> other) {
+      return own.equals(other) ? SenderTable.NOBODY : own;
+    }
+  }
 
   /** Regrouping takes quadratic time, and hardly shortens a long list. */
   private static final int MOST_REGROUPED = 32;
@@ -45,7 +63,8 @@ final class RowChanges {
    */
   List<Change> of(List<Rows> rows) {
     return known.computeIfAbsent(
-        rows, _ -> Stream.concat(find(rows, true).stream(), find(rows, false).stream()).toList());
+        rows.stream().map(Rows::narrowed).toList(),
+        _ -> Stream.concat(find(rows, true).stream(), find(rows, false).stream()).toList());
   }
 
   private List<Change> find(List<Rows> all, boolean opens) {

@@ -28,6 +28,11 @@ public final class RuleLists {
   private final boolean nftables;
   private final Map<String, List<Match>> groups = new HashMap<>();
 
+  /** What is known about the rules of guests without names of their own; many have the same. */
+  private final Map<Use, List<Match>> shared = new HashMap<>();
+
+  private record Use(FirewallRule rule, int number, FirewallRule.Type type) {}
+
   /**
    * @param subnet the node's own network
    */
@@ -58,6 +63,11 @@ public final class RuleLists {
       Function<String, Bounds<NumberSet>> behind) {
     FirewallConfig config = state.config(scope);
     AddressNames known = scope.level() == Level.GUEST ? names.in(config) : names;
+    boolean plain =
+        scope.level() == Level.GUEST
+            && config.aliases().isEmpty()
+            && config.ipsets().isEmpty()
+            && config.dormant().isEmpty();
     String list =
         scope.level() == Level.GUEST
             ? ""
@@ -67,12 +77,16 @@ public final class RuleLists {
     for (FirewallRule rule : config.rules()) {
       number++;
       if ((rule.type() == type || rule.type() == FirewallRule.Type.GROUP)
-          && counts(rule, config, scope.level(), known)
           && !(type == FirewallRule.Type.FORWARD && rule.has(Field.INTERFACE))) {
-        List<Match> its =
-            rule.type() == FirewallRule.Type.GROUP
-                ? group(rule.action(), type, inbound)
-                : enforced(rule, list + "rule " + number, inbound, known);
+        Function<Use, List<Match>> evaluate =
+            use ->
+                !counts(rule, config, scope.level(), known)
+                    ? List.of()
+                    : rule.type() == FirewallRule.Type.GROUP
+                        ? group(rule.action(), type, inbound)
+                        : enforced(rule, list + "rule " + use.number, inbound, known);
+        var use = new Use(rule, number, type);
+        List<Match> its = plain ? shared.computeIfAbsent(use, evaluate) : evaluate.apply(use);
         all.addAll(
             rule.has(Field.INTERFACE)
                 ? limited(its, behind.apply(rule.get(Field.INTERFACE)))
