@@ -337,4 +337,25 @@ class AccessManifestsTest extends CollectionsFixture {
     environment.put(name, value);
     return shell.with(environment);
   }
+
+  @Test
+  void aRemovedPoolOrStorageTakesItsEntriesAlong() throws IOException {
+    declare("storages", NAS);
+    Stream.of("pool add test", "pool add test2").forEach(this::done);
+    Stream.of("/pool/test", "/pool/test2", "/storage/nas")
+        .forEach(path -> done("permission add ops:" + path + " roles=Power"));
+    apply();
+    done("pool remove test");
+    done("storage remove nas");
+    apply();
+    assertThat(held("ops")).containsExactly("/pool/test2 Power");
+    assertThat(manifest("permissions")).content().containsOnlyOnce("ops");
+  }
+
+  @Test
+  void aSecretIsShownAsSet() {
+    done("realm add sso type=openid issuer-url=https://a.example client-id=c client-key=env:NAS");
+    apply();
+    assertThat(pivm("realm", "show", "sso")).contains("client-key set");
+  }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,8 @@ class AccessSideEffectsTest extends GrantingFixture {
     grant("maria@pve", "PVEAuditor", "/nodes");
     declare("permissions", "'others': 'remove',", BY_NAME);
     api(ApiCall.put("/nodes/pve-1/lxc/101/config").with("hostname", "db-102"));
+    // The list of guests shows a new name only after a while.
+    simulation.cluster().advance(Duration.ofSeconds(30));
 
     assertThat(pivm("plan"))
         .contains("guests have this name", "maria@pve:/nodes")

@@ -106,4 +106,32 @@ class FirewallCommandsTest extends DeclaredFirewallFixture {
     apply("firewall");
     assertThat(pivm("firewall", "list", "cluster")).contains("REJECT", "# here", "+lan");
   }
+
+  @Test
+  void anUndoOfTheFirstRulesSwitchesOffAnUndeclaredCard() throws IOException {
+    String config = "/nodes/pve-1/lxc/203/config";
+    database("['" + SQL + "']");
+    apply();
+    applied(here().run("undo", "--yes"));
+    assertThat(read(config)).doesNotContain("firewall=1");
+    assertThat(pivm("firewall", "add", "db", SQL))
+        .contains("pivm firewall set 203 enable=true cards=true");
+    pivm("firewall", "set", "203", "enable=true", "cards=true");
+    apply();
+    assertThat(read(config)).contains("firewall=1");
+  }
+
+  @Test
+  void aGroupTakesNoFieldsOfTheCluster() {
+    assertThat(pivm("firewall", "set", "group:admin", "enable=false")).contains("A group takes");
+    assertThat(folder.resolve(ResourceKinds.FIREWALL.path())).doesNotExist();
+    assertThat(pivm("firewall", "set", "group:Admin", "rules=IN DROP")).contains("Edited");
+  }
+
+  @Test
+  void portZeroIsNeverWritten() {
+    assertThat(pivm("firewall", "add", "cluster", "IN ACCEPT -p tcp -dport 0"))
+        .contains("would match all ports");
+    assertThat(folder.resolve(ResourceKinds.FIREWALL.path())).doesNotExist();
+  }
 }

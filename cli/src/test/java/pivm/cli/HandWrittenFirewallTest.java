@@ -17,6 +17,7 @@ class HandWrittenFirewallTest extends DeclaredFirewallFixture {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "[RULES];IN DROP -p tcp -dport 0;IN DROP -p udp -sport 0",
         "[RULES];IN WebUI(ACCEPT)",
         "[RULES];IN ALLOW;IN accept;IN SSH(allow);IN ACCEPT -p TCP -dport 22;IN DROP -p udp # 0",
         "[RULES];IN ACCEPT -p tcp -dport 99999;IN ACCEPT -p tcp -dport -5;IN ACCEPT -p foo;IN DROP -source 1.2.3;GROUP Nope",

@@ -13,7 +13,10 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.FirewallAdoption;
+import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.manifest.DeclaredFirewall;
+import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.GuestManifests;
@@ -52,6 +55,7 @@ public record FirewallEditCommand(String verb, FollowedCluster followed) impleme
     var fields = new LinkedHashMap<FirewallScope, List<String>>();
     try (ClusterManager manager = flow.manager()) {
       var edits = new FirewallAdoption(manager);
+      DesiredFirewall declared = edits.declared();
       for (FirewallAdoption.RuleList list : edits.lists(words.getFirst())) {
         if (list.owner().vmid() != 0
             && manager.declared().guests().guest(list.owner().vmid()) == null) {
@@ -61,6 +65,9 @@ public record FirewallEditCommand(String verb, FollowedCluster followed) impleme
                   + list.owner()
                   + ". Import it first: pivm import "
                   + list.owner().id());
+        }
+        if (verb.equals("add")) {
+          noteSwitches(call, list.owner(), declared.of(list.owner()));
         }
         fields.put(
             list.owner(), edits.completed(list.owner(), typed.stream().map(list::field).toList()));
@@ -92,5 +99,21 @@ public record FirewallEditCommand(String verb, FollowedCluster followed) impleme
             + (at == null ? "" : "." + at)
             + "="
             + String.join(words.getFirst().matches("\\S+") ? " " : "\n", words));
+  }
+
+  /** An import, or the undo of a guest's first rules, declares its firewall as off. */
+  private static void noteSwitches(
+      CommandCall call, FirewallScope owner, DeclaredFirewall declared) {
+    if (owner.vmid() != 0
+        && declared.parts().contains(FirewallParts.ENABLE)
+        && !declared.config().isOn("enable", false)) {
+      call.printProgress(
+          "note: the firewall of "
+              + owner
+              + " is declared as off. To turn it on: pivm firewall set "
+              + owner.id()
+              + " enable=true"
+              + (declared.cards() ? "" : " cards=true"));
+    }
   }
 }

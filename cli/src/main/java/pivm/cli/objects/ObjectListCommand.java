@@ -34,7 +34,7 @@ record ObjectListCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
     List<SequencedMap<String, String>> objects =
         listing.ids().stream()
             .filter(id -> id.contains(word))
-            .map(id -> ObjectShowCommand.fields(kind, listing, id))
+            .map(id -> ObjectShowCommand.fields(call, kind, listing, id))
             .toList();
     if (call.output().json()) {
       call.output().json(RecordCodec.COMMON.json(objects));

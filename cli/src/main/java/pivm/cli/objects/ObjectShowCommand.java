@@ -12,6 +12,9 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.SecretForm;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.query.ObjectListing;
@@ -37,7 +40,7 @@ record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
       ObjectListing listing = ObjectListing.read(manager, kind);
       id = listing.listed(manager, kind, id);
       requireKnown(call, kind, listing, id);
-      call.output().fields(fields(kind, listing, id));
+      call.output().fields(fields(call, kind, listing, id));
       if (kind.word().equals(StorageRows.STORAGES.word()) && listing.existing().containsKey(id)) {
         call.printProgress("\nTo list its contents: pivm storages " + id);
       }
@@ -66,7 +69,7 @@ record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
 
   /** Returns an object's values in Proxmox, in the order of the manifest. */
   static SequencedMap<String, String> fields(
-      ResourceKind<?> kind, ObjectListing listing, String id) {
+      CommandCall call, ResourceKind<?> kind, ObjectListing listing, String id) {
     SequencedMap<String, String> fields = new LinkedHashMap<>();
     fields.put("id", id);
     Map<String, String> values = listing.existing().getOrDefault(id, new TreeMap<>());
@@ -74,6 +77,13 @@ record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
         .filter(values::containsKey)
         .forEach(name -> fields.put(name, ""));
     fields.putAll(values);
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    if (row != null && !call.output().json()) {
+      fields.replaceAll((name, value) ->
+          row.isSecret(name) && value.equals(SecretForm.SET)
+              ? row.secret(name).form().worded(value)
+              : value);
+    }
     fields.put("manifest", listing.state(id));
     return fields;
   }

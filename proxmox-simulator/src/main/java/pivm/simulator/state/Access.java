@@ -104,6 +104,10 @@ public final class Access {
     }
   }
 
+  public void forgetStorage(String id) {
+    acl.remove("/storage/" + id);
+  }
+
   /** Returns the normalised path; null if it is invalid. */
   public static @Nullable String normalize(String path) {
     String clean = clean(path);

@@ -152,7 +152,7 @@ public record FirewallRule(
             type,
             macro ? call.group(2) : start.group(3),
             macro ? call.group(1) : "",
-            fields,
+            kept(fields),
             halves.length == 1 ? "" : kept(halves[1]))
         : null;
   }
@@ -160,6 +160,16 @@ public record FirewallRule(
   /** Proxmox drops the comment 0 at its next write. */
   private static String kept(String comment) {
     return comment.strip().equals("0") ? "" : comment.strip();
+  }
+
+  /** Proxmox ignores the port 0, and drops it at its next write. For ICMP, it is a type. */
+  private static Map<Field, String> kept(Map<Field, String> fields) {
+    var kept = new HashMap<>(fields);
+    kept.remove(Field.SOURCE_PORT, "0");
+    if (!fields.getOrDefault(Field.PROTOCOL, "").contains("icmp")) {
+      kept.remove(Field.PORT, "0");
+    }
+    return kept;
   }
 
   private static Type type(String word) {
@@ -211,7 +221,7 @@ public record FirewallRule(
         type(text.apply("type")),
         text.apply("action"),
         text.apply("macro"),
-        fields,
+        kept(fields),
         kept(text.apply("comment")));
   }
 

@@ -65,6 +65,9 @@ public final class RuleCheck {
           && LEADING_ZERO.matcher(value).find()) {
         return "iptables reads a number with a leading 0 as octal; write " + value + " without it";
       }
+      if (value.equals("0") && !MaintainedSet.ENDS.contains(field)) {
+        return "Proxmox drops the port 0, so the rule would match all ports; for ICMP, use -icmp-type";
+      }
       if (value.length() > LONGEST_ADDRESSES) {
         return "a list of addresses has at most 512 characters; use an IP set";
       }

@@ -3,6 +3,7 @@ package pivm.engine.model.plan;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -45,6 +46,17 @@ public record DeclaredBefore(
     var all = new TreeSet<>(whole);
     all.addAll(vmids);
     return new DeclaredBefore(all, parts, names);
+  }
+
+  /** Returns a copy in which the entries also had these parts. */
+  public DeclaredBefore withParts(Map<Integer, SortedSet<String>> more) {
+    var all = new TreeMap<>(parts);
+    more.forEach((vmid, added) -> {
+      var both = new TreeSet<>(added);
+      both.addAll(parts.getOrDefault(vmid, added));
+      all.put(vmid, both);
+    });
+    return new DeclaredBefore(whole, all, names);
   }
 
   public boolean isComplete(int vmid) {

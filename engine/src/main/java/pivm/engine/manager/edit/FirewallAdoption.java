@@ -42,11 +42,24 @@ public record FirewallAdoption(ClusterManager manager) {
    * @param part {@code rules}, or {@code groups.NAME}
    */
   public record RuleList(FirewallScope owner, String part) {
-    /** Turns a field for the owner's own rules into one for this list. */
+    /**
+     * Turns a field for the owner's own rules into one for this list.
+     *
+     * @throws PivmException if a group is given a field of the cluster
+     */
     public String field(String typed) {
-      return part.equals(FirewallParts.RULES)
-          ? typed
-          : typed.replaceFirst("^rules\\b", part).replaceFirst("^(add|remove)\\b", part + ".$1");
+      if (part.equals(FirewallParts.RULES)) {
+        return typed;
+      }
+      String field =
+          typed.replaceFirst("^rules\\b", part).replaceFirst("^(add|remove)\\b", part + ".$1");
+      if (!parsed(field, owner).part().equalsIgnoreCase(part)) {
+        throw ManifestTexts.refused(
+            ExitCode.WRONG_USAGE,
+            "A group takes rules=, add= and remove=, but not " + typed + ".",
+            "");
+      }
+      return field;
     }
   }
 

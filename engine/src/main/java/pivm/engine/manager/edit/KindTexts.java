@@ -17,6 +17,8 @@ import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.access.PermissionId;
 import pivm.engine.kinds.datacenter.access.PermissionRows;
+import pivm.engine.kinds.datacenter.pool.PoolRows;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.UpdateEditor;
 import pivm.engine.model.settings.SettingKeys;
@@ -46,6 +48,17 @@ final class KindTexts {
         CollectionImport.empty(row),
         text -> CollectionEditor.set(row, text, id, fields));
     List<String> removal = List.of("state=absent");
+    // Proxmox keeps the permissions on a nested pool.
+    if (fields.containsAll(removal)
+        && !id.contains("/")
+        && (row.equals(PoolRows.POOLS) || row.equals(StorageRows.STORAGES))) {
+      String path = (row.equals(PoolRows.POOLS) ? "/pool/" : "/storage/") + id;
+      dropPermissions(
+          permissions().values().stream()
+              .filter(one -> !one.absent() && PermissionId.of(one.id()).target().equals(path))
+              .map(DesiredObject::id)
+              .toList());
+    }
     for (ClusterCollection other :
         fields.containsAll(removal) ? row.rules().dependents() : List.<ClusterCollection>of()) {
       for (DesiredObject entry :
@@ -59,19 +72,26 @@ final class KindTexts {
 
   /** Otherwise, a later guest with the same name or VMID would get them. */
   void dropPermissions(Map<Integer, String> destroyed, GuestTexts guests) throws IOException {
+    Set<String> declared = permissions().keySet();
+    if (!declared.isEmpty()) {
+      dropPermissions(PermissionId.onGuests(declared, destroyed, guests.desired()));
+    }
+  }
+
+  private void dropPermissions(List<String> ids) throws IOException {
     ClusterCollection row = PermissionRows.PERMISSIONS;
-    Set<String> declared =
-        current(ResourceKinds.of(row)).orElse(DesiredObjects.NONE).objects().keySet();
-    List<String> ids =
-        declared.isEmpty()
-            ? List.of()
-            : PermissionId.onGuests(declared, destroyed, guests.desired());
     if (!ids.isEmpty()) {
       edit(
           ResourceKinds.of(row),
           CollectionImport.empty(row),
           text -> CollectionEditor.without(row, text, ids));
     }
+  }
+
+  private Map<String, DesiredObject> permissions() throws IOException {
+    return current(ResourceKinds.of(PermissionRows.PERMISSIONS))
+        .orElse(DesiredObjects.NONE)
+        .objects();
   }
 
   Path folder() {

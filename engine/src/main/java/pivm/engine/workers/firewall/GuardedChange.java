@@ -144,7 +144,8 @@ final class GuardedChange {
         timers.arm(work.scope());
       }
       sender.send(found, edits(found), this::checkpoint);
-      timers.renewIfDue();
+      // The wait and the probes get the full time.
+      timers.renew();
       // By commands, reading all lists can outlast the timers, so it follows their confirmation.
       return work.wayBack() == WayBack.TRIAL_MINUTE
               || work.wayBack() == WayBack.TIMER

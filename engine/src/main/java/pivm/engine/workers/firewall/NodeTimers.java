@@ -4,7 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.network.NetworkRollback;
 import pivm.engine.model.firewall.FirewallScope;
@@ -68,13 +73,34 @@ final class NodeTimers {
 
   void renewIfDue() throws EditSender.Stopped, InterruptedException {
     if (context.now().isAfter(renewed.plus(RENEWAL))) {
-      renewed = context.now();
+      renew();
+    }
+  }
+
+  /**
+   * Extends the timers side by side, so that the time that is left doesn't depend on their number.
+   */
+  void renew() throws EditSender.Stopped, InterruptedException {
+    renewed = context.now();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var calls = new LinkedHashMap<String, Future<?>>();
       for (String node : nodes) {
+        calls.put(
+            node,
+            threads.submit(() -> {
+              back.extend(node, SECONDS, id);
+              return node;
+            }));
+      }
+      for (var call : calls.entrySet()) {
         try {
-          back.extend(node, SECONDS, id);
-        } catch (NodeRollback.CommandFailedException failed) {
+          call.getValue().get();
+        } catch (ExecutionException failed) {
           throw new EditSender.Stopped(
-              "the timer on " + node + " can't be extended: " + failed.getMessage());
+              "the timer on "
+                  + call.getKey()
+                  + " can't be extended: "
+                  + Objects.requireNonNull(failed.getCause()).getMessage());
         }
       }
     }

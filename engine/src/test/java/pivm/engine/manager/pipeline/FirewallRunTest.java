@@ -255,4 +255,17 @@ class FirewallRunTest extends FirewallScene {
     assertThat(message(result))
         .contains("set enable: 0 under [OPTIONS] in /etc/pve/firewall/cluster.fw");
   }
+
+  @Test
+  void slowCallsDoNotShortenTheTimeForTheProbes() throws Exception {
+    root = true;
+    probes.add(
+        Probe.vital(
+            "a slow node",
+            () -> {
+              cluster.advance(Duration.ofSeconds(20));
+              return true;
+            }));
+    succeeds(inCluster, beforeWrite(3, () -> cluster.advance(Duration.ofSeconds(9))));
+  }
 }

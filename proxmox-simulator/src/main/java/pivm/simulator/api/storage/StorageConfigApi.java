@@ -248,6 +248,7 @@ final class StorageConfigApi {
     } else {
       storages.remove(storage.id());
     }
+    call.cluster().access().forgetStorage(storage.id());
     written(call.cluster());
     return null;
   }

@@ -6,7 +6,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaResource;
@@ -17,6 +19,10 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+import pivm.proxmox.schema.ValueKind;
 
 /**
  * The state of a guest before a run. Fields that were changed again after the run keep their
@@ -70,6 +76,26 @@ record FormerGuest(
         });
     further.keySet().removeIf(name -> SchemaFields.HIGH_AVAILABILITY.find(name) != null);
     return further;
+  }
+
+  /**
+   * Returns the parts to take away, such as {@code net0.firewall}, whether or not an entry had
+   * them.
+   */
+  SortedSet<String> partsAddedIn(GuestConfig now) {
+    var added = new TreeSet<String>();
+    now.nextValues()
+        .forEach((name, value) -> {
+          GuestKey key = GuestKeys.of(guest.type()).find(name);
+          String before = config().value(name);
+          if (before != null && key != null && key.kind() == ValueKind.PROPERTY_STRING) {
+            PropertyString former = PropertyString.parseLeniently(key, before);
+            PropertyString.parseLeniently(key, value).values().keySet().stream()
+                .filter(part -> former.get(part) == null)
+                .forEach(part -> added.add(name + "." + part));
+          }
+        });
+    return added;
   }
 
   GuestConfig config() {

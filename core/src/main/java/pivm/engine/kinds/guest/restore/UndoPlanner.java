@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
@@ -57,6 +58,7 @@ public final class UndoPlanner {
   private final List<DesiredGuest> wanted = new ArrayList<>();
   private final Map<Integer, ImageOffers.Offer> images = new TreeMap<>();
   private final Map<Integer, SortedMap<String, String>> furtherHa = new TreeMap<>();
+  private final SortedMap<Integer, SortedSet<String>> addedParts = new TreeMap<>();
   private final List<Plan> plans = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
   private final List<UndoRemainder> remains = new ArrayList<>();
@@ -104,7 +106,12 @@ public final class UndoPlanner {
     if (!wanted.isEmpty()) {
       plans.add(
           new Planner(List.of(new GuestPlanner()))
-              .plan(new DesiredState(wanted), inventory, options.with(new ImageOffers("", images)))
+              .plan(
+                  new DesiredState(wanted),
+                  inventory,
+                  options
+                      .with(new ImageOffers("", images))
+                      .with(options.before().withParts(addedParts)))
               .asked());
     }
     if (!obstacles.isEmpty() || plans.isEmpty()) {
@@ -309,6 +316,7 @@ public final class UndoPlanner {
       DesiredGuest back = read(now, planned(now, was, done, present, former));
       if (back != null) {
         wanted.add(back);
+        addedParts.put(now.vmid(), was.partsAddedIn(config));
       }
     }
   }

@@ -156,7 +156,7 @@ final class FirewallSections {
                     ? null
                     : "'"
                         + name
-                        + "' isn't a valid name; write a letter, followed by letters, digits, - or _")) {
+                        + "' isn't a valid name; write a letter, followed by one or more letters, digits, - or _")) {
       String part = FirewallParts.path(section.name(), one.name());
       if (!parts.add(part)) {
         findings.error(
