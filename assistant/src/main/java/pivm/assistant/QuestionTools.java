@@ -60,7 +60,7 @@ record QuestionTools(ToolContext context, Visibility reader) {
           row.holder().text()
               + ": "
               + (answer.question() == null ? answer.verbs(row) + " " : "")
-              + answer.objects().text(row.grant().objects())
+              + answer.what(row)
               + " ("
               + answer.reason(row)
               + ")");

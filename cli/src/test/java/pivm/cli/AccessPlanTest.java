@@ -157,4 +157,12 @@ class AccessPlanTest extends AccessFixture {
               "UNKNOWN group:opps doesn't exist");
     }
   }
+
+  @Test
+  void anExpiredAccountGainsNothingNowButNeedsAPerson() throws Exception {
+    declare("users", "{'id': 'zoe@pve', 'groups': ['ops'], 'expire': '2001-01-01'}");
+    assertThat(pivm("plan"))
+        .contains("can't log in (the account has expired)", "is in the past", "--confirm")
+        .doesNotContain("can now");
+  }
 }

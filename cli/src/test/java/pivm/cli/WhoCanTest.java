@@ -71,4 +71,24 @@ class WhoCanTest extends AccessFixture {
     assertThat(pivm("who-can", "see", "tag:none")).contains("No guest matches");
     assertThat(pivm("who-can", "--user", "zoe@pve")).contains("no user zoe@pve");
   }
+
+  @Test
+  void aNoNamesTheSideOfATokenThatLacksThePrivilege() {
+    api(ApiCall.post("/access/users/anna@pve/token/t1").with("privsep", true).with("expire", 1000));
+    assertThat(pivm("who-can", "see", "101", "--user", "anna@pve!t1"))
+        .contains("itself lacks VM.Audit", "the token has expired")
+        .doesNotContain("Decided by");
+    grant("anna@pve!t1", "PVEAuditor", "/vms");
+    assertThat(pivm("who-can", "see", "102", "--user", "anna@pve!t1"))
+        .contains("anna@pve lacks VM.Audit")
+        .doesNotContain("Decided by");
+  }
+
+  @Test
+  void pathsAreNamedForWhatTheyStandFor() {
+    grant("anna@pve", "PVEAuditor", "/nodes/gone");
+    assertThat(pivm("who-can", "--user", "anna@pve"))
+        .contains("future guests in pool shop", "no such node");
+    assertThat(pivm("who-can", "use", "vmbr0")).contains("/sdn/zones/localnetwork/vmbr0");
+  }
 }

@@ -38,6 +38,7 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm storage add}, {@code set} and {@code remove}, and the same for other kinds. */
@@ -295,7 +296,7 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
         ExitCode.FAILED,
         List.of(
             "The " + kind.noun() + " " + id + " " + reason + ". Nothing was changed.",
-            purpose + ": pivm " + kind.command() + " set " + id + " " + field),
+            purpose + ": pivm " + kind.command() + " set " + NodeCommand.quoted(id) + " " + field),
         null);
   }
 

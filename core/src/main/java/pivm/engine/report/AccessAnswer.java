@@ -13,6 +13,7 @@ import pivm.engine.model.access.AccessGap;
 import pivm.engine.model.access.AccessGrant;
 import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.AccessObjects;
+import pivm.engine.model.access.AccessPaths;
 import pivm.engine.model.access.AccessQuestion;
 import pivm.engine.model.access.AccessSearch;
 import pivm.engine.model.access.AccessState;
@@ -59,9 +60,10 @@ public record AccessAnswer(
     List<Row> rows = new ArrayList<>();
     for (AccessHolder holder : user == null ? state.holders() : List.of(user)) {
       if (state.exists(holder)) {
-        search
-            .of(holder)
-            .forEach(grant -> rows.add(new Row(holder, grant, state.inactivity(holder, now))));
+        search.of(holder).stream()
+            .flatMap(
+                grant -> question == null ? grant.bySubject(objects).stream() : Stream.of(grant))
+            .forEach(grant -> rows.add(new Row(holder, grant, state.loginObstacle(holder, now))));
       }
     }
     boolean certain = state.gaps().isEmpty();
@@ -73,15 +75,19 @@ public record AccessAnswer(
         user == null
             ? (question == null ? wouldBeAdministrators(evaluator, now) : List.of())
             : Stream.concat(
-                    notes(user, evaluator, objects, rows.isEmpty()).stream(),
-                    limitByUser(user, question, evaluator, objects).stream())
+                    administration(user, evaluator, now).stream(),
+                    limits(user, question, evaluator, objects, rows.isEmpty()).stream())
                 .toList(),
         certain ? "" : AccessGap.describe(state.gaps()),
         certain ? "" : grants.command(AccessGap.missing(state, grants.rights())));
   }
 
-  private static List<String> notes(
-      AccessHolder user, AccessEvaluator evaluator, AccessObjects objects, boolean denied) {
+  private static List<String> administration(
+      AccessHolder user, AccessEvaluator evaluator, Instant now) {
+    String obstacle = evaluator.state().loginObstacle(user, now);
+    if (obstacle != null && evaluator.state().exists(user)) {
+      return List.of(user.text() + " can't log in: " + obstacle + ".");
+    }
     Administrators.Route route = new Administrators(evaluator).route(user);
     if (route != null) {
       return List.of(
@@ -90,13 +96,31 @@ public record AccessAnswer(
                   ? " can administer the cluster."
                   : " can become administrator with " + route.text() + "."));
     }
-    List<AccessEntry> deciding =
-        denied && objects.paths().size() == 1
-            ? evaluator.on(user, objects.paths().getFirst()).entries()
-            : List.of();
-    return deciding.isEmpty()
-        ? List.of()
-        : List.of("Decided by " + AccessEntry.text(deciding) + ".");
+    return List.of();
+  }
+
+  private static List<String> limits(
+      AccessHolder user,
+      @Nullable AccessQuestion question,
+      AccessEvaluator evaluator,
+      AccessObjects objects,
+      boolean denied) {
+    List<String> denial = List.of();
+    if (denied
+        && (objects.paths().size() == 1
+            || (question != null && user.type() == AccessHolder.Type.TOKEN))) {
+      String path = objects.paths().getFirst();
+      denial =
+          evaluator.denial(
+              user,
+              path,
+              question != null
+                  ? question.privileges(evaluator.state())
+                  : AccessVerb.SEE.privileges(path));
+    }
+    return denial.isEmpty()
+        ? limitByUser(user, question, evaluator, objects).stream().toList()
+        : denial;
   }
 
   /** A list of privileges doesn't show who can get more of them. */
@@ -152,8 +176,13 @@ public record AccessAnswer(
     }
     if (question == null) {
       return rows.isEmpty()
-          ? "No privileges for " + user.text() + "."
-          : "What " + user.text() + " can do:";
+          ? "No privileges for "
+              + user.text()
+              + (objects.paths().contains("/") && objects.paths().size() > 1
+                  ? ""
+                  : " on " + objects.text(all))
+              + "."
+          : "What " + user.text() + (active.isEmpty() ? " is granted, but can't use:" : " can do:");
     }
     var allowed = new BitSet();
     active.forEach(row -> allowed.or(row.grant().objects()));
@@ -162,7 +191,7 @@ public record AccessAnswer(
         : (allowed.equals(all) ? "Yes: " : "Partly: ")
             + user.text()
             + " can "
-            + question.text(objects.text(allowed))
+            + question.text(members(active.getFirst()) + objects.text(allowed))
             + ".";
   }
 
@@ -172,10 +201,23 @@ public record AccessAnswer(
       table.row(
           user == null ? row.holder().text() : "",
           question == null ? verbs(row) : "",
-          objects.paths().size() == 1 ? "" : objects.text(row.grant().objects()),
+          objects.paths().size() == 1
+                  && members(row).isEmpty()
+                  && objects.flaw(objects.paths().getFirst()).isEmpty()
+              ? ""
+              : what(row),
           reason(row));
     }
     return table.build();
+  }
+
+  /** Names what a row's privileges act on. */
+  public String what(Row row) {
+    return members(row) + objects.text(row.grant().objects());
+  }
+
+  private String members(Row row) {
+    return AccessPaths.members(row.grant().privileges(), objects.first(row.grant().objects()));
   }
 
   public String verbs(Row row) {
@@ -187,7 +229,7 @@ public record AccessAnswer(
   public String reason(Row row) {
     return row.grant().reason()
         + partly(row.grant())
-        + (row.inactivity() == null ? "" : "; but the account " + row.inactivity());
+        + (row.inactivity() == null ? "" : "; but " + row.inactivity());
   }
 
   /** Changing a CD is far from changing everything. */

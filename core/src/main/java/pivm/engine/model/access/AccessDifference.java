@@ -88,7 +88,7 @@ public final class AccessDifference {
     return List.of(
         side.evaluator().profile(holder),
         holder.isGroup(),
-        String.valueOf(side.state().inactivity(holder, now)),
+        String.valueOf(side.state().loginObstacle(holder, now)),
         side.state().end(holder));
   }
 
@@ -193,7 +193,14 @@ public final class AccessDifference {
     }
 
     private String can() {
-      return wider ? "can now " : "can no longer ";
+      String obstacle = more.state().loginObstacle(holder, now);
+      if (obstacle == null) {
+        return wider ? "can now " : "can no longer ";
+      }
+      boolean returns = !wider && after.state().inactivity(holder, now) == null;
+      return (returns ? "" : "can't log in (" + obstacle + "), " + (wider ? "but " : "and "))
+          + (wider ? "gets" : "loses")
+          + " the permission to ";
     }
 
     private String reason(String path, List<String> privileges) {
@@ -206,9 +213,7 @@ public final class AccessDifference {
             : absence;
       }
       List<AccessEntry> others = less.evaluator().on(holder, path).entries();
-      String inactivity = holder.isGroup() ? null : more.state().inactivity(holder, now);
-      return cause(giving, without(giving, others), without(others, deciding))
-          + (inactivity == null ? "" : " (the account " + inactivity + ")");
+      return cause(giving, without(giving, others), without(others, deciding));
     }
 
     /**

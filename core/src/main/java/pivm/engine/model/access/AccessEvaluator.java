@@ -204,4 +204,30 @@ public final class AccessEvaluator {
     }
     return new AccessRights(holder.isRoot(), here, below);
   }
+
+  /** Says why a holder has none of some privileges: for a separated token, on which side. */
+  public List<String> denial(AccessHolder holder, String path, List<String> wanted) {
+    if (!isSeparated(holder)) {
+      List<AccessEntry> deciding = on(holder, path).entries();
+      return deciding.isEmpty() ? List.of() : List.of(decision(deciding));
+    }
+    String lacks = " lacks " + String.join(", ", wanted) + " on " + path + ". ";
+    EffectiveAccess own = withPools(holder, path);
+    EffectiveAccess user = on(AccessHolder.account(holder.user()), path);
+    List<String> sides = new ArrayList<>();
+    if (Collections.disjoint(own.privileges(), wanted)) {
+      sides.add("The token has separate privileges, and itself" + lacks + decision(own.entries()));
+    }
+    if (Collections.disjoint(user.privileges(), wanted)) {
+      sides.add(
+          "The token is limited by its user: " + holder.user() + lacks + decision(user.entries()));
+    }
+    return sides;
+  }
+
+  private static String decision(List<AccessEntry> deciding) {
+    return deciding.isEmpty()
+        ? "It has no entry that applies there."
+        : "Decided by " + AccessEntry.text(deciding) + ".";
+  }
 }

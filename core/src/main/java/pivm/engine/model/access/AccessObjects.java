@@ -35,7 +35,9 @@ public final class AccessObjects {
     this.inventory = inventory;
     NOUNS.forEach(noun -> byNoun.put(noun, new BitSet()));
     for (String path : this.paths) {
-      byNoun.computeIfAbsent(noun(path), _ -> new BitSet()).set(numbers.size());
+      byNoun
+          .computeIfAbsent(flaw(path).isEmpty() ? noun(path) : "unmatched path", _ -> new BitSet())
+          .set(numbers.size());
       numbers.put(path, numbers.size());
     }
   }
@@ -52,7 +54,9 @@ public final class AccessObjects {
             state.entries().stream().map(AccessEntry::path).sorted())
         .forEach(path -> {
           paths.add(path);
-          if (!path.equals("/") && List.of("pool", "path").contains(noun(path))) {
+          if (!path.equals("/")
+              && AccessPaths.isChecked(path)
+              && List.of("pool", "path").contains(noun(path))) {
             paths.add(path + "/*");
           }
         });
@@ -147,7 +151,28 @@ public final class AccessObjects {
     return switch (noun) {
       case "future" -> "future guests";
       case "path" -> path;
+      case "unmatched path" -> path + " (" + flaw(path) + ")";
       default -> guest == null ? noun + " " + AccessPaths.name(path) : guest.asSubject().name();
     };
+  }
+
+  /** Says why privileges on a path give access to nothing at present; otherwise empty. */
+  public String flaw(String path) {
+    if (!AccessPaths.isChecked(path)) {
+      return "no effect: Proxmox never checks this path";
+    }
+    String name = AccessPaths.name(path);
+    int vmid = AccessPaths.vmid(path);
+    return switch (noun(path)) {
+      case "guest" ->
+          inventory.guest(vmid) != null ? "" : absent("guest", inventory.wouldShow(vmid));
+      case "node" -> inventory.node(name) != null ? "" : absent("node", true);
+      case "storage" -> inventory.storage(name) != null ? "" : absent("storage", false);
+      default -> "";
+    };
+  }
+
+  private static String absent(String noun, boolean certain) {
+    return (certain ? "there is no such " : "PIVM sees no such ") + noun;
   }
 }

@@ -3,6 +3,7 @@ package pivm.engine.model.access;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.model.manifest.GuestSelector;
@@ -12,6 +13,9 @@ public final class AccessPaths {
   /** The paths that Proxmox always evaluates when it lists somebody's permissions. */
   public static final List<String> TOP =
       List.of("/", "/access", "/access/groups", "/nodes", "/pool", "/sdn", "/storage", "/vms");
+
+  private static final Pattern CHECKED =
+      Pattern.compile("/|/(access|mapping|pool|sdn)(/.+)?|/(nodes|storage|vms)(/[^/]+)?");
 
   private AccessPaths() {}
 
@@ -99,5 +103,23 @@ public final class AccessPaths {
     return ((privilege.equals("Sys.Audit") && !held.contains("VM.Audit"))
             || privilege.equals("Sys.Modify"))
         && (path.startsWith("/vms") || path.startsWith("/pool"));
+  }
+
+  /** False for a path on which Proxmox never looks for privileges, such as {@code /node/a}. */
+  static boolean isChecked(String path) {
+    return CHECKED.matcher(path).matches();
+  }
+
+  /** Returns the words before a pool's name if the privileges are only about its members. */
+  public static String members(List<String> privileges, String path) {
+    if (!kind(path).equals("pool") || privileges.isEmpty()) {
+      return "";
+    }
+    if (privileges.stream().allMatch(one -> one.startsWith("VM.") || one.startsWith("Sys."))) {
+      return "future guests in ";
+    }
+    return privileges.stream().allMatch(one -> one.startsWith("Datastore."))
+        ? "future storages in "
+        : "";
   }
 }

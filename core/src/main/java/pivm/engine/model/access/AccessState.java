@@ -152,4 +152,19 @@ public record AccessState(
   public boolean isComparable() {
     return !gaps.contains(AccessGap.ENTRIES) && !gaps.contains(AccessGap.USERS);
   }
+
+  /** Like {@link #inactivity}, with a subject: {@code the token has expired}. */
+  public @Nullable String loginObstacle(AccessHolder holder, Instant now) {
+    String why = holder.isGroup() ? null : inactivity(holder, now);
+    if (why == null) {
+      return null;
+    }
+    if (holder.type() != AccessHolder.Type.TOKEN) {
+      return "the account " + why;
+    }
+    return (why.equals(inactivity(AccessHolder.account(holder.user()), now))
+            ? "the token's user "
+            : "the token ")
+        + why;
+  }
 }

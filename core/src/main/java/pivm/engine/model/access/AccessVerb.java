@@ -122,7 +122,9 @@ public enum AccessVerb {
         verbs.isEmpty() || understates
             ? "use " + some(privileges, most, (privileges.size() - most) + " more") + " on"
             : some(verbs, most, "otherwise manage");
-    return members ? words + MEMBERS : words;
+    return members
+        ? words + MEMBERS
+        : (words + " " + AccessPaths.members(privileges, path)).strip();
   }
 
   private static String some(List<String> words, int most, String more) {
@@ -138,10 +140,15 @@ public enum AccessVerb {
    * fits.
    */
   public static List<String> words(List<String> privileges, String path) {
+    if (!AccessPaths.isChecked(path)) {
+      return List.of("nothing");
+    }
     List<String> words =
         Stream.of(values())
             .filter(verb ->
-                Stream.of(path, "/vms")
+                (AccessPaths.kind(path).equals("pool")
+                        ? Stream.of(path, "/vms", "/storage")
+                        : Stream.of(path))
                     .anyMatch(on -> !Collections.disjoint(verb.privileges(on), privileges)))
             .map(verb -> verb == POWER ? "start, stop" : verb.word())
             .toList();

@@ -1,5 +1,6 @@
 package pivm.engine.rails.consequence;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -65,7 +66,25 @@ final class AccessChanges {
         .changes()
         .forEach((change, holders) -> found.add(judged(change, holders, objects, changed)));
     found.addAll(limitedTokens());
+    found.addAll(pastExpiries());
     return found;
+  }
+
+  private List<Consequence> pastExpiries() {
+    var will = plan.will().state();
+    return will.accounts().stream()
+        .filter(one ->
+            will.end(one) <= plan.request().now().getEpochSecond()
+                && will.end(one) != plan.was().state().end(one))
+        .map(one ->
+            AccessLine.about(
+                    List.of(one),
+                    Consequence.Direction.CHANGED,
+                    "can't log in: the expiry "
+                        + Instant.ofEpochSecond(will.end(one))
+                        + " is in the past")
+                .asking(null))
+        .toList();
   }
 
   /** Warns of new permissions of tokens that exceed those of their users. */

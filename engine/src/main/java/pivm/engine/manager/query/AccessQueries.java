@@ -23,6 +23,7 @@ import pivm.engine.observe.AccessReader;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.GrantCommands;
 import pivm.engine.report.AccessAnswer;
+import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 
 /**
@@ -44,7 +45,7 @@ public record AccessQueries(
     String text =
         words.strip().startsWith("become")
             ? words.strip()
-            : last.replaceFirst(word -> Matcher.quoteReplacement(resolved(word.group())));
+            : last.replaceFirst(word -> Matcher.quoteReplacement(network(resolved(word.group()))));
     AccessQuestion question;
     String target;
     try {
@@ -100,6 +101,20 @@ public record AccessQueries(
                 : seen.cluster().pools().contains(target) ? "/pool/" + target : target;
   }
 
+  /** Returns the path of the VNet or bridge with this name; otherwise the name. */
+  private String network(String name) {
+    if (!name.matches("[A-Za-z]\\w*")
+        || AccessVerb.find(name) != null
+        || !AccessQuestion.paths(name, seen).isEmpty()) {
+      return name;
+    }
+    return proxmox.call(ApiCall.get("/cluster/sdn/vnets")).objects().stream()
+        .filter(vnet -> name.equals(vnet.text("vnet")))
+        .map(vnet -> "/sdn/zones/" + vnet.text("zone") + "/" + name)
+        .findFirst()
+        .orElse(name.matches("vmbr\\d+") ? "/sdn/zones/localnetwork/" + name : name);
+  }
+
   private List<String> paths(String target) {
     List<String> paths = AccessQuestion.paths(target, seen);
     if (paths.isEmpty()) {
@@ -128,7 +143,7 @@ public record AccessQueries(
     throw missing(
         "There is no " + holder.type().word() + " " + holder.id() + ".",
         alike.isEmpty()
-            ? "Write USER@REALM, USER@REALM!TOKEN or group:NAME."
+            ? "Write USER@REALM, 'USER@REALM!TOKEN' or group:NAME."
             : "Use one of: " + AccessHolder.text(alike));
   }
 
