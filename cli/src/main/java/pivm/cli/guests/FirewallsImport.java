@@ -20,6 +20,7 @@ import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallFile;
+import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.inventory.Inventory;
@@ -152,10 +153,21 @@ record FirewallsImport(Map<FirewallScope, List<String>> fields, boolean complete
       } else if (line.matches("[^#].*")
           && FirewallFile.parse(List.of(section, line))
               .equals(FirewallFile.parse(List.of(section)))) {
-        found.add((i + 1) + ": this line can't be parsed");
+        found.add((i + 1) + ": this line can't be parsed" + reason(section, line));
       }
     }
     return found;
+  }
+
+  private static String reason(String section, String line) {
+    try {
+      if (section.matches("(?i)\\[(rules|group).*")) {
+        var _ = FirewallRule.parse(line);
+      }
+      return "";
+    } catch (IllegalArgumentException invalid) {
+      return ": " + invalid.getMessage();
+    }
   }
 
   List<ManifestChange> changes() {
