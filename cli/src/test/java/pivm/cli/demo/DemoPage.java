@@ -160,6 +160,9 @@ record DemoPage(String path, int status, String html) {
     if (name.endsWith("cores")) {
       return "3";
     }
+    if (name.endsWith("roles") && value.isEmpty()) {
+      return "PVEAuditor";
+    }
     if (name.endsWith("nodes")) {
       return "pve-1,pve-2,pve-3";
     }
