@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
 import pivm.engine.model.access.AccessState;
 import pivm.proxmox.ApiCall;
+import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.json.Doc;
 
 /** Access that is gained or lost without an entry that says so. */
 class AccessSideEffectsTest extends GrantingFixture {
@@ -204,5 +207,29 @@ class AccessSideEffectsTest extends GrantingFixture {
     assertThat(ended(ExitCode.DONE, here().run("validate")))
         .containsOnlyOnce("knows no privilege")
         .contains("mean VM.Console?");
+  }
+
+  @Test
+  void aNewUserDoesNotJoinAGroupThatStillListsItsName() throws IOException {
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().equals("/access/groups")
+                ? SimResponse.ok(List.of(new Doc().put("groupid", "ops").put("users", "gone@pve")))
+                : answer.apply(request));
+    declare("users", "{'id': 'gone@pve'}");
+    assertThat(pivm("plan")).contains("Group ops already lists this name");
+
+    declare("users", "{'id': 'gone@pve', 'groups': ['ops']}");
+    assertThat(pivm("plan")).contains("joins ops").doesNotContain("already lists");
+  }
+
+  @Test
+  void anEntryOnANewPathIsNotBlamedForANewAdministrator() throws IOException {
+    declare(
+        "permissions",
+        "{'path': '/', 'user': 'maria@pve', 'roles': 'Administrator'}, {'path': '/pool/later', 'user': 'otto@pve', 'roles': 'PVEVMUser'}");
+
+    assertThat(pivm("plan")).containsOnlyOnce("Let maria@pve become administrator");
   }
 }

@@ -207,13 +207,21 @@ public final class ConnectionChanges {
     private List<Host> peers(Senders all, Host host) {
       List<Host> some = new ArrayList<>();
       if (!all.outside().isEmpty()) {
-        Endpoint outside = Endpoint.outside("", Addresses.typical(all.outside()));
-        some.add(new Host(outside.host(), List.of(outside)));
+        List<NumberSet> parts =
+            Addresses.isInternet(all.outside()) && inbound
+                ? List.of(all.outside())
+                : all.outside().ranges().stream()
+                    .limit(MOST_REASONS)
+                    .map(one -> NumberSet.of(List.of(one)))
+                    .toList();
+        parts.stream()
+            .map(part -> Endpoint.outside("", Addresses.typical(part)))
+            .forEach(outside -> some.add(new Host(outside.host(), List.of(outside))));
       }
       all.hosts().stream()
           .mapToObj(senders::get)
           .filter(one -> !one.subject().equals(host.subject()))
-          .limit(2L - some.size())
+          .limit(some.isEmpty() ? 2 : 1)
           .forEach(some::add);
       return some;
     }

@@ -156,7 +156,8 @@ public final class AccessComparison implements ClusterComparison {
     }
     Set<String> what = new HashSet<>(texts(data, "paths"));
     if (data.flag("administrator")) {
-      what.add("administrator");
+      // It covers every path, including those that only appear with somebody else's new entry.
+      return Extent.of(one, texts(data, "holders"), Set.of("administrator"));
     }
     for (Json change : data.list("changes")) {
       Set<String> paths = texts(change.asObject(), "paths");

@@ -21,6 +21,8 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.WordList;
 import pivm.proxmox.json.Json;
 
 /** Protects root@pam, and leaves to a directory what its sync or login rewrites. */
@@ -105,7 +107,30 @@ final class UserRules extends HolderRules {
               + AccessNames.SETUP_COMMENT
               + "\"; leave comment out");
     }
+    if (change.action() == ChangeAction.CREATE) {
+      leftOverGroups(change, facts, review);
+    }
     super.review(change, facts, review);
+  }
+
+  /**
+   * A group that was edited by hand can list a user that doesn't exist, who then joins it unasked.
+   */
+  private static void leftOverGroups(
+      ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    for (Json.Obj group :
+        facts.answer(ApiCall.get("/access/groups"), "the groups", review).objects()) {
+      String name = group.text("groupid", "");
+      if (WordList.split(group.text("users")).contains(change.id())
+          && !CollectionField.words(change.after().get(GROUPS)).contains(name)) {
+        review.block(
+            "group "
+                + name
+                + " already lists this name, so the user would join it; add "
+                + name
+                + " to its groups, or take the name out of that group's line in /etc/pve/user.cfg");
+      }
+    }
   }
 
   private static boolean isFromSetup(Map<String, String> fields) {

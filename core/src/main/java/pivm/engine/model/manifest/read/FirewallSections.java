@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -113,11 +114,13 @@ final class FirewallSections {
             name ->
                 known.find(name) != null
                     ? null
-                    : "a "
-                        + level.name().toLowerCase(Locale.ROOT)
-                        + "'s firewall has no option "
-                        + name
-                        + NearestName.hint(name, known.names()))) {
+                    : Set.of("ips", "ips_queues", "layer2_protocols").contains(name)
+                        ? "Proxmox's API can't set " + name + "; keep it in the .fw file"
+                        : "a "
+                            + level.name().toLowerCase(Locale.ROOT)
+                            + "'s firewall has no option "
+                            + name
+                            + NearestName.hint(name, known.names()))) {
       parts.add(FirewallParts.path(FirewallParts.OPTIONS, one.name()));
       if (!(one.value() instanceof JsonTree.Null)) {
         options.put(
