@@ -221,7 +221,7 @@ class AccessSideEffectsTest extends GrantingFixture {
     assertThat(pivm("plan")).contains("Group ops already lists this name");
 
     declare("users", "{'id': 'gone@pve', 'groups': ['ops']}");
-    assertThat(pivm("plan")).contains("joins ops").doesNotContain("already lists");
+    assertThat(pivm("plan")).contains("is new, with group ops").doesNotContain("already lists");
   }
 
   @Test
