@@ -37,7 +37,6 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.reach.ConnectionWords;
 import pivm.engine.rails.prediction.PredictedState;
-import pivm.engine.report.NameList;
 
 /**
  * Adds the firewall to a plan. It comes after all other kinds, and after commands on guests too,
@@ -185,7 +184,8 @@ public final class FirewallPlanner {
           "Proxmox will drop the comment lines and unusable lines of /etc/pve/"
               + draft.owner.file()
               + (numbers.size() == 1 ? " (line " : " (lines ")
-              + NameList.some(numbers, MOST_LINES)
+              + String.join(", ", numbers.stream().limit(MOST_LINES).toList())
+              + (numbers.size() > MOST_LINES ? " and more" : "")
               + "); an undo doesn't restore them, so keep a copy");
     }
   }
