@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
 import pivm.simulator.config.Kind;
@@ -40,10 +41,10 @@ final class FilteredCluster implements AutoCloseable {
           FirewallFiles.guest(FIRST + n),
           "[OPTIONS]\nenable: 1\n[RULES]\n" + String.join("\n", rules(n, 5432)) + "\n");
     }
-    addUsers(new InProcess(cluster, 1));
+    addUsers(inProcess());
   }
 
-  private void addUsers(InProcess proxmox) {
+  private void addUsers(Proxmox proxmox) {
     for (int n = 0; n < guests; n += 5) {
       String team = "team" + n / TEAM;
       if (n % TEAM == 0) {
@@ -104,6 +105,10 @@ final class FilteredCluster implements AutoCloseable {
     return "{\"groups\": {\"admin\": [\""
         + groupRule(port)
         + "\"]}, \"promises\": [\"never internet -> tag:team0 except 443\"]}";
+  }
+
+  Proxmox inProcess() {
+    return new InProcess(simulation.cluster(), 1);
   }
 
   Map<String, String> environment() {

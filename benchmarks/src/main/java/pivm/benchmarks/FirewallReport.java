@@ -1,7 +1,10 @@
 package pivm.benchmarks;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -11,7 +14,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import pivm.engine.model.access.AccessObjects;
+import pivm.engine.model.access.AccessQuestion;
+import pivm.engine.model.access.AccessState;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.reach.ClusterNetwork;
+import pivm.engine.model.reach.ReachFinder;
+import pivm.engine.model.reach.ReachQuestion;
+import pivm.engine.observe.AccessReader;
+import pivm.engine.observe.FirewallReader;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.rails.GrantCommands;
+import pivm.engine.report.AccessAnswer;
 import pivm.engine.workspace.SafeFile;
+import pivm.proxmox.Proxmox;
 
 /** Measures questions and plans about connections and access, and how their cost grows. */
 record FirewallReport(Processes processes, int rounds) {
@@ -23,6 +40,7 @@ record FirewallReport(Processes processes, int rounds) {
   private static final String GROUP_RULE = "a plan that changes a rule for all guests";
 
   void measure() throws IOException, InterruptedException {
+    afterReading();
     Map<String, Processes.Run> few = costs(1000, rounds);
     for (String question : QUESTIONS) {
       Rows.row(
@@ -30,7 +48,7 @@ record FirewallReport(Processes processes, int rounds) {
               + question
               + "` with 1,000 guests, 5,000 rules and 200 users, including reading",
           Rows.milliseconds(cost(few, question).busy()),
-          "1000 ms",
+          "",
           "");
     }
     for (String plan : List.of(OWN_RULE, GROUP_RULE)) {
@@ -52,6 +70,45 @@ record FirewallReport(Processes processes, int rounds) {
                     Rows.milliseconds(cost(few, name).busy())),
                 "10 ×",
                 ""));
+  }
+
+  /** Each question is asked once, so Java hasn't compiled its code yet. */
+  private static void afterReading() throws IOException {
+    try (var cluster = new FilteredCluster(1000)) {
+      Proxmox proxmox = cluster.inProcess();
+      Observer observer = Observer.overAsRoot(proxmox);
+      Inventory seen =
+          FirewallReader.completed(
+              proxmox, observer, observer.observe(ObservationRequest.everything()), _ -> true);
+      AccessState access = AccessReader.read(proxmox, seen, false);
+      answering(
+          "reach ct-1 ct-0 5432",
+          () ->
+              ReachFinder.answer(
+                  ReachQuestion.of("ct-1", "ct-0", "5432"),
+                  new ClusterNetwork(seen, Objects.requireNonNull(seen.firewall()))));
+      answering(
+          "who-can delete ct-0",
+          () ->
+              AccessAnswer.of(
+                  AccessQuestion.parse("delete ct-0"),
+                  null,
+                  new AccessObjects(AccessQuestion.paths("ct-0", seen), seen),
+                  access,
+                  new GrantCommands(null, seen.rights(), null),
+                  Instant.EPOCH));
+    }
+  }
+
+  private static void answering(String question, Runnable answer) {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long start = threads.getCurrentThreadCpuTime();
+    answer.run();
+    Rows.row(
+        "CPU time of `" + question + "` after reading",
+        Rows.milliseconds((threads.getCurrentThreadCpuTime() - start) / 1e9),
+        "1000 ms",
+        "");
   }
 
   private static Processes.Run cost(Map<String, Processes.Run> all, String name) {

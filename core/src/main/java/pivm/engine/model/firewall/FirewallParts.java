@@ -109,6 +109,9 @@ public final class FirewallParts {
   }
 
   public static SequencedSet<String> differing(FirewallConfig one, FirewallConfig other) {
+    if (one.equals(other)) {
+      return new LinkedHashSet<>();
+    }
     SequencedSet<String> parts = of(other);
     parts.addAll(of(one));
     parts.removeIf(part -> lines(one, part).equals(lines(other, part)));

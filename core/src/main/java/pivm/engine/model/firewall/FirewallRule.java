@@ -92,7 +92,7 @@ public record FirewallRule(
   }
 
   public FirewallRule {
-    fields = Collections.unmodifiableMap(new TreeMap<>(fields));
+    fields = fields.isEmpty() ? Map.of() : Collections.unmodifiableMap(new EnumMap<>(fields));
   }
 
   /**

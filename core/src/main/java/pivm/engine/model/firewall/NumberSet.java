@@ -94,11 +94,15 @@ public record NumberSet(Pieces<Boolean> pieces) {
   }
 
   public boolean overlaps(NumberSet other) {
-    return isAll()
-        ? !other.isEmpty()
-        : pieces.size() > other.pieces.size()
-            ? other.overlaps(this)
-            : pieces.on(other).contains(true);
+    if (pieces.size() > other.pieces.size()) {
+      return other.overlaps(this);
+    }
+    for (int i = pieces.value(0) ? 0 : 1; i < pieces.size(); i += 2) {
+      if (other.hasAny(pieces.start(i), pieces.end(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public boolean covers(NumberSet other) {

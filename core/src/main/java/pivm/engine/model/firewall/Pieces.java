@@ -2,7 +2,7 @@ package pivm.engine.model.firewall;
 
 import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * Neighbouring pieces always differ, so equal mappings are equal objects.
  */
 public final class Pieces<V> {
-  private final List<BigInteger> starts;
+  private final BigInteger[] starts;
   private final List<V> values;
   private int hash;
 
   private Pieces(List<BigInteger> starts, List<V> values) {
-    this.starts = starts;
+    this.starts = starts.toArray(new BigInteger[0]);
     this.values = values;
   }
 
@@ -52,11 +52,11 @@ public final class Pieces<V> {
   }
 
   int size() {
-    return starts.size();
+    return starts.length;
   }
 
   BigInteger start(int piece) {
-    return starts.get(piece);
+    return starts[piece];
   }
 
   /** Returns the first number after a piece. */
@@ -69,7 +69,7 @@ public final class Pieces<V> {
   }
 
   int piece(BigInteger number) {
-    int found = Collections.binarySearch(starts, number);
+    int found = Arrays.binarySearch(starts, number);
     return found >= 0 ? found : -found - 2;
   }
 
@@ -140,20 +140,20 @@ public final class Pieces<V> {
   public boolean equals(@Nullable Object other) {
     return this == other
         || (other instanceof Pieces<?> that
-            && starts.equals(that.starts)
+            && Arrays.equals(starts, that.starts)
             && values.equals(that.values));
   }
 
   @Override
   public int hashCode() {
     if (hash == 0) {
-      hash = 31 * starts.hashCode() + values.hashCode();
+      hash = 31 * Arrays.hashCode(starts) + values.hashCode();
     }
     return hash;
   }
 
   @Override
   public String toString() {
-    return starts + "=" + values;
+    return Arrays.toString(starts) + "=" + values;
   }
 }

@@ -168,7 +168,8 @@ public final class RuleCheck {
           value.contains(":") && NAME_IN_RANGE.matcher(value).find(),
           "a range of ports takes numbers, not names");
       refuse(
-          value.chars().filter(one -> one == ',' || one == ':').count() >= MOST_PORTS,
+          value.length() > MOST_PORTS
+              && value.chars().filter(one -> one == ',' || one == ':').count() >= MOST_PORTS,
           "a rule has at most 15 ports, and a range counts as two; split the rule");
     }
     for (RuleService service : RuleService.of(rule)) {

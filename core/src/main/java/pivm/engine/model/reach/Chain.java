@@ -32,6 +32,46 @@ public record Chain(List<Match> matches) {
     return new Chain(Stream.concat(Stream.of(first), matches.stream()).toList());
   }
 
+  /** Leaves out the matches that don't concern any of some services. */
+  Chain about(NumberSet services) {
+    List<Match> kept = new ArrayList<>();
+    for (Match match : matches) {
+      if (match.packets().services().overlaps(services)) {
+        kept.add(match);
+      }
+    }
+    return new Chain(kept);
+  }
+
+  /**
+   * Returns the services of the matches between the common start and the common end of two chains.
+   */
+  NumberSet differingServices(Chain other) {
+    int shorter = Math.min(matches.size(), other.matches.size());
+    int start = 0;
+    while (start < shorter && matches.get(start).equals(other.matches.get(start))) {
+      start++;
+    }
+    int end = 0;
+    while (start + end < shorter && fromEnd(end).equals(other.fromEnd(end))) {
+      end++;
+    }
+    List<NumberSet> services = new ArrayList<>();
+    for (List<Match> all : List.of(matches, other.matches)) {
+      all.subList(start, all.size() - end)
+          .forEach(match -> services.add(match.packets().services()));
+    }
+    return NumberSet.union(services);
+  }
+
+  boolean dependsOnOwnAddress() {
+    return !matches.stream().allMatch(match -> match.packets().own().equals(NumberSet.ALL));
+  }
+
+  private Match fromEnd(int distance) {
+    return matches.get(matches.size() - 1 - distance);
+  }
+
   /** Returns the packets that pass. */
   public Bounds<PacketSet> accepted() {
     PacketSet certain = accepted(false);
@@ -61,9 +101,14 @@ public record Chain(List<Match> matches) {
     if (matches.size() == 1) {
       return matches;
     }
-    List<Match> met = matches.stream().filter(match -> match.packets().overlaps(packets)).toList();
-    if (!met.isEmpty() && met.getFirst().certain() && met.getFirst().packets().covers(packets)) {
-      return met.subList(0, 1);
+    List<Match> met = new ArrayList<>();
+    for (Match match : matches) {
+      if (match.packets().overlaps(packets)) {
+        if (met.isEmpty() && match.certain() && match.packets().covers(packets)) {
+          return List.of(match);
+        }
+        met.add(match);
+      }
     }
     if (met.size() == 2 && !met.getFirst().packets().covers(packets)) {
       return met;

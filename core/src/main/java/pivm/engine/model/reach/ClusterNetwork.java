@@ -1,5 +1,6 @@
 package pivm.engine.model.reach;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +36,10 @@ public final class ClusterNetwork {
   private final Map<End, List<Chain>> chains = new HashMap<>();
   private final Map<Chain, Bounds<PacketSet>> accepted = new HashMap<>();
 
+  private final Map<Filtering, Pieces<Bounds<NumberSet>>> peers = new HashMap<>();
   private boolean assumesLoaded;
+
+  private record Filtering(List<Chain> chains, NumberSet own, SourcePorts ports) {}
 
   private record End(Address host, String card, boolean v6, boolean inbound) {}
 
@@ -182,8 +186,12 @@ public final class ClusterNetwork {
 
   /** Returns the packets that may enter or leave an endpoint's card, whatever its address. */
   public Bounds<PacketSet> accepted(Endpoint endpoint, boolean inbound) {
+    return accepted(chains(endpoint, inbound));
+  }
+
+  private Bounds<PacketSet> accepted(List<Chain> passed) {
     Bounds<PacketSet> all = null;
-    for (Chain chain : chains(endpoint, inbound)) {
+    for (Chain chain : passed) {
       Bounds<PacketSet> its = accepted.computeIfAbsent(chain, Chain::accepted);
       all = all == null ? its : all.with(its, PacketSet::and);
     }
@@ -192,8 +200,28 @@ public final class ClusterNetwork {
 
   /** Returns, by service, the peers that an endpoint's own firewall lets in or out. */
   public Pieces<Bounds<NumberSet>> peers(Endpoint endpoint, boolean inbound, SourcePorts ports) {
-    Bounds<PacketSet> packets = accepted(endpoint, inbound);
-    NumberSet own = addresses(endpoint);
+    return peers(endpoint, inbound, ports, NumberSet.ALL);
+  }
+
+  /**
+   * Variant that is only right for some services. For a few, most endpoints have the same rules.
+   */
+  Pieces<Bounds<NumberSet>> peers(
+      Endpoint endpoint, boolean inbound, SourcePorts ports, NumberSet services) {
+    List<Chain> passed = new ArrayList<>();
+    NumberSet own = NumberSet.ALL;
+    for (Chain chain : chains(endpoint, inbound)) {
+      passed.add(chain.about(services));
+      if (passed.getLast().dependsOnOwnAddress()) {
+        own = addresses(endpoint);
+      }
+    }
+    return peers.computeIfAbsent(
+        new Filtering(passed, own, ports), one -> peers(accepted(one.chains), one.own, one.ports));
+  }
+
+  private static Pieces<Bounds<NumberSet>> peers(
+      Bounds<PacketSet> packets, NumberSet own, SourcePorts ports) {
     Pieces<NumberSet> certain =
         ports == SourcePorts.USUAL
             ? packets.certain().peers(Services.USUAL_SOURCE_PORTS, own, NumberSet::and)

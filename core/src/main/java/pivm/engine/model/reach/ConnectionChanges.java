@@ -2,11 +2,13 @@ package pivm.engine.model.reach;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,9 @@ public final class ConnectionChanges {
   private final boolean sameShared;
   private final List<SourcePorts> choices;
   private final List<ConnectionChange> found = new ArrayList<>();
+
+  /** The services that any differing rule is about; no other connection can change. */
+  private final Set<NumberSet> concerned = new HashSet<>();
 
   private record Line(RowChanges.Change change, String card, List<String> reasons) {}
 
@@ -83,10 +88,27 @@ public final class ConnectionChanges {
   }
 
   private boolean differs(Host host, boolean inbound) {
-    return !host.equals(before.host(host.subject().address()))
-        || (!hasSameConfig(host)
-            && host.endpoints().stream()
-                .anyMatch(one -> !before.chains(one, inbound).equals(after.chains(one, inbound))));
+    NumberSet services = differingServices(host, inbound);
+    concerned.add(services);
+    return !services.isEmpty();
+  }
+
+  private NumberSet differingServices(Host host, boolean inbound) {
+    if (!host.equals(before.host(host.subject().address()))) {
+      return NumberSet.ALL;
+    }
+    NumberSet services = NumberSet.NONE;
+    for (Endpoint endpoint : hasSameConfig(host) ? List.<Endpoint>of() : host.endpoints()) {
+      List<Chain> was = before.chains(endpoint, inbound);
+      List<Chain> will = after.chains(endpoint, inbound);
+      if (was.size() != will.size()) {
+        return NumberSet.ALL;
+      }
+      for (int i = 0; i < was.size(); i++) {
+        services = services.or(was.get(i).differingServices(will.get(i)));
+      }
+    }
+    return services;
   }
 
   private boolean hasSameConfig(Host host) {
@@ -122,12 +144,20 @@ public final class ConnectionChanges {
     private final SenderTable was;
     private final SenderTable will;
     private final RowChanges changes;
+    private final Map<NumberSet, List<Host>> examples = new HashMap<>();
 
     Pass(List<Host> senders, boolean inbound, Senders ignored) {
       this.senders = senders;
       this.inbound = inbound;
-      was = new SenderTable(before, senders.stream().map(ConnectionChanges.this::former).toList());
-      will = new SenderTable(after, senders);
+      // An unknown address is any that no host has, so it depends on the other hosts.
+      NumberSet services =
+          before.taken().equals(after.taken())
+              ? NumberSet.union(List.copyOf(concerned))
+              : NumberSet.ALL;
+      was =
+          new SenderTable(
+              before, senders.stream().map(ConnectionChanges.this::former).toList(), services);
+      will = new SenderTable(after, senders, services);
       changes = new RowChanges(taken, ignored, Senders.of(senders, ConnectionChanges.this::isNew));
     }
 
@@ -205,25 +235,26 @@ public final class ConnectionChanges {
 
     /** Picks a few peers to explain a change with; none if the host is its only peer. */
     private List<Host> peers(Senders all, Host host) {
-      List<Host> some = new ArrayList<>();
-      if (!all.outside().isEmpty()) {
-        List<NumberSet> parts =
-            Addresses.isInternet(all.outside()) && inbound
-                ? List.of(all.outside())
-                : all.outside().ranges().stream()
-                    .limit(MOST_REASONS)
-                    .map(one -> NumberSet.of(List.of(one)))
-                    .toList();
-        parts.stream()
-            .map(part -> Endpoint.outside("", Addresses.typical(part)))
-            .forEach(outside -> some.add(new Host(outside.host(), List.of(outside))));
-      }
+      List<Host> some = new ArrayList<>(examples.computeIfAbsent(all.outside(), this::examples));
       all.hosts().stream()
           .mapToObj(senders::get)
           .filter(one -> !one.subject().equals(host.subject()))
           .limit(some.isEmpty() ? 2 : 1)
           .forEach(some::add);
       return some;
+    }
+
+    private List<Host> examples(NumberSet outside) {
+      Stream<NumberSet> parts =
+          Addresses.isInternet(outside) && inbound
+              ? Stream.of(outside)
+              : outside.ranges().stream()
+                  .limit(MOST_REASONS)
+                  .map(one -> NumberSet.of(List.of(one)));
+      return parts
+          .map(part -> Endpoint.outside("", Addresses.typical(part)))
+          .map(one -> new Host(one.host(), List.of(one)))
+          .toList();
     }
 
     private List<String> reasons(RowChanges.Change change, Host peer, Host host, String card) {

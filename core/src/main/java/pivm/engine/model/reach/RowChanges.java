@@ -46,6 +46,8 @@ final class RowChanges {
   private final Senders ignored;
   private final Senders added;
   private final Map<List<Rows>, List<Change>> known = new HashMap<>();
+  private List<Rows> latest = List.of();
+  private List<Change> latestChanges = List.of();
 
   /**
    * @param taken the addresses of hosts, which aren't listed as addresses too
@@ -62,6 +64,14 @@ final class RowChanges {
    * @param rows the most usual first; the others only add what differs from those before
    */
   List<Change> of(List<Rows> rows) {
+    if (!rows.equals(latest)) {
+      latest = rows;
+      latestChanges = lookUp(rows);
+    }
+    return latestChanges;
+  }
+
+  private List<Change> lookUp(List<Rows> rows) {
     return known.computeIfAbsent(
         rows.stream().map(Rows::narrowed).toList(),
         _ -> Stream.concat(find(rows, true).stream(), find(rows, false).stream()).toList());

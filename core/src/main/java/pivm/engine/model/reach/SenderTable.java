@@ -23,6 +23,7 @@ final class SenderTable {
 
   private final ClusterNetwork network;
   private final List<Host> senders;
+  private final NumberSet services;
 
   /** An endpoint for each network of the senders that have several cards to choose from. */
   private final Collection<Endpoint> choices;
@@ -33,6 +34,14 @@ final class SenderTable {
   private record Route(boolean v6, SourcePorts ports, List<Boolean> beside) {}
 
   SenderTable(ClusterNetwork network, List<Host> senders) {
+    this(network, senders, NumberSet.ALL);
+  }
+
+  /**
+   * @param services the answers are only right for these
+   */
+  SenderTable(ClusterNetwork network, List<Host> senders, NumberSet services) {
+    this.services = services;
     this.network = network;
     this.senders = senders;
     var distinct = new LinkedHashMap<Object, Endpoint>();
@@ -63,7 +72,7 @@ final class SenderTable {
         own.stream()
             .map(one ->
                 network
-                    .peers(one, false, ports)
+                    .peers(one, false, ports, services)
                     .map(peers ->
                         new Bounds<>(
                             Senders.at(peers.certain().and(Addresses.family(one.v6()))),
@@ -90,6 +99,11 @@ final class SenderTable {
 
     private final Map<Bounds<NumberSet>, Bounds<Senders>> members = new HashMap<>();
 
+    /** The answers by the receiver's own rules, if no sender's rules name destinations. */
+    private final Map<Pieces<Bounds<NumberSet>>, Pieces<Bounds<Senders>>> rows = new HashMap<>();
+
+    private final boolean namesDestinations;
+
     View(Endpoint receiver, SourcePorts ports) {
       v6 = receiver.v6();
       this.ports = ports;
@@ -103,7 +117,9 @@ final class SenderTable {
           } else {
             byAddress.computeIfAbsent(address.first(), _ -> new ArrayList<>()).add(i);
           }
-          alike.computeIfAbsent(network.peers(from, false, ports), _ -> new BitSet()).set(i);
+          alike
+              .computeIfAbsent(network.peers(from, false, ports, services), _ -> new BitSet())
+              .set(i);
         }
       }
       Pieces<Pieces<Bounds<Senders>>> outside =
@@ -118,28 +134,38 @@ final class SenderTable {
                     .with(to.possible().choose(these, Senders.NONE), Bounds::new)));
       });
       leaving = Pieces.merged(all, outside, (one, other) -> one.with(other, SenderTable::either));
+      namesDestinations =
+          !leaving
+              .where(byDestination -> byDestination.on(Addresses.family(v6)).size() > 1)
+              .isEmpty();
     }
 
     Pieces<Bounds<Senders>> reaching(Endpoint receiver) {
       NumberSet destination = network.addresses(receiver);
-      return network
-          .peers(receiver, true, ports)
-          .with(
-              leaving,
-              (from, byDestination) ->
-                  from.possible().isEmpty()
-                      ? NOBODY
-                      : members
-                          .computeIfAbsent(from, this::members)
-                          .with(
-                              Pieces.merged(
-                                  byDestination.on(destination),
-                                  NOBODY,
-                                  (one, other) ->
-                                      new Bounds<>(
-                                          one.certain().and(other.certain()),
-                                          one.possible().or(other.possible()))),
-                              Senders::and));
+      Pieces<Bounds<NumberSet>> allowed = network.peers(receiver, true, ports, services);
+      return namesDestinations
+          ? reaching(allowed, destination)
+          : rows.computeIfAbsent(allowed, _ -> reaching(allowed, destination));
+    }
+
+    private Pieces<Bounds<Senders>> reaching(
+        Pieces<Bounds<NumberSet>> allowed, NumberSet destination) {
+      return allowed.with(
+          leaving,
+          (from, byDestination) ->
+              from.possible().isEmpty()
+                  ? NOBODY
+                  : members
+                      .computeIfAbsent(from, this::members)
+                      .with(
+                          Pieces.merged(
+                              byDestination.on(destination),
+                              NOBODY,
+                              (one, other) ->
+                                  new Bounds<>(
+                                      one.certain().and(other.certain()),
+                                      one.possible().or(other.possible()))),
+                          Senders::and));
     }
 
     private Bounds<Senders> members(Bounds<NumberSet> from) {

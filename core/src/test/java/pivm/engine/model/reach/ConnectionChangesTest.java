@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallFile;
+import pivm.engine.model.firewall.FirewallParts;
+import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.firewall.NumberSet;
@@ -149,6 +151,34 @@ class ConnectionChangesTest {
   void exactlyTheConnectionsThatOpenOrCloseAreListedAsCertain(long seed) {
     ClusterNetwork before = network(seed, _ -> false);
     ClusterNetwork after = network(seed, part -> part == seed % (GUESTS + 1) || part == seed / 5);
+    assertListed(before, after);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void soAreThoseOfOneMoreRule(long seed) {
+    ClusterNetwork before = network(seed, _ -> false);
+    var random = new Random(new SplittableRandom(seed).nextLong());
+    var configs = new HashMap<>(before.state().configs());
+    configs.computeIfPresent(
+        seed % 2 == 0 ? FirewallScope.CLUSTER : FirewallScope.guest(101 + random.nextInt(GUESTS)),
+        (_, config) ->
+            FirewallParts.withLists(
+                config,
+                (_, rules) -> {
+                  List<FirewallRule> more = new ArrayList<>(rules);
+                  more.add(random.nextInt(rules.size() + 1), FirewallRule.parse(rule(random)));
+                  return more;
+                }));
+    var after =
+        new ClusterNetwork(
+            before.inventory(),
+            new FirewallState(configs, Map.of(), Map.of(), FirewallState.Sdn.NONE));
+    assertListed(before, after);
+    assertListed(after, before);
+  }
+
+  private static void assertListed(ClusterNetwork before, ClusterNetwork after) {
     List<ConnectionChange> changes = ConnectionChanges.between(before, after);
 
     for (int to = 0; to < GUESTS; to++) {
