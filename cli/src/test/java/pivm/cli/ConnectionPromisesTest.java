@@ -3,7 +3,9 @@ package pivm.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +16,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.FirewallFiles;
 
 /** A promise holds by every route, and is watched between plans. */
@@ -106,7 +109,7 @@ class ConnectionPromisesTest extends CollectionsFixture {
     SafeFile.write(
         folder.resolve("cluster/permissions.json"), "{\"promises\": [\"nobody can delete db\"]}");
 
-    assertThat(pivm("drift")).doesNotContain("promise");
+    assertThat(pivm("drift")).startsWith("3 of 3 promises kept.");
     try (ClusterManager manager = manager(new Actor.Human("root"))) {
       Proxmox proxmox = manager.connection().proxmox();
       proxmox.call(ApiCall.post("/access/users").with("userid", "anna@pve"));
@@ -189,5 +192,69 @@ class ConnectionPromisesTest extends CollectionsFixture {
         "{'promises': ['never internet -> db'], 'options': {'enable': false}}".replace('\'', '"'));
     guests(existing(202, "'firewall': ['IN SSH(ACCEPT) -source 10.9.9.9']"));
     assertThat(pivm("plan")).contains("10.9.9.9").containsOnlyOnce("would break the promise");
+  }
+
+  private void moveWebAndAStranger() throws IOException {
+    ConnectionPlansTest.guest(simulation, 203, "lab", "10.0.0.3/24");
+    String card = "'net0': 'name=eth0,bridge=vmbr0,firewall=1,ip=10.0.0.";
+    guests(existing(201, card + "8/24'") + "," + existing(203, card + "9/24'"));
+  }
+
+  @Test
+  void aChangeThatDependsOnUnreadableRulesNeedsApproval() throws Exception {
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().contains("/202/firewall")
+                ? SimResponse.empty(403, "Permission check failed")
+                : answer.apply(request));
+    moveWebAndAStranger();
+    assertThat(pivm("plan")).containsOnlyOnce("can't be checked: the firewall of guest 202");
+    assertThat(asked(new Actor.Timer("guests"))).containsExactly("lxc 201 web");
+    guests("");
+    pivm("firewall", "set", "cluster", "aliases.office=10.9.0.0/24");
+    assertThat(pivm("plan")).contains("can't be checked", "--confirm");
+  }
+
+  @Test
+  void aChangeThatDependsOnHiddenGuestsNeedsApproval() throws IOException {
+    var variables = new HashMap<>(here().environment());
+    try (ClusterManager manager = manager(new Actor.Human("root"))) {
+      Proxmox proxmox = manager.connection().proxmox();
+      proxmox.call(ApiCall.post("/access/users").with("userid", "anna@pve"));
+      Map.of("/", "Administrator", "/vms", "NoAccess", "/vms/201", "PVEVMAdmin")
+          .forEach((path, role) ->
+              proxmox.call(
+                  ApiCall.put("/access/acl")
+                      .with("path", path)
+                      .with("users", "anna@pve")
+                      .with("roles", role)));
+      variables.put(
+          "PIVM_TOKEN",
+          "anna@pve!fw="
+              + proxmox
+                  .call(ApiCall.post("/access/users/anna@pve/token/fw").with("privsep", "0"))
+                  .asObject()
+                  .text("value", ""));
+    }
+    promises("never internet -> db");
+    pivm("firewall", "set", "cluster", "aliases.office=10.9.0.0/24");
+    assertThat(InProcess.in(folder).with(variables).run("plan").out())
+        .containsOnlyOnce("can't be checked: PIVM may not see all guests")
+        .containsOnlyOnce("--confirm");
+  }
+
+  @Test
+  void driftCountsThePromisesIfNothingElseIsDeclared() {
+    assertThat(pivm("drift"))
+        .contains("2 of 2 promises kept.")
+        .doesNotContain("nothing was compared");
+  }
+
+  @Test
+  void anInvalidPromiseDoesNotHideThoseOfTheOtherKind() throws IOException {
+    promises("never web -> db");
+    SafeFile.write(folder.resolve("cluster/permissions.json"), "{\"promises\": [7]}");
+    assertThat(pivm("health", "--no-outages")).contains("db is open for tcp 5432", "a promise is");
   }
 }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.ApiCall;
+import pivm.simulator.state.FirewallFiles;
 
 class FirewallCommandsTest extends DeclaredFirewallFixture {
   private String manifest() throws IOException {
@@ -132,6 +133,60 @@ class FirewallCommandsTest extends DeclaredFirewallFixture {
   void portZeroIsNeverWritten() {
     assertThat(pivm("firewall", "add", "cluster", "IN ACCEPT -p tcp -dport 0"))
         .contains("would match all ports");
+    assertThat(pivm("firewall", "add", "cluster", "IN ACCEPT -p icmp -dport 0"))
+        .contains("use -icmp-type");
+    assertThat(pivm("firewall", "add", "cluster", "IN ACCEPT -p 0")).contains("all protocols");
+    assertThat(folder.resolve(ResourceKinds.FIREWALL.path())).doesNotExist();
+  }
+
+  @Test
+  void theListNamesRulesThatAreNotAppliedYet() throws IOException {
+    database("['" + SQL + "']");
+    assertThat(pivm("firewall", "list")).contains("not applied yet: guest 203, rule 1: " + SQL);
+    apply();
+    pivm("firewall", "add", "db", "IN SSH(ACCEPT)");
+    assertThat(pivm("firewall", "list", "db"))
+        .containsOnlyOnce("not applied")
+        .contains("rule 2: IN SSH");
+  }
+
+  @Test
+  void newRulesGoBeforeAGroupThatDropsEverything() throws IOException {
+    simulation
+        .cluster()
+        .loadFirewall(FirewallFiles.CLUSTER, "[group last]\nIN SSH(ACCEPT)\nIN DROP\n");
+    cluster("'groups': {'bad': ['IN DROP -source 10.6.6.6']}");
+    database("['GROUP bad', 'GROUP last']");
+    pivm(
+        "firewall",
+        "add",
+        "db",
+        "IN DNS(ACCEPT)",
+        "IN SMTP(DROP)",
+        "IN HTTP(ACCEPT)",
+        "OUT NTP(ACCEPT)",
+        "IN REJECT");
+    assertThat(manifest())
+        .containsSubsequence("SMTP", "bad", "DNS", "HTTP", "last", "NTP", "REJECT");
+  }
+
+  @Test
+  void aPipedPlanHasALineForEachRule() throws IOException {
+    cluster("'rules': ['IN SSH(ACCEPT)', 'IN DNS(ACCEPT)']");
+    assertThat(here().run("plan").out().lines())
+        .containsSequence("  + rule 1: IN SSH(ACCEPT)", "  + rule 2: IN DNS(ACCEPT)");
+  }
+
+  @Test
+  void aFileWithoutSectionsGetsAHint() throws IOException {
+    Files.writeString(folder.resolve("cluster.fw"), "IN SSH(ACCEPT)\n");
+    assertThat(pivm("import", "cluster.fw")).contains("a header such as [RULES]");
+  }
+
+  @Test
+  void anUnknownNodeIsRefused() {
+    assertThat(pivm("firewall", "set", "node:nope", "enable=true"))
+        .contains("no node nope", "pve-1, pve-2");
     assertThat(folder.resolve(ResourceKinds.FIREWALL.path())).doesNotExist();
   }
 }

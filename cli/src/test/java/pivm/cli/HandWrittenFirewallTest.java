@@ -17,7 +17,7 @@ class HandWrittenFirewallTest extends DeclaredFirewallFixture {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "[RULES];IN DROP -p tcp -dport 0;IN DROP -p udp -sport 0",
+        "[RULES];IN DROP -p tcp -dport 0;IN DROP -p udp -sport 0;IN DROP -p 0",
         "[RULES];IN WebUI(ACCEPT)",
         "[RULES];IN ALLOW;IN accept;IN SSH(allow);IN ACCEPT -p TCP -dport 22;IN DROP -p udp # 0",
         "[RULES];IN ACCEPT -p tcp -dport 99999;IN ACCEPT -p tcp -dport -5;IN ACCEPT -p foo;IN DROP -source 1.2.3;GROUP Nope",
@@ -121,5 +121,15 @@ class HandWrittenFirewallTest extends DeclaredFirewallFixture {
     apply();
     file("cluster", "[RULES];IN DNS(ACCEPT);IN SSH(ACCEPT);IN Ping(ACCEPT)");
     assertThat(pivm("undo", "--dry-run")).contains("changed again");
+  }
+
+  @Test
+  void noWriteWidensARuleForIcmpTypeZero() throws IOException {
+    file("cluster", "[RULES];IN ACCEPT -p icmp -dport 0");
+    cluster("'aliases': {'aa': '10.0.0.1'}");
+    assertThat(pivm("apply", "--yes")).contains("to all ICMP");
+    assertThat(read("/cluster/firewall/aliases")).doesNotContain("aa");
+    file("cluster", "[RULES];IN ACCEPT -p icmp -icmp-type echo-reply");
+    apply();
   }
 }

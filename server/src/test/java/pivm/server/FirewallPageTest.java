@@ -10,7 +10,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
+import pivm.simulator.state.Access;
 import pivm.simulator.state.FirewallFiles;
 
 /** The picture of who reaches what, on its own tab and on plans, and the answers for one guest. */
@@ -159,6 +161,60 @@ class FirewallPageTest {
           .as(path)
           .contains("unknown")
           .doesNotContain("shop", "tag:web", "10.9.0", "otto@");
+    }
+  }
+
+  private void promise(String sentence) throws Exception {
+    Files.writeString(
+        Files.createDirectories(folder.resolve("cluster")).resolve("firewall.json"),
+        "{\"promises\": [\"" + sentence + "\"]}");
+  }
+
+  private void audit(String path, boolean propagate) {
+    site.simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .access()
+                .grant(new Access.Entry(path, "user", "maria@pve", "PVEAuditor", propagate)));
+  }
+
+  @Test
+  void theRisksOnlyShowAPromiseToThoseWhoMaySeeTheClustersRules() throws Exception {
+    promise("never internet -> blog");
+    List.of("/nodes", "/storage", "/access", "/pool").forEach(path -> audit(path, true));
+    Visitor auditor = site.user("maria", "/vms", "PVEAuditor");
+    site.lookAnew();
+    site.await(() -> root.get("/").body().contains("Broken promise"));
+    assertThat(auditor.get("/").body()).contains("blog").doesNotContain("Broken promise");
+  }
+
+  @Test
+  void aPromiseThatCannotBeReadIsARisk() throws Exception {
+    promise("never internet -> ledger");
+    site.simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().contains("/firewall")
+                ? SimResponse.empty(500, "failed")
+                : answer.apply(request));
+    site.lookAnew();
+    site.await(() -> root.get("/").body().contains("Unchecked promise"));
+  }
+
+  @Test
+  void aReaderOfTheClustersRulesLearnsNothingAboutHiddenGuests() throws Exception {
+    promise("never internet -> blog");
+    audit("/", false);
+    audit("/nodes", true);
+    Visitor owner = site.user("maria", "/vms/203", "PVEVMUser");
+    planWithAddress("10.9.0.1/24");
+    assertThat(owner.get("/firewall").body()).contains("office (10.9.0.0/24) → ledger");
+    for (String path :
+        List.of("/firewall", "/firewall?from=10.0.0.1&to=ledger", "/firewall?to=guests", "/plan")) {
+      assertThat(owner.get(path).body())
+          .as(path)
+          .doesNotContain("shop", "blog", "tag:web", "tcp 443");
     }
   }
 }

@@ -160,6 +160,9 @@ record FirewallsImport(Map<FirewallScope, List<String>> fields, boolean complete
   }
 
   private static String reason(String section, String line) {
+    if (section.isEmpty()) {
+      return ": it is in no section; put a header such as [RULES] or [OPTIONS] above it";
+    }
     try {
       if (section.matches("(?i)\\[(rules|group).*")) {
         var _ = FirewallRule.parse(line);

@@ -2,7 +2,11 @@ package pivm.cli.objects;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -13,7 +17,9 @@ import pivm.engine.kinds.firewall.FirewallImport;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.model.firewall.FirewallParts;
+import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.MaintainedSet;
+import pivm.engine.model.firewall.RuleSpelling;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.PrintableText;
@@ -36,6 +42,7 @@ record FirewallListCommand(FollowedCluster followed) implements Command {
   public ExitCode run(CommandCall call) throws InterruptedException {
     List<Line> lines = new ArrayList<>();
     List<String> unread = new ArrayList<>();
+    List<String> pending = new ArrayList<>();
     try (ClusterManager manager = followed.acting(call)) {
       var edits = new FirewallAdoption(manager);
       if (call.parsed().parameters().isEmpty()) {
@@ -43,12 +50,17 @@ record FirewallListCommand(FollowedCluster followed) implements Command {
         VisibilityNote.warn(call, seen, manager.connection().user());
         edits
             .readAll(seen, seen.guests().keySet(), unread::add)
-            .forEach(one -> lines.addAll(lines(one)));
+            .forEach(one -> {
+              lines.addAll(lines(one));
+              pending.addAll(pending(one, _ -> true));
+            });
       } else {
         for (FirewallAdoption.RuleList list : edits.lists(call.parsed().parameters().getFirst())) {
-          lines(edits.read(list.owner())).stream()
-              .filter(line -> !FirewallParts.isNamed(list.part()) || line.part.equals(list.part()))
-              .forEach(lines::add);
+          FirewallImport present = edits.read(list.owner());
+          Predicate<String> wanted =
+              part -> !FirewallParts.isNamed(list.part()) || part.equals(list.part());
+          pending.addAll(pending(present, wanted));
+          lines(present).stream().filter(line -> wanted.test(line.part)).forEach(lines::add);
         }
       }
     }
@@ -71,7 +83,29 @@ record FirewallListCommand(FollowedCluster followed) implements Command {
                   ? "Proxmox has no rules or options here."
                   : "Nothing else was found.");
     }
+    pending.forEach(
+        one -> call.printProgress("declared, but not applied yet: " + PrintableText.line(one)));
     return unread.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+  }
+
+  /** Returns the rules that only the manifest has, with their numbers there. */
+  private static List<String> pending(FirewallImport present, Predicate<String> wanted) {
+    List<String> pending = new ArrayList<>();
+    Map<String, List<FirewallRule>> applied = FirewallParts.lists(present.config());
+    FirewallParts.lists(present.declared().config())
+        .forEach((part, rules) -> {
+          Set<List<?>> known =
+              applied.getOrDefault(part, List.of()).stream()
+                  .map(RuleSpelling::meaning)
+                  .collect(Collectors.toSet());
+          for (int i = 0; i < rules.size(); i++) {
+            if (wanted.test(part) && !known.contains(RuleSpelling.meaning(rules.get(i)))) {
+              pending.add(
+                  present.owner() + ", " + FirewallParts.place(part, i) + ": " + rules.get(i));
+            }
+          }
+        });
+    return pending;
   }
 
   private static Json form(Line line) {

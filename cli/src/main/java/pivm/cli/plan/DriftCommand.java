@@ -99,7 +99,12 @@ public final class DriftCommand implements Command {
     if (call.format() != CommandCall.Format.TABLE) {
       call.output().table(forPrograms(plan, promises));
     } else if (none && plan.coverage().complete()) {
-      call.output().line(PlanPrinter.report(planned).status());
+      boolean onlyPromises = plan.coverage().declared() == 0 && !promises.results().isEmpty();
+      call.output()
+          .line(
+              onlyPromises
+                  ? promises.totals() + " Nothing else is declared here."
+                  : PlanPrinter.report(planned).status());
     } else {
       var table = new DriftTable(plan, planned.inventory(), since, authors, synced);
       call.output().line(answer(plan, source) + table.edits());

@@ -20,6 +20,7 @@ import pivm.engine.model.lockout.ConnectionUses;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
@@ -249,6 +250,13 @@ public record ReviewRequest(
   /** Returns the name that messages use for a guest, even if the guest doesn't exist yet. */
   public String subject(int vmid) {
     return asSubject(vmid).text();
+  }
+
+  /** Returns the name of the guest or object that a step changes. */
+  public String subject(Step step) {
+    return step.operation() instanceof Work work && !step.onGuest()
+        ? work.subject()
+        : subject(step.vmid());
   }
 
   public Subject asSubject(int vmid) {

@@ -116,6 +116,14 @@ public final class FirewallReader {
     return reader.result();
   }
 
+  /**
+   * Variant of {@link #completed} for all guests, with their addresses even if the firewall is off.
+   */
+  public static Inventory everything(Proxmox proxmox, Observer observer, Inventory inventory) {
+    return withAddresses(
+        proxmox, observer, completed(proxmox, observer, inventory, _ -> true), _ -> true);
+  }
+
   /** Variant of {@link #completed} for a plan that may turn the cluster's firewall on. */
   public static Inventory completedEvenIfOff(
       Proxmox proxmox, Observer observer, Inventory inventory, Predicate<ObservedGuest> guests) {

@@ -2,15 +2,19 @@ package pivm.server.manager;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.manager.query.Visibility;
+import pivm.engine.manager.query.VisibleNetwork;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeConditions;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.manifest.PromiseResult;
 import pivm.engine.observe.ConditionReader;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.cache.ClusterCache;
@@ -70,27 +74,44 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
   /** The map reports an unreachable cluster itself, and must still be shown. */
   private @Nullable PromiseReport lastPromises(Inventory inventory) {
     try {
-      return cache.shortly(
-          "promises", ClusterCache.SLOWLY, manager -> PromiseReport.read(manager, inventory));
+      return cache.shortly("promises", ClusterCache.SLOWLY, manager -> check(manager, inventory));
     } catch (ProxmoxException unread) {
       return null;
     }
   }
 
-  /** A promise may name any guest or user. */
+  private static PromiseReport check(ClusterManager manager, Inventory inventory) {
+    try {
+      return PromiseReport.read(manager, inventory);
+    } catch (ProxmoxException unread) {
+      return PromiseReport.unread(manager.workspace());
+    }
+  }
+
+  /** A promise may name any guest or user, and its result gives rules or permissions away. */
+  private boolean sees(PromiseResult.Kind kind) {
+    var reader = new Visibility(rights);
+    return kind == PromiseResult.Kind.ACCESS
+        ? reader.seesPermissions()
+        : VisibleNetwork.isWhole(reader);
+  }
+
   private List<Fact> promises(Inventory inventory) {
     PromiseReport report =
-        new Visibility(rights).seesEverything() && new Visibility(rights).seesPermissions()
+        Stream.of(PromiseResult.Kind.values()).anyMatch(this::sees)
             ? lastPromises(inventory)
             : null;
     return report == null
         ? List.of()
         : report.problems().stream()
+            .filter(one -> sees(one.kind()))
             .map(one ->
                 new Fact(
                     one.isBroken() ? "Broken promise" : "Unchecked promise",
                     one.promise() + ": " + one.finding() + ".",
-                    one.promise().contains(" can ") ? "/datacenter/permissions" : "/firewall"))
+                    one.kind() == PromiseResult.Kind.ACCESS
+                        ? "/datacenter/permissions"
+                        : "/firewall"))
             .toList();
   }
 

@@ -11,6 +11,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.query.ClusterQueries;
+import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.manager.query.VisibleNetwork;
 import pivm.engine.model.inventory.Inventory;
@@ -19,7 +20,6 @@ import pivm.engine.model.manifest.PromiseResult;
 import pivm.engine.model.reach.ClusterNetwork;
 import pivm.engine.model.reach.ConnectionMap;
 import pivm.engine.model.reach.ConnectionMap.Group;
-import pivm.engine.model.reach.ConnectionPromise;
 import pivm.engine.model.reach.Host;
 import pivm.engine.model.reach.Party;
 import pivm.engine.model.reach.ReachFinder;
@@ -27,7 +27,6 @@ import pivm.engine.model.reach.ReachQuestion;
 import pivm.engine.observe.FirewallReader;
 import pivm.engine.report.ConnectionPicture;
 import pivm.engine.report.FirewallSummary;
-import pivm.engine.workspace.PromiseFiles;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
@@ -49,7 +48,7 @@ record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings s
   /** In larger clusters, a guest's page isn't worth reading the rules of all guests. */
   private static final int MOST_READ = 300;
 
-  private record Reading(Instant at, Inventory inventory, List<String> promises) {}
+  private record Reading(Instant at, Inventory inventory, List<PromiseResult> promises) {}
 
   private record Evaluation(
       Reading reading, List<Group> groups, FirewallSummary summary, List<PromiseResult> promises) {}
@@ -116,19 +115,13 @@ record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings s
   private Reading reading(ClusterCache.View view) {
     Inventory seen = view.planned().inventory();
     ClusterCache.Reading<Reading> source =
-        manager ->
-            new Reading(
-                view.dates().now(),
-                FirewallReader.completed(
-                    manager.connection().proxmox(),
-                    manager.connection().observer(),
-                    FirewallReader.withAddresses(
-                        manager.connection().proxmox(),
-                        manager.connection().observer(),
-                        seen,
-                        _ -> true),
-                    _ -> true),
-                PromiseFiles.read(manager.workspace()).connections());
+        manager -> {
+          Inventory read =
+              FirewallReader.everything(
+                  manager.connection().proxmox(), manager.connection().observer(), seen);
+          return new Reading(
+              view.dates().now(), read, PromiseReport.connections(manager.workspace(), () -> read));
+        };
     // With this key, a reading of an outdated observation isn't used once that has been replaced.
     List<Object> key = List.of(KEY, cache.asOf() == null || cache.isAway());
     if (seen.guests().size() > MOST_READ) {
@@ -157,11 +150,7 @@ record FirewallApi(UserLookup visitors, ClusterCache cache, BackgroundReadings s
         reading,
         groups,
         FirewallSummary.of(groups, network),
-        VisibleNetwork.isWhole(reader)
-            ? reading.promises.stream()
-                .map(line -> ConnectionPromise.parse(line).check(network))
-                .toList()
-            : List.of());
+        VisibleNetwork.isWhole(reader) ? reading.promises : List.of());
   }
 
   @Override

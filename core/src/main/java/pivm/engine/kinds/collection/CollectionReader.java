@@ -18,6 +18,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.read.FieldReader;
 import pivm.engine.model.manifest.read.Findings;
 import pivm.engine.model.manifest.read.MemberCheck;
+import pivm.engine.model.manifest.read.PromiseList;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.manifest.schema.SchemaFields;
@@ -68,7 +69,7 @@ public final class CollectionReader {
     }
     Map<String, JsonTree.Member> members =
         members(object, row.family().settings().toArray(String[]::new));
-    promises(members.get(Promises.LIST));
+    PromiseList.read(members.get(Promises.LIST), row.family()::checkPromise, found);
     JsonTree.Member wanted = members.get("others");
     String others =
         new FieldReader(found, CollectionSchema.top(row.family()), "")
@@ -106,33 +107,6 @@ public final class CollectionReader {
         others == null || row.isPermanent()
             ? DesiredGuest.Others.IGNORE
             : DesiredGuest.Others.valueOf(others.toUpperCase(Locale.ROOT)));
-  }
-
-  private void promises(JsonTree.@Nullable Member list) {
-    if (list == null) {
-      return;
-    }
-    if (!(list.value() instanceof JsonTree.Arr all)) {
-      found.error(
-          list.value().start(),
-          "promises is " + list.value().describe() + "; write a list of sentences");
-      return;
-    }
-    for (JsonTree promise : all.elements()) {
-      try {
-        if (promise instanceof JsonTree.Text text) {
-          row.family()
-              .checkPromise(text.value())
-              .forEach(warning -> found.warning(promise.start(), warning));
-        } else {
-          found.error(
-              promise.start(),
-              "a promise is " + promise.describe() + "; write a sentence in quotes");
-        }
-      } catch (IllegalArgumentException wrong) {
-        found.error(promise.start(), String.valueOf(wrong.getMessage()));
-      }
-    }
   }
 
   /** Reads an object whose members are named after the family's lists. */

@@ -84,7 +84,7 @@ public final class Family {
     return this;
   }
 
-  List<String> checkPromise(String sentence) {
+  public List<String> checkPromise(String sentence) {
     return promiseParser == null ? List.of() : promiseParser.apply(sentence);
   }
 

@@ -88,6 +88,7 @@ final class DraftReview {
   private List<String> problems(OwnerDraft draft) {
     List<String> problems = new ArrayList<>(newLoadFailures(draft.owner));
     problems.addAll(damagedComments(draft));
+    problems.addAll(widenedByAnyWrite(draft.before));
     Set<String> old =
         NameUse.in(draft.owner, draft.before).stream()
             .map(use -> use.list() + use.line())
@@ -128,6 +129,18 @@ final class DraftReview {
           }
         });
     return problems;
+  }
+
+  /** Proxmox enforces a hand-written ICMP type 0, but leaves it out when it rewrites the file. */
+  private static List<String> widenedByAnyWrite(FirewallConfig config) {
+    return FirewallParts.lists(config).values().stream()
+        .flatMap(List::stream)
+        .filter(rule -> rule.get(FirewallRule.Field.PORT).equals("0"))
+        .map(rule ->
+            "any change makes Proxmox widen \""
+                + rule.withComment("")
+                + "\" to all ICMP; first replace -dport 0 with -icmp-type echo-reply, in the .fw file and in the manifest")
+        .toList();
   }
 
   /** Those of rules are checked with their rules. */

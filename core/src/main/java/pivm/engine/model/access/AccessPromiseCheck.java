@@ -52,7 +52,9 @@ public final class AccessPromiseCheck {
     for (String line : lines) {
       String obstacle = obstacle(line, state);
       if (obstacle != null) {
-        results.add(new PromiseResult(line, PromiseResult.Status.UNKNOWN, obstacle));
+        results.add(
+            new PromiseResult(
+                PromiseResult.Kind.ACCESS, line, PromiseResult.Status.UNKNOWN, obstacle));
         continue;
       }
       AccessPromise promise = AccessPromise.parse(line);
@@ -88,6 +90,7 @@ public final class AccessPromiseCheck {
                     breach -> found.computeIfAbsent(breach, _ -> new ArrayList<>()).add(holder)));
     if (!found.isEmpty()) {
       return new PromiseResult(
+          PromiseResult.Kind.ACCESS,
           promise.text(),
           PromiseResult.Status.BROKEN,
           found.entrySet().stream()
@@ -106,10 +109,12 @@ public final class AccessPromiseCheck {
                 .collect(Collectors.joining(", "));
     return doubt.isEmpty()
         ? new PromiseResult(
+            PromiseResult.Kind.ACCESS,
             promise.text(),
             PromiseResult.Status.KEPT,
             selected.isEmpty() ? "no guest matches " + promise.question().target() : "")
-        : new PromiseResult(promise.text(), PromiseResult.Status.UNKNOWN, doubt);
+        : new PromiseResult(
+            PromiseResult.Kind.ACCESS, promise.text(), PromiseResult.Status.UNKNOWN, doubt);
   }
 
   /** Returns everybody who could break the promise. */

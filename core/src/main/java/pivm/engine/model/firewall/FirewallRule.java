@@ -162,10 +162,11 @@ public record FirewallRule(
     return comment.strip().equals("0") ? "" : comment.strip();
   }
 
-  /** Proxmox ignores the port 0, and drops it at its next write. For ICMP, it is a type. */
+  /** Proxmox ignores a port or protocol 0, and drops it at its next write. ICMP has a type 0. */
   private static Map<Field, String> kept(Map<Field, String> fields) {
     var kept = new HashMap<>(fields);
     kept.remove(Field.SOURCE_PORT, "0");
+    kept.remove(Field.PROTOCOL, "0");
     if (!fields.getOrDefault(Field.PROTOCOL, "").contains("icmp")) {
       kept.remove(Field.PORT, "0");
     }

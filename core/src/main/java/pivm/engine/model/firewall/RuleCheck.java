@@ -59,6 +59,9 @@ public final class RuleCheck {
     if (problem != null) {
       return problem;
     }
+    if (rule.get(Field.PROTOCOL).equals("0")) {
+      return "Proxmox drops -p 0, so the rule would match all protocols; name one, or leave -p out";
+    }
     for (Field field : List.of(Field.PORT, Field.SOURCE_PORT, Field.SOURCE, Field.DESTINATION)) {
       String value = rule.get(field);
       if ((value.contains(".") || !MaintainedSet.ENDS.contains(field))

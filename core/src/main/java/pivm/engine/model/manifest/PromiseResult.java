@@ -7,7 +7,13 @@ import java.util.Locale;
  *
  * @param finding what breaks it, or why that is unknown; for a kept promise, empty or a remark
  */
-public record PromiseResult(String promise, Status status, String finding) {
+public record PromiseResult(Kind kind, String promise, Status status, String finding) {
+  /** What a promise is about. */
+  public enum Kind {
+    CONNECTION,
+    ACCESS
+  }
+
   /** The possible results. */
   public enum Status {
     KEPT,

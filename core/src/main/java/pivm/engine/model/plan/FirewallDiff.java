@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import pivm.engine.model.manifest.DeclaredFirewall;
  */
 public final class FirewallDiff {
   private static final int MOST_ENTRIES = 20;
+  private static final Pattern LINE = Pattern.compile("[-+~] (rule|option|alias|IP set|group) ");
   private static final String MOVED = "at position ";
   private static final String NO_COMMENT = "present";
 
@@ -131,6 +133,11 @@ public final class FirewallDiff {
   /** Returns the lines that show a change's firewall fields: {@code + rule 2: IN SSH(ACCEPT)}. */
   public static List<String> text(List<FieldChange> fields) {
     return fields.stream().filter(FirewallDiff::has).flatMap(FirewallDiff::text).toList();
+  }
+
+  /** True for a line of {@link #text}. */
+  public static boolean isLine(String text) {
+    return LINE.matcher(text).lookingAt();
   }
 
   /** Keeps the first lines that each IP set gains or loses, and counts the rest. */

@@ -54,13 +54,13 @@ public record ConnectionPromise(
   public PromiseResult check(ClusterNetwork network) {
     String empty = BrokenConnections.whyEmpty(this, network);
     if (empty != null) {
-      return new PromiseResult(text, PromiseResult.Status.UNKNOWN, empty);
+      return result(PromiseResult.Status.UNKNOWN, empty);
     }
     List<BrokenConnections.Breach> breaches = BrokenConnections.of(this, null, network);
     if (breaches.isEmpty()) {
       return network.inventory().rights().hasBelow("/vms", "VM.Audit")
-          ? new PromiseResult(text, PromiseResult.Status.KEPT, "")
-          : new PromiseResult(text, PromiseResult.Status.UNKNOWN, "PIVM may not see all guests");
+          ? result(PromiseResult.Status.KEPT, "")
+          : result(PromiseResult.Status.UNKNOWN, "PIVM may not see all guests");
     }
     var words = new ConnectionWords(network);
     String finding =
@@ -73,14 +73,17 @@ public record ConnectionPromise(
                     + " for "
                     + Services.text(one.services()))
             .collect(Collectors.joining("; "));
-    return new PromiseResult(
-        text,
+    return result(
         breaches.getFirst().certain() ? PromiseResult.Status.BROKEN : PromiseResult.Status.UNKNOWN,
         finding
             + (breaches.size() > MOST_BREACHES ? "; and more" : "")
             + (network.state().isOff()
                 ? "; the cluster's firewall is off"
                 : "; see pivm reach " + from + " " + to));
+  }
+
+  private PromiseResult result(PromiseResult.Status status, String finding) {
+    return new PromiseResult(PromiseResult.Kind.CONNECTION, text, status, finding);
   }
 
   private static String end(String word) {

@@ -1,6 +1,8 @@
 package pivm.engine.rails.consequence;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.Services;
@@ -11,9 +13,12 @@ import pivm.engine.model.reach.ConnectionPromise;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
+import pivm.proxmox.json.Json;
 
 /** Blocks what breaks a promise about connections, and asks about what may break one. */
 final class ConnectionPromiseChanges {
+  private static final Subject PROMISE = Subject.plain("promise");
+
   private ConnectionPromiseChanges() {}
 
   static List<Consequence> of(ConnectionPlan plan) {
@@ -24,16 +29,34 @@ final class ConnectionPromiseChanges {
   }
 
   private static List<Consequence> of(ConnectionPromise promise, ConnectionPlan plan) {
-    String quoted = "the promise \"" + promise.text() + "\"";
     String unknown = whyUnknown(promise, plan);
     if (unknown != null) {
-      return List.of(
-          ConnectionPlan.remark(
-              Subject.plain("promise"),
-              Direction.UNKNOWN,
-              "\"" + promise.text() + "\" can't be checked: " + unknown,
-              Approval.of("leave a promise unchecked").about("unchecked", promise.text())));
+      return List.of(unchecked(promise, PROMISE, unknown));
     }
+    List<Consequence> all = new ArrayList<>(breaches(promise, plan));
+    new PromiseGaps(promise, plan)
+        .reasons(PROMISE)
+        .forEach((changed, reason) -> all.add(unchecked(promise, changed, reason)));
+    return all;
+  }
+
+  /** A promise may name any guest, so seeing the changed one isn't enough to read this line. */
+  private static Consequence unchecked(ConnectionPromise promise, Subject changed, String reason) {
+    return new Consequence(
+        changed,
+        Consequence.Topic.CONNECTION,
+        Direction.UNKNOWN,
+        "\"" + promise.text() + "\" can't be checked: " + reason,
+        0,
+        Approval.of("leave a promise unchecked").about("unchecked", promise.text()),
+        new Consequence.Detail(
+            Stream.of(PROMISE, changed).map(Subject::address).distinct().toList(),
+            Json.object().build(),
+            null));
+  }
+
+  private static List<Consequence> breaches(ConnectionPromise promise, ConnectionPlan plan) {
+    String quoted = "the promise \"" + promise.text() + "\"";
     return BrokenConnections.of(promise, plan.before(), plan.after()).stream()
         .map(one -> {
           String effect =

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Rail;
@@ -51,7 +50,7 @@ final class ClusterReview {
               Verdict.blocked(
                       refusal.rail(),
                       step.id(),
-                      subject(step),
+                      request.subject(step),
                       "would " + refusal.effect() + possible.reservation(one, step))
                   .advising(refusal.advice()));
         }
@@ -66,15 +65,9 @@ final class ClusterReview {
     return Verdict.blocked(
             Rail.PLAN,
             step.id(),
-            subject(step),
+            request.subject(step),
             "has no safe place in the order of the changes: for a moment, somebody could do more than before and after them, or nobody would be administrator")
         .advising("take the old access away in one apply, and grant the new access in the next");
-  }
-
-  private String subject(Step step) {
-    return step.operation() instanceof Work work && !step.onGuest()
-        ? work.subject()
-        : request.subject(step.vmid());
   }
 
   private AccessOrder order(List<Step> steps) {

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.ObjectOperation;
-import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Step;
@@ -129,10 +128,7 @@ final class ConsequenceReview {
                 && step.operation() instanceof ObjectOperation);
       }
       pending.add(new PendingStep(step, actions));
-      String subject =
-          step.operation() instanceof Work work && !step.onGuest()
-              ? work.subject()
-              : request.subject(step.vmid());
+      String subject = request.subject(step);
       verdicts.add(
           Verdict.confirm(
                   Rail.DESTRUCTIVE,

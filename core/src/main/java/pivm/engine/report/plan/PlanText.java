@@ -183,9 +183,14 @@ public final class PlanText {
       cells.add(line.values());
       String status = status(line);
       cells.add(status.equals(line.word()) ? "" : status);
-      cells.addAll(line.newGuests().before(FirewallDiff.withFewEntries(line.notes())));
+      cells.addAll(
+          line.newGuests()
+              .before(line.notes().stream().filter(note -> !FirewallDiff.isLine(note)).toList()));
       cells.removeIf(String::isEmpty);
       line(PrintableText.line(String.join("  ", cells)).replace(LineWrapper.TIE, ' '));
+      FirewallDiff.withFewEntries(line.notes()).stream()
+          .filter(FirewallDiff::isLine)
+          .forEach(note -> line(INDENT + PrintableText.line(note)));
     }
     report
         .consequences()

@@ -2,8 +2,10 @@ package pivm.engine.manager.edit;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,6 +20,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallParts;
+import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.inventory.Inventory;
@@ -159,6 +162,9 @@ public record FirewallAdoption(ClusterManager manager) {
   public List<String> completed(FirewallScope owner, List<String> fields) {
     List<String> all = new ArrayList<>();
     DeclaredFirewall declared = declared().of(owner);
+    if (owner.level() == FirewallScope.Level.NODE && declared.isEmpty()) {
+      requireNode(owner.id());
+    }
     Set<String> known = new HashSet<>(declared.parts());
     for (String field : fields) {
       FirewallAssignment edit = parsed(field, owner);
@@ -178,15 +184,67 @@ public record FirewallAdoption(ClusterManager manager) {
                           ExitCode.FAILED, "PIVM can't import the " + reason + ".", "");
                     }));
       }
-      all.add(
-          edit.verb().equals("add")
-              ? field
-              : removal(
-                  edit,
-                  present == null ? declared.config() : present.config(),
-                  fields.size() == 1));
+      FirewallConfig config = present == null ? declared.config() : present.config();
+      if (edit.verb().equals("add")) {
+        all.addAll(fields.size() == 1 ? placed(field, edit, config) : List.of(field));
+      } else {
+        all.add(removal(edit, config, fields.size() == 1));
+      }
     }
     return all;
+  }
+
+  private void requireNode(String node) {
+    Set<String> nodes;
+    try {
+      nodes =
+          manager
+              .connection()
+              .observer()
+              .observe(ObservationRequest.of(new TreeSet<>()))
+              .nodes()
+              .keySet();
+    } catch (PivmException | ProxmoxException unread) {
+      // The edit also works without the cluster, and the plan names an unknown node.
+      return;
+    }
+    if (!nodes.contains(node)) {
+      throw ManifestTexts.refused(
+          ExitCode.FAILED,
+          "There is no node " + node + "; the cluster has " + String.join(", ", nodes) + ".",
+          "");
+    }
+  }
+
+  /** Gives new rules a position if their usual one is behind a group that drops everything. */
+  private List<String> placed(String field, FirewallAssignment edit, FirewallConfig config) {
+    List<String> included =
+        config.rules().stream()
+            .filter(rule -> rule.type() == FirewallRule.Type.GROUP)
+            .map(FirewallRule::action)
+            .toList();
+    if (edit.position() != 0 || !edit.part().equals(FirewallParts.RULES) || included.isEmpty()) {
+      return List.of(field);
+    }
+    List<String> lines = FirewallParts.lines(config, edit.part());
+    Map<Integer, String> positions = LineList.positions(lines, edit.lines(), groups(included));
+    return positions.equals(LineList.positions(lines, edit.lines(), Map.of()))
+        ? List.of(field)
+        : positions.entrySet().stream()
+            .map(one -> "add." + one.getKey() + "=" + one.getValue())
+            .toList();
+  }
+
+  private Map<String, FirewallConfig.Group> groups(List<String> needed) {
+    var groups = new HashMap<>(declared().of(FirewallScope.CLUSTER).config().groups());
+    try {
+      if (!groups.keySet().containsAll(needed)) {
+        read(FirewallScope.CLUSTER).config().groups().forEach(groups::putIfAbsent);
+      }
+    } catch (PivmException | ProxmoxException unread) {
+      // The plan warns about a rule that can't match.
+    }
+    return groups;
   }
 
   /** An alias that isn't declared yet keeps the comment that it has in Proxmox. */

@@ -4,12 +4,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.PromiseResult;
-import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.reach.ClusterNetwork;
 import pivm.engine.model.reach.ConnectionPromise;
@@ -29,32 +31,75 @@ public record PromiseReport(List<PromiseResult> results) {
   /** Reads nothing from the cluster if there are no promises. */
   public static PromiseReport read(
       Workspace workspace, ClusterConnection connection, Inventory seen, Instant now) {
-    Promises promises;
-    try {
-      promises = PromiseFiles.read(workspace);
-    } catch (PivmException invalid) {
-      return new PromiseReport(
-          List.of(
-              new PromiseResult("all", PromiseResult.Status.UNKNOWN, invalid.lines().getFirst())));
-    }
-    List<PromiseResult> results = new ArrayList<>();
-    if (!promises.connections().isEmpty()) {
-      Inventory read =
-          FirewallReader.completed(connection.proxmox(), connection.observer(), seen, _ -> true);
-      read =
-          FirewallReader.withAddresses(
-              connection.proxmox(), connection.observer(), read, _ -> true);
-      var network = new ClusterNetwork(read, Objects.requireNonNull(read.firewall()));
-      promises
-          .connections()
-          .forEach(line -> results.add(ConnectionPromise.parse(line).check(network)));
-    }
-    if (!promises.access().isEmpty()) {
-      results.addAll(
-          new AccessQueries(connection.proxmox(), connection.user(), seen, now)
-              .check(promises.access()));
-    }
+    List<PromiseResult> results =
+        new ArrayList<>(
+            connections(
+                workspace,
+                () ->
+                    FirewallReader.everything(connection.proxmox(), connection.observer(), seen)));
+    results.addAll(
+        check(
+            workspace,
+            PromiseResult.Kind.ACCESS,
+            lines ->
+                new AccessQueries(connection.proxmox(), connection.user(), seen, now)
+                    .check(lines)));
     return new PromiseReport(results);
+  }
+
+  /**
+   * Checks the promises about connections.
+   *
+   * @param firewall returns {@link FirewallReader#everything}; only asked if there are any
+   */
+  public static List<PromiseResult> connections(Workspace workspace, Supplier<Inventory> firewall) {
+    return check(
+        workspace,
+        PromiseResult.Kind.CONNECTION,
+        lines -> {
+          Inventory read = firewall.get();
+          var network = new ClusterNetwork(read, Objects.requireNonNull(read.firewall()));
+          return lines.stream().map(line -> ConnectionPromise.parse(line).check(network)).toList();
+        });
+  }
+
+  /** Returns the report for a cluster that couldn't be read. */
+  public static PromiseReport unread(Workspace workspace) {
+    return new PromiseReport(
+        Stream.of(PromiseResult.Kind.values())
+            .flatMap(kind ->
+                check(
+                    workspace, kind, lines -> unknown(kind, lines, "the cluster couldn't be read"))
+                    .stream())
+            .toList());
+  }
+
+  private static List<PromiseResult> check(
+      Workspace workspace,
+      PromiseResult.Kind kind,
+      Function<List<String>, List<PromiseResult>> check) {
+    List<String> lines;
+    try {
+      lines = PromiseFiles.read(workspace, kind);
+    } catch (PivmException invalid) {
+      return unknown(kind, List.of("all"), invalid.lines().getFirst());
+    }
+    return lines.isEmpty() ? List.of() : check.apply(lines);
+  }
+
+  private static List<PromiseResult> unknown(
+      PromiseResult.Kind kind, List<String> lines, String reason) {
+    return lines.stream()
+        .map(line -> new PromiseResult(kind, line, PromiseResult.Status.UNKNOWN, reason))
+        .toList();
+  }
+
+  /** {@code 1 of 2 promises kept.} */
+  public String totals() {
+    return (results.size() - problems().size())
+        + " of "
+        + CountedNouns.of(results.size(), "promise")
+        + " kept.";
   }
 
   public boolean isBroken() {

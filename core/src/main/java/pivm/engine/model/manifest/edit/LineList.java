@@ -1,9 +1,15 @@
 package pivm.engine.model.manifest.edit;
 
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.RuleSpelling;
@@ -83,7 +89,9 @@ public final class LineList {
     int index =
         Math.min(
             lines.size(),
-            position == 0 ? rule(line).map(this::usualIndex).orElse(lines.size()) : position - 1);
+            position == 0
+                ? usualIndex(lines.stream().map(LineList::line).toList(), line, Map.of())
+                : position - 1);
     String shown = JsonText.write(Json.of(line));
     if (index > 0 || (lines.isEmpty() && !list.elements().isEmpty())) {
       return new TextEdit(text)
@@ -98,23 +106,55 @@ public final class LineList {
     return text.substring(0, at) + shown + ",\n" + text.substring(at);
   }
 
+  /** Returns the positions that new rules get, given the groups that the list includes. */
+  public static SortedMap<Integer, String> positions(
+      List<String> lines, List<String> added, Map<String, FirewallConfig.Group> groups) {
+    List<String> all = new ArrayList<>(lines);
+    Set<List<?>> known = new HashSet<>(lines.stream().map(LineList::identity).toList());
+    List<String> fresh = added.stream().filter(line -> known.add(identity(line))).toList();
+    fresh.forEach(line -> all.add(usualIndex(all, line, groups), line));
+    var positions = new TreeMap<Integer, String>();
+    fresh.forEach(line -> positions.put(all.indexOf(line) + 1, line));
+    return positions;
+  }
+
   /**
-   * A rule that blocks certain traffic goes first, and any other before the one that blocks all.
+   * A rule that blocks certain traffic goes first, and any other before the rule or group that
+   * blocks all.
    */
-  private int usualIndex(FirewallRule added) {
+  private static int usualIndex(
+      List<String> lines, String line, Map<String, FirewallConfig.Group> groups) {
+    FirewallRule added = rule(line).orElse(null);
+    if (added == null) {
+      return lines.size();
+    }
+    // A final DROP must not hide what a group accepts.
+    Map<String, FirewallConfig.Group> passed = blocks(added) ? Map.of() : groups;
     return blocks(added) && !isForAll(added)
         ? 0
         : (int)
             lines.stream()
                 .takeWhile(one ->
-                    rule(line(one))
-                        .filter(rule ->
+                    rule(one).stream()
+                        .flatMap(rule -> expanded(rule, passed))
+                        .noneMatch(rule ->
                             blocks(rule)
                                 && isForAll(rule)
                                 && (rule.type() == added.type()
-                                    || added.type() == FirewallRule.Type.GROUP))
-                        .isEmpty())
+                                    || added.type() == FirewallRule.Type.GROUP)))
                 .count();
+  }
+
+  /** A group on one interface leaves the others to later rules. */
+  private static Stream<FirewallRule> expanded(
+      FirewallRule rule, Map<String, FirewallConfig.Group> groups) {
+    return rule.type() == FirewallRule.Type.GROUP
+            && rule.enabled()
+            && !rule.has(FirewallRule.Field.INTERFACE)
+        ? Optional.ofNullable(groups.get(rule.action())).stream()
+            .flatMap(group -> group.rules().stream())
+            .filter(FirewallRule::enabled)
+        : Stream.of(rule);
   }
 
   private static boolean blocks(FirewallRule rule) {

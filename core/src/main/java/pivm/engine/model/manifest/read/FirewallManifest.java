@@ -3,7 +3,6 @@ package pivm.engine.model.manifest.read;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallScope.Level;
 import pivm.engine.model.manifest.DeclaredFirewall;
@@ -65,19 +64,14 @@ public final class FirewallManifest {
             new FirewallSections(findings, level).read(one.value()));
       }
     }
-    promises(top.find(Promises.LIST), findings);
+    PromiseList.read(top.find(Promises.LIST), FirewallManifest::checkPromise, findings);
     owners.values().removeIf(DeclaredFirewall::isEmpty);
     return new DesiredFirewall(owners);
   }
 
-  private static void promises(JsonTree.@Nullable Member list, Findings findings) {
-    for (JsonTree.Text promise :
-        list == null ? List.<JsonTree.Text>of() : FirewallLines.texts(list.value(), findings)) {
-      try {
-        ConnectionPromise.parse(promise.value());
-      } catch (IllegalArgumentException wrong) {
-        findings.error(promise.start(), String.valueOf(wrong.getMessage()));
-      }
-    }
+  /** The parser for a {@link PromiseList}. */
+  public static List<String> checkPromise(String sentence) {
+    ConnectionPromise.parse(sentence);
+    return List.of();
   }
 }
