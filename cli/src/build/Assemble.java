@@ -1,12 +1,13 @@
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
@@ -36,10 +37,8 @@ final class Assemble {
     Path dist = target.resolve("pivm");
     Path lib = dist.resolve("lib");
     Path pages = lib.resolve("pages");
-    deleteTree(dist);
     Path assistant = lib.resolve("assistant");
-    Files.createDirectories(pages);
-    Files.createDirectories(assistant);
+    var copies = new HashMap<Path, Path>();
     List<String> used = classPath(Path.of(args[1]));
     try (Stream<Path> jars = Files.list(target.resolve("dependencies"))) {
       // The folder also holds the jars of versions that were built here before.
@@ -52,26 +51,48 @@ final class Assemble {
             name.matches(
                 "(assistant|mcp|reactor|reactive|slf4j|jackson-(databind|annotations))-.*");
         if (web) {
-          Files.copy(jar, pages.resolve(name));
+          copies.put(pages.resolve(name), jar);
         }
         if (mcp) {
-          Files.copy(jar, assistant.resolve(name));
+          copies.put(assistant.resolve(name), jar);
         }
         if (!web && !mcp) {
-          Files.copy(jar, lib.resolve(name));
+          copies.put(lib.resolve(name), jar);
         }
       }
     }
-    picocli(target.resolve(args[2] + "-sources"), lib.resolve(args[2] + ".jar"));
-    Files.copy(Path.of(args[1]), lib.resolve("pivm.jar"), StandardCopyOption.REPLACE_EXISTING);
+    copies.put(lib.resolve(args[2] + ".jar"), picocli(target.resolve(args[2] + "-sources")));
+    copies.put(lib.resolve("pivm.jar"), Path.of(args[1]));
+    boolean current = isCurrent(dist, copies);
+    if (!current) {
+      deleteTree(dist);
+      for (var copy : copies.entrySet()) {
+        Files.createDirectories(copy.getKey().getParent());
+        Files.copy(copy.getValue(), copy.getKey());
+      }
+    }
     new ProcessBuilder("sh", target.resolve("../../packaging/commit.sh").normalize().toString())
         .redirectOutput(lib.resolve("commit").toFile())
         .start()
         .waitFor();
-    train(dist);
+    if (!current) {
+      train(dist);
+    }
     Path built = dist.resolve("built");
     Files.writeString(built, "");
     Files.setLastModifiedTime(built, FileTime.from(Instant.parse(args[3])));
+  }
+
+  /** Training takes a minute, and a second build of the same sources gives the same jars. */
+  private static boolean isCurrent(Path dist, Map<Path, Path> copies) throws IOException {
+    for (var copy : copies.entrySet()) {
+      if (!Files.exists(copy.getKey()) || Files.mismatch(copy.getKey(), copy.getValue()) >= 0) {
+        return false;
+      }
+    }
+    return Stream.of("jdk", "pivm.aot", "quick.aot", "mcp.aot")
+            .allMatch(name -> Files.exists(dist.resolve(name)))
+        && Files.readString(dist.resolve("jdk")).equals(release());
   }
 
   private static List<String> classPath(Path jar) throws IOException {
@@ -81,7 +102,7 @@ final class Assemble {
   }
 
   /** Compiles once; the jar is kept beside the sources for later builds. */
-  private static void picocli(Path sources, Path jar) throws IOException {
+  private static Path picocli(Path sources) throws IOException {
     Path kept = sources.resolve("picocli.jar");
     if (!Files.exists(kept)) {
       Path classes = Files.createDirectories(sources.resolve("classes"));
@@ -97,7 +118,7 @@ final class Assemble {
       }
       pack(classes, kept);
     }
-    Files.copy(kept, jar);
+    return kept;
   }
 
   private static void pack(Path classes, Path jar) throws IOException {
@@ -122,8 +143,12 @@ final class Assemble {
     train(dist, "quick.aot", classes, "quick");
     // Only this command starts with these libraries.
     train(dist, "mcp.aot", classes + ":" + dist.resolve("lib/assistant") + "/*", "mcp");
+    Files.writeString(jdk, release());
+  }
+
+  private static String release() throws IOException {
     Path release = Path.of(System.getProperty("java.home"), "release");
-    Files.writeString(jdk, Files.exists(release) ? Files.readString(release) : "");
+    return Files.exists(release) ? Files.readString(release) : "";
   }
 
   /** Without a cache PIVM only starts slower, so a failure is told and no more. */
