@@ -64,4 +64,48 @@ class AccessCausesTest extends AccessFixture {
     assertThat(pivm("who-can", "db-102"))
         .contains("anna@pve can become administrator, and then grant");
   }
+
+  @Test
+  void eachQuestionNamesOnlyThoseWhoGainByItsChange() throws Exception {
+    declare("users", "{'id': 'a@pam', 'groups': ['ops']}, {'id': 'b@pam', 'groups': ['ops']}");
+    assertThat(pivm("plan"))
+        .contains(
+            "Give a@pam more access, by creating user a@pam",
+            "Give b@pam more access, by creating user b@pam");
+  }
+
+  @Test
+  void aLossIsNotPutOffUntilANewExpiry() throws Exception {
+    declare("users", "{'id': 'anna@pve', 'groups': [], 'expire': '2090-01-01'}");
+    assertThat(pivm("plan")).contains("leaves ops").doesNotContain("once it expires");
+  }
+
+  @Test
+  void answersNameHiddenRolesSeparationAndDetours() {
+    grant("anna@pve", "PVEAuditor", "/pool/shop");
+    api(ApiCall.post("/access/users/anna@pve/token/ci"));
+    assertThat(pivm("who-can", "--user", "anna@pve"))
+        .contains("own PVEAuditor on /pool/shop hides group ops: PVEVMAdmin");
+    assertThat(pivm("who-can", "see", "db-101", "--user", "anna@pve")).doesNotContain("hides");
+    assertThat(pivm("who-can", "--user", "anna@pve!ci")).contains("No privileges", "privsep");
+    grant("anna@pve", "Administrator", "/access");
+    assertThat(pivm("who-can", "delete", "db-102", "--user", "anna@pve"))
+        .contains("only by first taking more privileges");
+  }
+
+  @Test
+  void mistakesAreExplained() throws Exception {
+    assertThat(pivm("role", "add", "Net", "privs+=SDN.Use")).contains("whole new value");
+    assertThat(pivm("role", "add", "Net", "priv=SDN.Use")).contains("privs?").doesNotContain("?.");
+    declare("permissions", "{'path': '/node/pve-1', 'user': 'anna@pve', 'roles': ['PVEAuditor']}");
+    assertThat(pivm("validate")).contains("never checks");
+  }
+
+  @Test
+  void oldEntriesForTheVmidOfANewGuestAreListed() throws Exception {
+    api(ApiCall.post("/access/users").with("userid", "old@pve"));
+    grant("old@pve", "PVEAuditor", "/vms/300");
+    guests("{" + NEW_GUEST + ", 'pool': 'shop'}");
+    assertThat(pivm("plan")).contains("old@pve can now see web (PVEAuditor on /vms/300)");
+  }
 }

@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
 import pivm.engine.model.access.AccessState;
 import pivm.proxmox.ApiCall;
-import pivm.simulator.api.call.SimResponse;
-import pivm.simulator.json.Doc;
+import pivm.simulator.state.Access;
 
 /** Access that is gained or lost without an entry that says so. */
 class AccessSideEffectsTest extends GrantingFixture {
@@ -211,12 +209,7 @@ class AccessSideEffectsTest extends GrantingFixture {
 
   @Test
   void aNewUserDoesNotJoinAGroupThatStillListsItsName() throws IOException {
-    simulation
-        .cluster()
-        .intercept((request, answer) ->
-            request.path().equals("/access/groups")
-                ? SimResponse.ok(List.of(new Doc().put("groupid", "ops").put("users", "gone@pve")))
-                : answer.apply(request));
+    simulation.cluster().change(cluster -> cluster.access().missingMembers("ops").add("gone@pve"));
     declare("users", "{'id': 'gone@pve'}");
     assertThat(pivm("plan")).contains("Group ops already lists this name");
 
@@ -231,5 +224,26 @@ class AccessSideEffectsTest extends GrantingFixture {
         "{'path': '/', 'user': 'maria@pve', 'roles': 'Administrator'}, {'path': '/pool/later', 'user': 'otto@pve', 'roles': 'PVEVMUser'}");
 
     assertThat(pivm("plan")).containsOnlyOnce("Let maria@pve become administrator");
+  }
+
+  @Test
+  void aGroupThatListsANewUserDuringTheRunStopsItsCreation() throws IOException {
+    declare("users", "{'id': 'gone@pve'}");
+    meanwhile(cluster -> cluster.access().missingMembers("ops").add("gone@pve"));
+    assertThat(typing(here(), "yes\nyes\n", "apply").exit()).isNotEqualTo(ExitCode.DONE);
+    assertThat(api(ApiCall.get("/access/groups")).toString()).contains("gone@pve");
+    assertThat(writes).isEmpty();
+  }
+
+  @Test
+  void theEntriesOfAMissingUserAreAGainOfItsCreation() throws IOException {
+    simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .access()
+                .grant(new Access.Entry("/", "user", "gone@pve", "Administrator", true)));
+    declare("users", "{'id': 'gone@pve'}");
+    assertThat(pivm("plan")).contains("Let gone@pve become administrator");
   }
 }

@@ -37,7 +37,7 @@ public final class TokenIssueCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("TOKEN", 1, 1, "USER@REALM!NAME, in single quotes")
-        .flag("--yes", "replace the secret without asking")
+        .flag("-y --yes", "replace the secret without asking")
         .value("--login", "USER", "log in as this user, instead of using PIVM's connection")
         .value(
             "--password",

@@ -19,6 +19,7 @@ import pivm.engine.model.access.AccessSearch;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.access.AccessVerb;
 import pivm.engine.model.access.Administrators;
+import pivm.engine.model.access.HiddenRoles;
 import pivm.engine.rails.GrantCommands;
 import pivm.proxmox.json.Json;
 
@@ -74,9 +75,11 @@ public record AccessAnswer(
         rows,
         user == null
             ? (question == null ? wouldBeAdministrators(evaluator, now) : List.of())
-            : Stream.concat(
-                    administration(user, evaluator, now).stream(),
-                    limits(user, question, evaluator, objects, rows.isEmpty()).stream())
+            : Stream.of(
+                    administration(user, evaluator, now),
+                    limits(user, question, evaluator, objects, rows.isEmpty()),
+                    new HiddenRoles(evaluator, user).notes(objects, question))
+                .flatMap(List::stream)
                 .toList(),
         certain ? "" : AccessGap.describe(state.gaps()),
         certain ? "" : grants.command(AccessGap.missing(state, grants.rights())));
@@ -117,6 +120,11 @@ public record AccessAnswer(
               question != null
                   ? question.privileges(evaluator.state())
                   : AccessVerb.SEE.privileges(path));
+    }
+    if (denial.isEmpty()
+        && evaluator.isSeparated(user)
+        && evaluator.rolesOf(user.word()).isEmpty()) {
+      return List.of("The token has separate privileges (privsep), and no permission of its own.");
     }
     return denial.isEmpty()
         ? limitByUser(user, question, evaluator, objects).stream().toList()
@@ -192,6 +200,7 @@ public record AccessAnswer(
             + user.text()
             + " can "
             + question.text(members(active.getFirst()) + objects.text(allowed))
+            + detour(active, question)
             + ".";
   }
 
@@ -278,5 +287,14 @@ public record AccessAnswer(
 
   private static Json texts(List<String> texts) {
     return Json.array(texts.stream().map(Json::of).toList());
+  }
+
+  private static String detour(List<Row> active, AccessQuestion question) {
+    long indirect = active.stream().filter(row -> row.grant().indirect()).count();
+    return indirect == 0 || question.equals(AccessQuestion.ADMINISTER)
+        ? ""
+        : ", but "
+            + (indirect < active.size() ? "for some " : "")
+            + "only by first taking more privileges";
   }
 }

@@ -79,7 +79,14 @@ public final class AccessReader {
                   id + "!" + token.text("tokenid", ""),
                   new AccessState.Token(token.flag("privsep"), token.integer("expire", 0))));
     }
-    list("groups").forEach(group -> groups.add(group.text("groupid", "")));
+    var missingMembers = new HashMap<String, Set<String>>();
+    for (Json.Obj group : list("groups")) {
+      String name = group.text("groupid", "");
+      groups.add(name);
+      WordList.split(group.text("users")).stream()
+          .filter(id -> !users.containsKey(id))
+          .forEach(id -> missingMembers.computeIfAbsent(id, _ -> new HashSet<>()).add(name));
+    }
     var roles = new HashMap<String, Set<String>>();
     list("roles")
         .forEach(role ->
@@ -92,7 +99,15 @@ public final class AccessReader {
         .filter(AccessHolder::isGroup)
         .forEach(group -> groups.add(group.id()));
     return new AccessState(
-        users, tokens, groups, roles, realms, entries, pools(storages), gaps(entries));
+        users,
+        tokens,
+        groups,
+        roles,
+        realms,
+        entries,
+        pools(storages),
+        missingMembers,
+        gaps(entries));
   }
 
   private List<Json.Obj> list(String name) {

@@ -32,6 +32,7 @@ public final class Access {
   private final TreeMap<String, Set<String>> roles = new TreeMap<>(Privileges.ROLES);
   private final TreeMap<String, List<Entry>> acl = new TreeMap<>();
   private final Map<String, String> tickets = new HashMap<>();
+  private final Map<String, Set<String>> missingMembers = new TreeMap<>();
   private final OpenId openId;
 
   Access(Cluster cluster) {
@@ -46,8 +47,18 @@ public final class Access {
 
   public User addUser(String id) {
     var user = new User(id);
+    missingMembers.forEach((group, ids) -> {
+      if (ids.remove(id)) {
+        user.groups().add(group);
+      }
+    });
     users.put(id, user);
     return user;
+  }
+
+  /** The users that a group lists although they don't exist, as after an edit of user.cfg. */
+  public Set<String> missingMembers(String group) {
+    return missingMembers.computeIfAbsent(group, _ -> new TreeSet<>());
   }
 
   /** Comments by group name. */

@@ -41,6 +41,12 @@ public final class CollectionEditor {
       if (word.length < 2) {
         throw new IllegalArgumentException(field + " is not FIELD=VALUE");
       }
+      if (word[0].matches(".+[+-]")) {
+        throw new IllegalArgumentException(
+            "+= and -= aren't supported; give the whole new value, as "
+                + word[0].substring(0, word[0].length() - 1)
+                + "=VALUE");
+      }
       CollectionField known = row.fields().get(word[0]);
       if (known != null && known.form() == CollectionField.Form.LINES) {
         values.merge(word[0], word[1].replace(NEXT_LINE, "\n"), (some, more) -> some + "\n" + more);

@@ -199,6 +199,7 @@ public final class CollectionReader {
       found.error(entry.start(), "PIVM uses this name itself; choose another");
     }
     row.rules().faults(object).forEach(fault -> found.error(entry.start(), fault));
+    row.rules().doubts(object).forEach(doubt -> found.warning(entry.start(), doubt));
     // Proxmox can't even read a storage or a metric server with another id.
     if (!absent && !row.types.isEmpty() && row.newIdProblem(id) != null) {
       found.error(entry.start(), "Proxmox doesn't accept this id; " + row.newIdProblem(id));

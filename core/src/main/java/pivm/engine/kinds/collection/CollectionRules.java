@@ -69,6 +69,11 @@ public interface CollectionRules {
     return List.of();
   }
 
+  /** Like {@link #faults}, for likely mistakes that leave the manifest valid. */
+  default List<String> doubts(DesiredObject entry) {
+    return List.of();
+  }
+
   /**
    * Returns the values that Proxmox would refuse or drop, given the other fields. Each problem is
    * worded to follow its field's name.

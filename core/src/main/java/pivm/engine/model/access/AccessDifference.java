@@ -3,6 +3,7 @@ package pivm.engine.model.access;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Compares what everybody may do in two states. */
@@ -49,8 +51,13 @@ public final class AccessDifference {
 
   /** Returns the changes, each with the holders that share it. */
   public Map<AccessChange, List<AccessHolder>> changes() {
+    return changes(holders());
+  }
+
+  /** Variant for some holders. */
+  public Map<AccessChange, List<AccessHolder>> changes(Collection<AccessHolder> some) {
     var alike = new LinkedHashMap<List<Object>, List<AccessHolder>>();
-    for (AccessHolder holder : holders()) {
+    for (AccessHolder holder : some) {
       alike
           .computeIfAbsent(
               List.of(profile(before, holder), profile(after, holder)), _ -> new ArrayList<>())
@@ -60,8 +67,8 @@ public final class AccessDifference {
     for (List<AccessHolder> holders : alike.values()) {
       List<BitSet> split = regions.of(holders.getFirst());
       for (boolean wider : List.of(true, false)) {
-        new Surplus(holders.getFirst(), wider)
-            .changes(split)
+        Stream.of(false, true)
+            .flatMap(later -> new Surplus(holders.getFirst(), wider, later).changes(split).stream())
             .forEach(
                 change -> changes.computeIfAbsent(change, _ -> new ArrayList<>()).addAll(holders));
       }
@@ -99,18 +106,22 @@ public final class AccessDifference {
     private final Side more;
     private final Side less;
 
+    /** True for what the holder has in both states, but for longer in one. */
+    private final boolean later;
+
     /**
      * Why the holder has nothing at all in the other state, at least from some day on; otherwise
      * null.
      */
     private final @Nullable String absence;
 
-    Surplus(AccessHolder holder, boolean wider) {
+    Surplus(AccessHolder holder, boolean wider, boolean later) {
+      this.later = later;
       this.holder = holder;
       this.wider = wider;
       more = wider ? after : before;
       less = wider ? before : after;
-      absence = absence();
+      absence = later ? expiry() : absence();
     }
 
     private @Nullable String absence() {
@@ -124,8 +135,13 @@ public final class AccessDifference {
         return null;
       }
       String inactivity = less.state().inactivity(holder, now);
-      if (inactivity != null) {
-        return wider ? "can log in again" : inactivity;
+      return inactivity != null && wider ? "can log in again" : inactivity;
+    }
+
+    private @Nullable String expiry() {
+      if (more.state().inactivity(holder, now) != null
+          || less.state().inactivity(holder, now) != null) {
+        return null;
       }
       long end = less.state().end(holder);
       return end >= more.state().end(holder)
@@ -135,7 +151,7 @@ public final class AccessDifference {
     }
 
     List<AccessChange> changes(List<BitSet> split) {
-      if (!more.state().exists(holder)) {
+      if (!more.state().exists(holder) || (later && absence == null)) {
         return List.of();
       }
       var byReason = new LinkedHashMap<String, List<Part>>();
@@ -148,7 +164,8 @@ public final class AccessDifference {
             kept.containsAll(held)
                 ? List.of()
                 : AccessPaths.usable(held, path).stream()
-                    .filter(one -> !kept.contains(one))
+                    .filter(one ->
+                        later ? less.evaluator().has(holder, path, one) : !kept.contains(one))
                     .toList();
         if (!extra.isEmpty()) {
           byReason
@@ -172,11 +189,12 @@ public final class AccessDifference {
 
     private Administrators.@Nullable Route route() {
       boolean differs =
-          absence != null
-              || less.administrators().route(holder) == null
+          less.administrators().route(holder) == null
               || (more.administrators().includes(holder)
                   && !less.administrators().includes(holder));
-      return differs ? more.administrators().route(holder) : null;
+      return (later ? !differs : differs || absence != null)
+          ? more.administrators().route(holder)
+          : null;
     }
 
     private AccessChange administration(
@@ -213,7 +231,14 @@ public final class AccessDifference {
             : absence;
       }
       List<AccessEntry> others = less.evaluator().on(holder, path).entries();
-      return cause(giving, without(giving, others), without(others, deciding));
+      List<AccessEntry> only = without(giving, others);
+      // A token's entries never replace those of its user.
+      return cause(
+          giving,
+          only,
+          without(others, deciding).stream()
+              .filter(other -> only.stream().anyMatch(one -> isOfToken(one) == isOfToken(other)))
+              .toList());
     }
 
     /**
@@ -222,7 +247,7 @@ public final class AccessDifference {
      */
     private String cause(
         List<AccessEntry> giving, List<AccessEntry> only, List<AccessEntry> instead) {
-      if (less.evaluator().isSeparated(holder) != more.evaluator().isSeparated(holder)) {
+      if (less.evaluator().isSeparated(holder) && !more.evaluator().isSeparated(holder)) {
         return "privilege separation is turned " + (wider ? "off" : "on");
       }
       if (only.isEmpty()) {
@@ -253,7 +278,16 @@ public final class AccessDifference {
   }
 
   private static List<AccessEntry> without(List<AccessEntry> some, List<AccessEntry> others) {
-    return some.stream().filter(one -> !others.contains(one)).toList();
+    return some.stream()
+        .filter(one ->
+            others.stream()
+                .noneMatch(other ->
+                    other.holder().equals(one.holder()) && other.grant().equals(one.grant())))
+        .toList();
+  }
+
+  private static boolean isOfToken(AccessEntry entry) {
+    return entry.holder().type() == AccessHolder.Type.TOKEN;
   }
 
   private static Map<List<String>, BitSet> privileges(List<Part> parts) {
@@ -270,7 +304,7 @@ public final class AccessDifference {
   /** A pool's future guests join the clause about its present ones. */
   private String clauses(List<Part> parts) {
     var clauses = new LinkedHashMap<String, String>();
-    united(parts, Part::verbs)
+    united(parts.stream().flatMap(this::withPoolItself).toList(), Part::verbs)
         .forEach((words, set) -> {
           String verbs = words.replace(AccessVerb.MEMBERS, "");
           clauses.merge(
@@ -283,5 +317,15 @@ public final class AccessDifference {
             .map(one -> one.getKey() + one.getValue())
             .collect(Collectors.joining("; "))
         + (clauses.size() > MOST_CLAUSES ? "; and more" : "");
+  }
+
+  /** The words about a pool's guests leave out what can be done to the pool. */
+  private Stream<Part> withPoolItself(Part part) {
+    List<String> own = List.of("Pool.Allocate");
+    return part.verbs().endsWith(AccessVerb.MEMBERS) && part.privileges().containsAll(own)
+        ? Stream.of(
+            part,
+            new Part(part.objects(), own, AccessVerb.describe(own, Set.of(), "/pool", MOST_VERBS)))
+        : Stream.of(part);
   }
 }

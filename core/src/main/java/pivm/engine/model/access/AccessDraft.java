@@ -33,6 +33,7 @@ public final class AccessDraft {
   /** The pools of each guest and storage, by its path. */
   private final Map<String, Set<String>> memberships = new HashMap<>();
 
+  private final Map<String, Set<String>> missingMembers;
   private final Set<AccessGap> gaps;
 
   public AccessDraft(AccessState from) {
@@ -43,6 +44,7 @@ public final class AccessDraft {
     realms = new HashMap<>(from.realms());
     pools = new HashSet<>(from.pools().keySet());
     gaps = from.gaps();
+    missingMembers = new HashMap<>(from.missingMembers());
     from.entries().forEach(entry -> entriesOn(entry.path()).add(entry));
     from.pools()
         .forEach((name, pool) -> pool.members().forEach(member -> poolsOf(member).add(name)));
@@ -64,6 +66,7 @@ public final class AccessDraft {
         new HashMap<>(realms),
         entries.values().stream().flatMap(Set::stream).toList(),
         all,
+        new HashMap<>(missingMembers),
         gaps);
   }
 
@@ -185,6 +188,10 @@ public final class AccessDraft {
   private void user(ApiCall call, String id) {
     AccessState.User old = users.getOrDefault(id, new AccessState.User(true, 0, Set.of()));
     Set<String> joined = words(call, "groups");
+    Stream.ofNullable(missingMembers.remove(id))
+        .flatMap(Set::stream)
+        .filter(groups::contains)
+        .forEach(joined::add);
     if (flag(call, "append", false) || !call.parameters().containsKey("groups")) {
       joined.addAll(old.groups());
     }
@@ -250,7 +257,10 @@ public final class AccessDraft {
     if (deletes(call)) {
       pools.remove(name);
       memberships.values().forEach(names -> names.remove(name));
-      remove("/pool/" + name);
+      // Proxmox keeps the entries of a nested pool.
+      if (!name.contains("/")) {
+        remove("/pool/" + name);
+      }
       return;
     }
     pools.add(name);

@@ -72,7 +72,7 @@ public final class AccessEvaluator {
     return isSeparated(holder) ? withPools(holder, path).limitedTo(user) : user;
   }
 
-  boolean isSeparated(AccessHolder holder) {
+  public boolean isSeparated(AccessHolder holder) {
     AccessState.Token token = state.tokens().get(holder.id());
     return token != null && token.separated();
   }
@@ -109,6 +109,15 @@ public final class AccessEvaluator {
       }
     }
     return found;
+  }
+
+  /** Returns the entries of a user's groups that would decide on a path but for this own entry. */
+  List<AccessEntry> hiddenBy(AccessEntry own, String path) {
+    List<AccessEntry> found = new ArrayList<>();
+    state
+        .groupsOf(own.holder())
+        .forEach(group -> collect(AccessHolder.group(group), own.path(), path, found));
+    return denying(found).isEmpty() ? found : List.of();
   }
 
   private void collect(AccessHolder holder, String level, String path, List<AccessEntry> found) {

@@ -15,7 +15,8 @@ public final class AccessPaths {
       List.of("/", "/access", "/access/groups", "/nodes", "/pool", "/sdn", "/storage", "/vms");
 
   private static final Pattern CHECKED =
-      Pattern.compile("/|/(access|mapping|pool|sdn)(/.+)?|/(nodes|storage|vms)(/[^/]+)?");
+      Pattern.compile(
+          "/|/(access|mapping|pool|sdn)(/.+)?|/(nodes|storage)(/[^/]+)?|/vms(/(\\d+|\\*))?");
 
   private AccessPaths() {}
 
@@ -106,7 +107,7 @@ public final class AccessPaths {
   }
 
   /** False for a path on which Proxmox never looks for privileges, such as {@code /node/a}. */
-  static boolean isChecked(String path) {
+  public static boolean isChecked(String path) {
     return CHECKED.matcher(path).matches();
   }
 

@@ -159,7 +159,11 @@ public final class AccessPromiseCheck {
           AccessEvaluator.denying(evaluator.on(holder, objects.first(region)).entries());
       byReason
           .computeIfAbsent(
-              denying.isEmpty() ? "no deciding entry allows it" : AccessEntry.text(denying),
+              !denying.isEmpty()
+                  ? AccessEntry.text(denying)
+                  : evaluator.isSeparated(holder)
+                      ? "the token and its user don't both have the privilege"
+                      : "no deciding entry allows it",
               _ -> new BitSet())
           .or(AccessObjects.both(region, rest));
     }

@@ -15,7 +15,7 @@ import pivm.engine.model.manifest.GuestSelector;
  * @param target a {@link GuestSelector}, or a path
  */
 public record AccessQuestion(String action, String target) {
-  private static final AccessQuestion ADMINISTER =
+  public static final AccessQuestion ADMINISTER =
       new AccessQuestion(AccessVerb.GRANT.phrase(), "/");
 
   /**

@@ -19,6 +19,7 @@ import pivm.proxmox.json.Json;
  * @param roles the privileges of each role, including the built-in ones
  * @param realms the type of each realm
  * @param pools by full name, such as {@code shop/web}
+ * @param missingMembers the groups that list each user who doesn't exist, and joins them if created
  * @param gaps the parts that Proxmox may have left out
  */
 public record AccessState(
@@ -29,6 +30,7 @@ public record AccessState(
     Map<String, String> realms,
     List<AccessEntry> entries,
     SortedMap<String, Pool> pools,
+    Map<String, Set<String>> missingMembers,
     Set<AccessGap> gaps) {
   public static final String ROOT = "root@pam";
   public static final String ADMINISTRATOR = "Administrator";
@@ -70,6 +72,7 @@ public record AccessState(
         Map.of(),
         List.of(),
         new TreeMap<>(),
+        Map.of(),
         EnumSet.of(AccessGap.ENTRIES, AccessGap.USERS));
   }
 

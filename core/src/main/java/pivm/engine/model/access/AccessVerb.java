@@ -115,13 +115,15 @@ public enum AccessVerb {
                     && Collections.disjoint(verb.privileges(on), kept))
             .map(AccessVerb::phrase)
             .toList();
+    boolean managesAnyway =
+        !AccessPaths.usable(kept, on).stream().allMatch(AccessRights::isReadPrivilege);
     boolean understates =
         verbs.equals(List.of(SEE.phrase))
             && !privileges.stream().allMatch(AccessRights::isReadPrivilege);
     String words =
         verbs.isEmpty() || understates
             ? "use " + some(privileges, most, (privileges.size() - most) + " more") + " on"
-            : some(verbs, most, "otherwise manage");
+            : some(verbs, managesAnyway ? verbs.size() : most, "otherwise manage");
     return members
         ? words + MEMBERS
         : (words + " " + AccessPaths.members(privileges, path)).strip();

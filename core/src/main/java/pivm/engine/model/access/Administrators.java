@@ -96,4 +96,9 @@ public final class Administrators {
         .findFirst()
         .orElse(null);
   }
+
+  /** True if a holder can act as the members of a group, and so gains whatever they gain. */
+  public boolean managesGroups(AccessHolder holder) {
+    return !managers.routes(holder).isEmpty();
+  }
 }

@@ -31,28 +31,38 @@ import pivm.proxmox.json.Json;
 final class AccessChanges {
   private final AccessPlan plan;
   private final List<String> changedGuests;
+  private final List<String> created = new ArrayList<>();
+
+  /** The state before, with the new guests already in their pools. */
+  private final AccessEvaluator baseline;
 
   AccessChanges(AccessPlan plan) {
     this.plan = plan;
     changedGuests = plan.changedGuests();
-  }
-
-  /**
-   * A new guest's pool exposes nothing that exists, so what it gives is listed without a question.
-   */
-  List<Consequence> all() {
     var placed = new AccessDraft(plan.was().state());
-    List<String> created = new ArrayList<>();
     for (ObservedGuest guest : plan.after().guests().values()) {
-      if (plan.before().guest(guest.vmid()) == null && guest.pool() != null) {
+      if (plan.before().guest(guest.vmid()) == null) {
         placed.place(guest.vmid(), guest.pool());
         created.add(AccessPaths.guest(guest.vmid()));
       }
     }
-    AccessEvaluator baseline = created.isEmpty() ? plan.was() : new AccessEvaluator(placed.state());
+    baseline = created.isEmpty() ? plan.was() : new AccessEvaluator(placed.state());
+  }
+
+  AccessDifference difference(AccessObjects objects) {
+    return new AccessDifference(baseline, plan.will(), objects, plan.request().now());
+  }
+
+  /**
+   * A new guest exposes nothing that exists, so what its pool and old entries for its VMID give is
+   * listed without a question.
+   */
+  List<Consequence> all() {
+    var blank = new AccessDraft(plan.was().state());
+    created.forEach(blank::remove);
     var fresh = new AccessObjects(created, plan.after());
     List<Consequence> found = new ArrayList<>();
-    new AccessDifference(plan.was(), baseline, fresh, plan.request().now())
+    new AccessDifference(new AccessEvaluator(blank.state()), baseline, fresh, plan.request().now())
         .changes()
         .forEach((change, holders) -> {
           if (change.wider()) {
@@ -62,7 +72,7 @@ final class AccessChanges {
     var objects =
         new AccessObjects(plan.writesAccess() ? everything() : changedGuests, plan.after());
     BitSet changed = objects.setOf(changedGuests);
-    new AccessDifference(baseline, plan.will(), objects, plan.request().now())
+    difference(objects)
         .changes()
         .forEach((change, holders) -> found.add(judged(change, holders, objects, changed)));
     found.addAll(limitedTokens());
@@ -137,8 +147,12 @@ final class AccessChanges {
     if (!change.administrator()) {
       line.with(AccessLine.DEPENDS_ON, AccessLine.texts(plan.related(holders)));
     }
-    if (!change.wider() && holders.stream().noneMatch(this::runsPlan)) {
-      return line.asking(null);
+    if (!change.wider()) {
+      List<String> own = holders.stream().filter(this::runsPlan).map(AccessHolder::word).toList();
+      if (own.isEmpty()) {
+        return line.asking(null);
+      }
+      line.with(AccessLine.OWN, AccessLine.texts(own));
     }
     // Whoever sees a guest sees its questions, so those name nobody.
     String words =

@@ -1,14 +1,17 @@
 package pivm.engine.rails.consequence;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import pivm.engine.model.access.AccessDraft;
-import pivm.engine.model.access.AccessEvaluator;
 import pivm.engine.model.access.AccessGap;
+import pivm.engine.model.access.AccessHolder;
+import pivm.engine.model.access.AccessObjects;
 import pivm.engine.model.access.AccessPaths;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.Address;
@@ -24,6 +27,8 @@ import pivm.proxmox.json.Json;
 public final class AccessComparison implements ClusterComparison {
   /** The config keys that promises select guests by. */
   private static final Set<String> SELECTING = Set.of("tags", "name", "hostname");
+
+  private static final String ADMINISTRATOR = "administrator";
 
   @Override
   public boolean concerns(Step step, Inventory before) {
@@ -71,20 +76,89 @@ public final class AccessComparison implements ClusterComparison {
 
   @Override
   public List<Consequence> compare(ReviewRequest request, List<Step> steps, Inventory after) {
-    AccessState was = request.inventory().access();
-    AccessState will = after.access();
-    if (was == null || will == null) {
-      return List.of();
-    }
-    var plan =
-        new AccessPlan(request, steps, after, new AccessEvaluator(was), new AccessEvaluator(will));
-    List<Consequence> found = new ArrayList<>(unknown(plan));
-    found.addAll(new AccessPromiseChanges(plan).all());
-    found.addAll(new AccessLockOuts(plan).all());
-    if (was.isComparable()) {
+    return request.inventory().access() == null || after.access() == null
+        ? List.of()
+        : compare(AccessPlan.of(request, steps, after));
+  }
+
+  private static List<Consequence> compare(AccessPlan plan) {
+    List<Consequence> found = dangers(plan);
+    if (plan.was().state().isComparable()) {
       found.addAll(new AccessChanges(plan).all());
     }
     return found;
+  }
+
+  private static List<Consequence> dangers(AccessPlan plan) {
+    List<Consequence> found = new ArrayList<>(unknown(plan));
+    found.addAll(new AccessPromiseChanges(plan).all());
+    found.addAll(new AccessLockOuts(plan).all());
+    return found;
+  }
+
+  /**
+   * Gains and losses are judged on their own holders and paths, which a part of the plan might not
+   * list.
+   */
+  @Override
+  public Function<Consequence, List<Extent>> partial(
+      ReviewRequest request, List<Step> steps, Inventory after) {
+    AccessPlan plan = AccessPlan.of(request, steps, after);
+    List<Extent> dangers =
+        dangers(plan).stream().filter(Consequence::waits).map(this::extent).toList();
+    var changes = new AccessChanges(plan);
+    return one -> data(one).has("changes") ? remaining(one, changes, after) : dangers;
+  }
+
+  private static List<Extent> remaining(Consequence one, AccessChanges changes, Inventory after) {
+    var objects =
+        new AccessObjects(
+            data(one).flag(ADMINISTRATOR) ? List.of() : changedPaths(data(one)), after);
+    List<Extent> found = new ArrayList<>();
+    changes
+        .difference(objects)
+        .changes(holders(one))
+        .forEach((change, holders) -> {
+          if (change.wider() == (one.direction() == Consequence.Direction.WIDER)) {
+            Set<String> what =
+                new HashSet<>(change.administrator() ? Set.of(ADMINISTRATOR) : Set.of());
+            change
+                .privileges()
+                .forEach((privileges, set) -> what.addAll(pairs(privileges, objects.paths(set))));
+            found.add(
+                Extent.of(
+                    one,
+                    holders.stream().map(AccessHolder::word).collect(Collectors.toSet()),
+                    what));
+          }
+        });
+    return found;
+  }
+
+  @Override
+  public String subject(Consequence one, Set<String> who) {
+    return data(one).has("changes")
+        ? AccessHolder.text(
+            holders(one).stream().filter(holder -> who.contains(holder.word())).toList())
+        : one.subject();
+  }
+
+  private static Json.Obj data(Consequence one) {
+    return Objects.requireNonNull(one.detail()).data();
+  }
+
+  private static List<AccessHolder> holders(Consequence one) {
+    return data(one).list("holders").stream().map(Json::asText).map(AccessHolder::parse).toList();
+  }
+
+  private static List<String> changedPaths(Json.Obj data) {
+    return data.list("changes").stream()
+        .flatMap(one -> texts(one.asObject(), "paths").stream())
+        .toList();
+  }
+
+  private static List<String> pairs(Collection<String> privileges, Collection<String> paths) {
+    return privileges.stream().flatMap(privilege -> paths.stream().map(privilege::concat)).toList();
   }
 
   /** A move between pools goes ahead, so that a token that is limited to guests keeps working. */
@@ -123,19 +197,17 @@ public final class AccessComparison implements ClusterComparison {
    */
   @Override
   public List<Step> causes(Consequence consequence, List<Step> shared) {
-    Json.Obj data = Objects.requireNonNull(consequence.detail()).data();
+    Json.Obj data = data(consequence);
     if (!data.has(AccessLine.DEPENDS_ON)) {
       return shared;
     }
     Set<String> names = texts(data, AccessLine.DEPENDS_ON);
     Set<String> levels =
-        data.list("changes").stream()
-            .flatMap(one -> texts(one.asObject(), "paths").stream())
+        changedPaths(data).stream()
             .flatMap(path -> AccessPaths.levels(path).stream())
             .collect(Collectors.toSet());
     return shared.stream()
-        .filter(step ->
-            !names.isEmpty() && affects(step, names) && (levels.isEmpty() || reaches(step, levels)))
+        .filter(step -> affects(step, names) && (levels.isEmpty() || reaches(step, levels)))
         .toList();
   }
 
@@ -150,21 +222,19 @@ public final class AccessComparison implements ClusterComparison {
 
   @Override
   public Extent extent(Consequence one) {
-    Json.Obj data = Objects.requireNonNull(one.detail()).data();
+    Json.Obj data = data(one);
     if (!data.has("changes") && !data.has("paths")) {
       return Extent.whole(one);
     }
     Set<String> what = new HashSet<>(texts(data, "paths"));
-    if (data.flag("administrator")) {
-      // It covers every path, including those that only appear with somebody else's new entry.
-      return Extent.of(one, texts(data, "holders"), Set.of("administrator"));
+    Set<String> who = texts(data, data.has(AccessLine.OWN) ? AccessLine.OWN : "holders");
+    if (data.flag(ADMINISTRATOR)) {
+      return Extent.of(one, who, Set.of(ADMINISTRATOR));
     }
     for (Json change : data.list("changes")) {
-      Set<String> paths = texts(change.asObject(), "paths");
-      texts(change.asObject(), "privileges")
-          .forEach(privilege -> paths.forEach(path -> what.add(privilege + path)));
+      what.addAll(pairs(texts(change.asObject(), "privileges"), texts(change.asObject(), "paths")));
     }
-    return Extent.of(one, texts(data, "holders"), what);
+    return Extent.of(one, who, what);
   }
 
   private static Set<String> texts(Json.Obj data, String name) {

@@ -18,6 +18,11 @@ final class AccessLine {
    */
   static final String DEPENDS_ON = "dependsOn";
 
+  /**
+   * The member that lists those of the holders who run the plan. Only their loss needs approval.
+   */
+  static final String OWN = "own";
+
   private final String subject;
   private final Consequence.Direction direction;
   private final String finding;

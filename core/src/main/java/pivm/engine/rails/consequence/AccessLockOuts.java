@@ -70,16 +70,19 @@ record AccessLockOuts(AccessPlan plan) {
           : AccessLine.about(
                   was,
                   Consequence.Direction.WORSE,
-                  "would no longer administer the cluster, and nobody else could")
+                  "would no longer administer the cluster, and no other user who can log in would")
               .with(AccessLine.DEPENDS_ON, AccessLine.texts(plan.related(was)))
               .refused(
                   Rail.LOCK_OUT,
                   "leave no administrator who can log in",
-                  "first give another user the role Administrator on /");
+                  "first give another user the role Administrator on /, and a way to log in");
     }
     List<AccessHolder> people = will.stream().filter(user -> !user.isRoot()).toList();
     if (people.isEmpty() && !was.stream().allMatch(AccessHolder::isRoot)) {
-      return left(will, "only-root", "root@pam as administrator");
+      return left(
+          will,
+          "only-root",
+          "root@pam as administrator" + (unusable.isEmpty() ? "" : " who can log in"));
     }
     if ((people.isEmpty() ? will : people)
         .stream().allMatch(user -> realms.contains(user.realm()))) {
@@ -162,12 +165,7 @@ record AccessLockOuts(AccessPlan plan) {
     return AccessLine.about(
             List.of(self),
             Consequence.Direction.WORSE,
-            "would lose "
-                + need.privileges().getFirst()
-                + " on "
-                + (need.equals(UNLOCK) ? "/pool" : need.paths().getFirst())
-                + ", which this run needs to "
-                + need.what())
+            "would lose " + held(need, self) + ", which this run needs to " + need.what())
         .with(AccessLine.DEPENDS_ON, AccessLine.texts(plan.related(List.of(self))))
         .causedBy(guests)
         .refused(
@@ -176,5 +174,16 @@ record AccessLockOuts(AccessPlan plan) {
             need.equals(UNLOCK)
                 ? "make this change with another account"
                 : "apply the other changes first, or use another account");
+  }
+
+  /** Any of a need's privileges and paths is enough, so this names one that the account has. */
+  private String held(RequiredPrivileges need, AccessHolder self) {
+    return need.paths().stream()
+        .flatMap(path ->
+            need.privileges().stream()
+                .filter(one -> plan.was().has(self, path, one))
+                .map(one -> one + " on " + (need.equals(UNLOCK) ? "/pool" : path)))
+        .findFirst()
+        .orElseThrow();
   }
 }

@@ -21,6 +21,15 @@ record AccessPlan(
     Inventory after,
     AccessEvaluator was,
     AccessEvaluator will) {
+  static AccessPlan of(ReviewRequest request, List<Step> steps, Inventory after) {
+    return new AccessPlan(
+        request,
+        steps,
+        after,
+        new AccessEvaluator(Objects.requireNonNull(request.inventory().access())),
+        new AccessEvaluator(Objects.requireNonNull(after.access())));
+  }
+
   Inventory before() {
     return request.inventory();
   }

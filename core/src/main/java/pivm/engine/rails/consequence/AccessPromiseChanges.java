@@ -12,6 +12,7 @@ import pivm.engine.model.access.AccessPromise;
 import pivm.engine.model.access.AccessPromiseCheck;
 import pivm.engine.model.access.AccessQuestion;
 import pivm.engine.model.access.AccessState;
+import pivm.engine.model.access.Administrators;
 import pivm.engine.rails.Rail;
 import pivm.proxmox.json.Json;
 
@@ -83,27 +84,27 @@ record AccessPromiseChanges(AccessPlan plan) {
           .filter(one -> !one.objects().isEmpty())
           .forEach(one -> fresh.computeIfAbsent(one, _ -> new ArrayList<>()).add(holder));
     }
+    var administrators = new Administrators(plan.will());
     BitSet touched = objects.setOf(touched(promise));
     List<Consequence> found = new ArrayList<>();
     fresh.forEach((breach, holders) -> {
-      // The review repeats without the blocked steps, so it is enough to block the likeliest cause.
-      boolean byGuests = AccessObjects.without(breach.objects(), touched).isEmpty();
       List<String> paths = objects.paths(breach.objects());
-      found.add(
+      AccessLine line =
           AccessLine.about(
                   holders,
                   Consequence.Direction.WORSE,
                   "would break a promise: " + after.text(breach))
               .with("promise", Json.of(promise.text()))
               .with("paths", AccessLine.texts(paths))
-              .with(
-                  AccessLine.DEPENDS_ON,
-                  AccessLine.texts(byGuests ? List.of() : plan.related(holders)))
-              .causedBy(byGuests ? paths : List.of())
-              .refused(
-                  Rail.PROMISE,
-                  "break the promise \"" + promise.text() + "\"",
-                  "leave the change out, or change the promise in cluster/permissions.json"));
+              .causedBy(objects.paths(AccessObjects.both(breach.objects(), touched)));
+      if (holders.stream().noneMatch(administrators::managesGroups)) {
+        line.with(AccessLine.DEPENDS_ON, AccessLine.texts(plan.related(holders)));
+      }
+      found.add(
+          line.refused(
+              Rail.PROMISE,
+              "break the promise \"" + promise.text() + "\"",
+              "leave the change out, or change the promise in cluster/permissions.json"));
     });
     return found;
   }

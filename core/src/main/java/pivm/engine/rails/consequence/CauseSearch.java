@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ReviewRequest;
@@ -22,9 +23,10 @@ final class CauseSearch {
 
   /**
    * @param uncertain the units that only wait because they couldn't be ruled out
+   * @param subjects whom each unit affects, if that was examined
    */
-  record Causes(List<Step> steps, Set<String> uncertain) {
-    static final Causes NONE = new Causes(List.of(), Set.of());
+  record Causes(List<Step> steps, Set<String> uncertain, Map<String, String> subjects) {
+    static final Causes NONE = new Causes(List.of(), Set.of(), Map.of());
   }
 
   private final ClusterComparison comparison;
@@ -33,7 +35,7 @@ final class CauseSearch {
   private final int limit;
 
   /** The consequences that wait, by the units that were left out. */
-  private final Map<Set<String>, List<Extent>> compared = new HashMap<>();
+  private final Map<Set<String>, Function<Consequence, List<Extent>>> compared = new HashMap<>();
 
   CauseSearch(ClusterComparison comparison, ReviewRequest request, List<Step> steps) {
     this.comparison = comparison;
@@ -51,44 +53,43 @@ final class CauseSearch {
   Causes among(List<Step> suspects, Consequence one) {
     List<String> units = suspects.stream().map(Step::unit).distinct().toList();
     if (units.size() == 1) {
-      return new Causes(suspects, Set.of());
+      return new Causes(suspects, Set.of(), Map.of());
     }
-    var search = new Halving(comparison.extent(one), units);
+    var search = new Halving(one, units);
     search.split(units);
     Set<String> cleared = search.allBut(search.kept);
     if (!cleared.isEmpty() && !search.isHarmless(cleared)) {
       search.uncertain.addAll(cleared);
-      return new Causes(suspects, search.uncertain);
+      return new Causes(suspects, search.uncertain, search.subjects);
     }
     return new Causes(
         suspects.stream().filter(step -> !cleared.contains(step.unit())).toList(),
-        search.uncertain);
+        search.uncertain,
+        search.subjects);
   }
 
-  private List<Extent> without(Set<String> units) {
+  private Function<Consequence, List<Extent>> without(Set<String> units) {
     return compared.computeIfAbsent(
         units,
         _ -> {
           List<Step> rest = steps.stream().filter(step -> !units.contains(step.unit())).toList();
-          return comparison
-              .compare(
-                  request, rest, PredictedState.after(request.inventory(), rest, request.now()))
-              .stream()
-              .filter(Consequence::waits)
-              .map(comparison::extent)
-              .toList();
+          return comparison.partial(
+              request, rest, PredictedState.after(request.inventory(), rest, request.now()));
         });
   }
 
   /** The search for one consequence. */
   private final class Halving {
+    private final Consequence one;
     private final Extent extent;
+    private final Map<String, String> subjects = new HashMap<>();
     private final List<String> suspects;
     private final Set<String> kept = new HashSet<>();
     private final Set<String> uncertain = new HashSet<>();
 
-    Halving(Extent extent, List<String> suspects) {
-      this.extent = extent;
+    Halving(Consequence one, List<String> suspects) {
+      this.one = one;
+      extent = comparison.extent(one);
       this.suspects = suspects;
     }
 
@@ -104,6 +105,7 @@ final class CauseSearch {
       } else if (!isHarmless(Set.copyOf(units))) {
         if (units.size() == 1) {
           kept.addAll(units);
+          subjects.put(units.getFirst(), comparison.subject(one, affected(Set.copyOf(units))));
         } else {
           split(units);
         }
@@ -111,8 +113,17 @@ final class CauseSearch {
     }
 
     boolean isHarmless(Set<String> units) {
-      return without(allBut(units)).stream().noneMatch(extent::overlaps)
-          && extent.isCoveredBy(without(units));
+      return without(allBut(units)).apply(one).stream().noneMatch(extent::overlaps)
+          && extent.uncovered(without(units).apply(one)).isEmpty();
+    }
+
+    /** Returns those for whom the units are needed, or enough for a part. */
+    private Set<String> affected(Set<String> units) {
+      var who = new HashSet<>(extent.uncovered(without(units).apply(one)));
+      without(allBut(units)).apply(one).stream()
+          .filter(extent::overlaps)
+          .forEach(part -> who.addAll(part.who()));
+      return who;
     }
 
     Set<String> allBut(Set<String> units) {

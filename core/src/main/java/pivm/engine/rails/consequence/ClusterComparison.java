@@ -1,6 +1,8 @@
 package pivm.engine.rails.consequence;
 
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ReviewRequest;
@@ -37,4 +39,20 @@ interface ClusterComparison {
 
   /** Returns what a consequence covers that needs approval or is refused. */
   Extent extent(Consequence one);
+
+  /** Tells, for each consequence of a plan, what only some of its steps bring about. */
+  default Function<Consequence, List<Extent>> partial(
+      ReviewRequest request, List<Step> steps, Inventory after) {
+    List<Extent> all =
+        compare(request, steps, after).stream()
+            .filter(Consequence::waits)
+            .map(this::extent)
+            .toList();
+    return _ -> all;
+  }
+
+  /** Names those of an extent's {@code who} that one change affects. */
+  default String subject(Consequence one, Set<String> who) {
+    return one.subject();
+  }
 }

@@ -75,4 +75,12 @@ public final class ClusterConsequences {
   public List<Consequence> all() {
     return List.copyOf(found.keySet());
   }
+
+  /** Returns the part of a consequence's subject that a step affects. */
+  public String subject(Consequence one, Step step) {
+    return found
+        .getOrDefault(one, CauseSearch.Causes.NONE)
+        .subjects()
+        .getOrDefault(step.unit(), one.subject());
+  }
 }

@@ -1,9 +1,11 @@
 package pivm.engine.rails.consequence;
 
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import pivm.engine.model.firewall.NumberSet;
 
@@ -40,17 +42,24 @@ record Extent(String kind, Set<String> who, Set<String> what, NumberSet services
         && (services.isEmpty() || !services.minus(other.services).equals(services));
   }
 
-  boolean isCoveredBy(List<Extent> others) {
+  /** Returns those of {@link #who} for whom the others leave a part out. */
+  Set<String> uncovered(List<Extent> others) {
     List<Extent> alike = others.stream().filter(this::overlaps).toList();
-    return who.stream()
-        .map(name ->
-            IntStream.range(0, alike.size())
-                .filter(i -> alike.get(i).who.contains(name))
-                .boxed()
-                .toList())
-        .distinct()
-        .map(numbers -> numbers.stream().map(alike::get).toList())
-        .allMatch(lines -> what.stream().allMatch(target -> isCoveredOn(target, lines)));
+    Set<String> found = new HashSet<>();
+    who.stream()
+        .collect(
+            Collectors.groupingBy(name ->
+                IntStream.range(0, alike.size())
+                    .filter(i -> alike.get(i).who.contains(name))
+                    .boxed()
+                    .toList()))
+        .forEach((numbers, names) -> {
+          List<Extent> lines = numbers.stream().map(alike::get).toList();
+          if (!what.stream().allMatch(target -> isCoveredOn(target, lines))) {
+            found.addAll(names);
+          }
+        });
+    return found;
   }
 
   private boolean isCoveredOn(String target, List<Extent> lines) {

@@ -152,7 +152,7 @@ final class ConsequenceReview {
               (step.onGuest() && one.vmid() == step.vmid() ? words.own() : words.others())
                   + cluster.reservation(one, step),
               _ -> new ArrayList<>())
-          .add(one.subject());
+          .add(cluster.subject(one, step));
     }
     List<ObjectOperation.Risk> risks = new ArrayList<>();
     guests.forEach((effect, subjects) ->

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -22,23 +20,7 @@ class AccessDifferenceTest {
     var objects = new AccessObjects(random.paths(), new World().inventory());
     int differences = 0;
     for (int round = 0; round < 300; round++) {
-      var draft =
-          new AccessDraft(
-              new AccessState(
-                  new TreeMap<>(),
-                  new TreeMap<>(),
-                  Set.of(),
-                  Map.of(
-                      "NoAccess",
-                      Set.of(),
-                      "Administrator",
-                      Set.copyOf(RandomPermissions.PRIVILEGES),
-                      "PVEAuditor",
-                      Set.of("VM.Audit")),
-                  Map.of("pve", "pve"),
-                  List.of(),
-                  new TreeMap<>(),
-                  Set.of()));
+      var draft = new AccessDraft(RandomPermissions.empty());
       random.creations().forEach(draft::apply);
       AccessEvaluator before = changed(draft, random, round % 60);
       AccessEvaluator after = changed(draft, random, 6);

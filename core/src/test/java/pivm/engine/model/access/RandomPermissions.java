@@ -3,8 +3,11 @@ package pivm.engine.model.access;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import pivm.proxmox.ApiCall;
 
@@ -114,5 +117,25 @@ public record RandomPermissions(Random random, List<Integer> guests, String stor
 
   private String some(List<String> all) {
     return all.stream().filter(_ -> random.nextBoolean()).collect(Collectors.joining(","));
+  }
+
+  /** Returns a state with only a realm and built-in roles. */
+  public static AccessState empty() {
+    return new AccessState(
+        new TreeMap<>(),
+        new TreeMap<>(),
+        Set.of(),
+        Map.of(
+            "NoAccess",
+            Set.of(),
+            "Administrator",
+            Set.copyOf(PRIVILEGES),
+            "PVEAuditor",
+            Set.of("VM.Audit")),
+        Map.of("pve", "pve"),
+        List.of(),
+        new TreeMap<>(),
+        Map.of(),
+        Set.of());
   }
 }

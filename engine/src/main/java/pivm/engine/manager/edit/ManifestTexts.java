@@ -191,7 +191,8 @@ public final class ManifestTexts {
         }
       }
     } catch (IllegalArgumentException wrong) {
-      throw refused(ExitCode.WRONG_USAGE, wrong.getMessage() + ".", "");
+      throw refused(
+          ExitCode.WRONG_USAGE, (wrong.getMessage() + ".").replaceFirst("\\?\\.$", "?"), "");
     }
   }
 

@@ -2,6 +2,7 @@ package pivm.simulator.api.access;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
@@ -147,9 +148,11 @@ final class UserApi {
   }
 
   private static List<String> members(Call call, String group) {
-    return call.cluster().access().users().values().stream()
-        .filter(u -> u.groups().contains(group))
-        .map(User::id)
+    var access = call.cluster().access();
+    return Stream.concat(
+            access.missingMembers(group).stream(),
+            access.users().values().stream().filter(u -> u.groups().contains(group)).map(User::id))
+        .sorted()
         .toList();
   }
 
@@ -214,6 +217,7 @@ final class UserApi {
     checkGroup(call, "delete group failed: ");
     String name = call.need("groupid");
     call.cluster().access().groups().remove(name);
+    call.cluster().access().missingMembers(name).clear();
     call.cluster().access().forget("group", name);
     call.cluster().access().users().values().forEach(u -> u.groups().remove(name));
     call.cluster().changed();

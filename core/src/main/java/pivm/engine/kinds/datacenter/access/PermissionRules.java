@@ -41,6 +41,9 @@ final class PermissionRules implements CollectionRules {
               + "|/sdn/zones(/*(/*(/[1-9]\\d{0,3})?)?)?")
           .replace("*", AccessNames.NAME);
 
+  private static final String EXAMPLES =
+      "; use for example /vms/100, /pool/NAME, /storage/NAME or /nodes/NAME";
+
   @Override
   public String normalId(String id) {
     return id.contains(":") ? PermissionId.of(id).toString() : id;
@@ -88,6 +91,15 @@ final class PermissionRules implements CollectionRules {
         : List.of(
             NOT_PROPAGATED
                 + " must list some of its roles; for all of them, write only \"propagate\": false");
+  }
+
+  @Override
+  public List<String> doubts(DesiredObject entry) {
+    PermissionId id = PermissionId.of(entry.id());
+    return entry.absent() || !id.hasPath() || AccessPaths.isChecked(id.target())
+        ? List.of()
+        : List.of(
+            "Proxmox never checks the path " + id.target() + ", so this has no effect" + EXAMPLES);
   }
 
   /**
@@ -162,10 +174,7 @@ final class PermissionRules implements CollectionRules {
     if (!id.hasPath()) {
       review.block(unresolved(id, facts));
     } else if (!CachedPatterns.matches(PATHS, id.target())) {
-      review.block(
-          "Proxmox has no path "
-              + id.target()
-              + "; use for example /vms/100, /pool/NAME, /storage/NAME or /nodes/NAME");
+      review.block("Proxmox has no path " + id.target() + EXAMPLES);
     }
     // A creation that fails deletes the guest's entries, or has lost the VMID to another guest.
     review

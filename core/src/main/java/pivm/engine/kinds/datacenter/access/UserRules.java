@@ -97,7 +97,9 @@ final class UserRules extends HolderRules {
   @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     if (change.removes()) {
-      review.risk("delete {}", "its password and second factors");
+      review.risk(
+          "delete {}",
+          change.id().endsWith("@pve") ? "its password and second factors" : "its second factors");
     } else if (change.action() == ChangeAction.CREATE && isSynced(change.id())) {
       require(AccessRows.REALMS, AccessHolder.account(change.id()).realm(), facts, review);
     } else if (change.action() == ChangeAction.CHANGE
