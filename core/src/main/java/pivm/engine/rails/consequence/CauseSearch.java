@@ -15,6 +15,9 @@ import pivm.engine.rails.prediction.PredictedState;
 final class CauseSearch {
   private static final int MOST_COMPARISONS = 96;
 
+  /** Up to this many suspects are examined singly, because two in one half can cancel out. */
+  private static final int FEW = 8;
+
   /**
    * Limits the comparisons times the guests and steps in each. A time limit would make questions
    * vary.
@@ -94,6 +97,10 @@ final class CauseSearch {
     }
 
     void split(List<String> units) {
+      if (units.size() <= FEW && compared.size() + 2 * units.size() <= limit) {
+        units.forEach(unit -> examine(List.of(unit)));
+        return;
+      }
       examine(units.subList(0, units.size() / 2));
       examine(units.subList(units.size() / 2, units.size()));
     }
