@@ -66,6 +66,7 @@ final class AotTraining {
                   List.of(List.of("plan", "--pmxcfs", folder.resolve(FILES).toString())));
               run(objects, environment, withObjects());
               run(available, environment, List.of(List.of("plan")));
+              run(folder, environment, FILTERED);
             });
       }
     } finally {
@@ -188,6 +189,13 @@ final class AotTraining {
           List.of("apply", "--yes"),
           List.of("history"),
           List.of("preflight", "100"));
+
+  private static final List<List<String>> FILTERED =
+      List.of(
+          List.of("firewall", "set", "cluster", "enable=1", "policy_in=ACCEPT"),
+          List.of("firewall", "add", "group:admin", "IN SSH(ACCEPT) -source 10.0.9.0/24"),
+          List.of("firewall", "add", "100", "GROUP admin"),
+          List.of("plan"));
 
   /** Declares each collection's example, and compares them with the cluster. */
   private static List<List<String>> withObjects() {

@@ -38,6 +38,7 @@ public final class ClusterNetwork {
 
   private final Map<Filtering, Pieces<Bounds<NumberSet>>> peers = new HashMap<>();
   private boolean assumesLoaded;
+  private @Nullable ClusterNetwork earlier;
 
   private record Filtering(List<Chain> chains, NumberSet own, SourcePorts ports) {}
 
@@ -66,6 +67,14 @@ public final class ClusterNetwork {
   public static ClusterNetwork onceLoaded(Inventory inventory, FirewallState state) {
     var network = new ClusterNetwork(inventory, state);
     network.assumesLoaded = true;
+    return network;
+  }
+
+  /** Returns the network after a change. The two evaluate their common rules only once. */
+  public ClusterNetwork changed(Inventory then, FirewallState rules) {
+    var network = new ClusterNetwork(then, rules);
+    network.assumesLoaded = assumesLoaded;
+    network.earlier = this;
     return network;
   }
 
@@ -135,11 +144,19 @@ public final class ClusterNetwork {
         _ -> {
           Host host = Host.of(name, state.nodes().get(name));
           return new NodeChains(
-              state,
-              host,
-              lists.computeIfAbsent(
-                  Map.entry(NodeChains.subnet(state, host), state.usesNftables(name)),
-                  key -> new RuleLists(state, key.getKey(), key.getValue())));
+              state, host, lists(NodeChains.subnet(state, host), state.usesNftables(name)));
+        });
+  }
+
+  private RuleLists lists(NumberSet subnet, boolean nftables) {
+    return lists.computeIfAbsent(
+        Map.entry(subnet, nftables),
+        _ -> {
+          var own = new RuleLists(state, subnet, nftables);
+          if (earlier != null) {
+            own.shareWith(earlier.lists(subnet, nftables));
+          }
+          return own;
         });
   }
 

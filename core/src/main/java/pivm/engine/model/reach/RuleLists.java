@@ -29,7 +29,7 @@ public final class RuleLists {
   private final Map<String, List<Match>> groups = new HashMap<>();
 
   /** What is known about the rules of guests without names of their own; many have the same. */
-  private final Map<Use, List<Match>> shared = new HashMap<>();
+  private Map<Use, List<Match>> shared = new HashMap<>();
 
   private record Use(FirewallRule rule, int number, FirewallRule.Type type) {}
 
@@ -44,6 +44,21 @@ public final class RuleLists {
     this.state = state;
     this.nftables = nftables;
     names = new AddressNames(state.cluster(), state.sdn().sets(), subnet, nftables);
+  }
+
+  /**
+   * Shares what is known about guests' rules with the same node in another state, if names mean the
+   * same there.
+   */
+  void shareWith(RuleLists other) {
+    if (definitions().equals(other.definitions())) {
+      shared = other.shared;
+    }
+  }
+
+  private List<Object> definitions() {
+    FirewallConfig cluster = state.cluster();
+    return List.of(cluster.aliases(), cluster.ipsets(), cluster.dormantEntries(), state.sdn());
   }
 
   public AddressNames names() {
@@ -86,7 +101,10 @@ public final class RuleLists {
                         ? group(rule.action(), type, inbound)
                         : enforced(rule, list + "rule " + use.number, inbound, known);
         var use = new Use(rule, number, type);
-        List<Match> its = plain ? shared.computeIfAbsent(use, evaluate) : evaluate.apply(use);
+        List<Match> its =
+            plain && rule.type() != FirewallRule.Type.GROUP
+                ? shared.computeIfAbsent(use, evaluate)
+                : evaluate.apply(use);
         all.addAll(
             rule.has(Field.INTERFACE)
                 ? limited(its, behind.apply(rule.get(Field.INTERFACE)))

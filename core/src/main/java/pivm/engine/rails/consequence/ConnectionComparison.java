@@ -75,12 +75,8 @@ public final class ConnectionComparison implements ClusterComparison {
         || (was.isOff() && will.isOff() && request.desired().promises().connections().isEmpty())) {
       return List.of();
     }
-    var plan =
-        new ConnectionPlan(
-            request,
-            steps,
-            ClusterNetwork.onceLoaded(request.inventory(), was),
-            ClusterNetwork.onceLoaded(after, will));
+    ClusterNetwork before = ClusterNetwork.onceLoaded(request.inventory(), was);
+    var plan = new ConnectionPlan(request, steps, before, before.changed(after, will));
     List<Consequence> all = new ArrayList<>(ConnectionPromiseChanges.of(plan));
     ConnectionUses uses = request.access().uses();
     if (uses != null) {

@@ -179,7 +179,8 @@ class ConnectionChangesTest {
   }
 
   private static void assertListed(ClusterNetwork before, ClusterNetwork after) {
-    List<ConnectionChange> changes = ConnectionChanges.between(before, after);
+    List<ConnectionChange> changes =
+        ConnectionChanges.between(before, before.changed(after.inventory(), after.state()));
 
     for (int to = 0; to < GUESTS; to++) {
       for (int card = 0; card < after.hosts().get(to).endpoints().size(); card++) {

@@ -77,7 +77,7 @@ final class SourcesRules implements CollectionRules {
               .orElse(
                   node
                       + " has no such source, and Proxmox can't add it; it knows "
-                      + String.join(", ", known)));
+                      + (known.isEmpty() ? "none" : String.join(", ", known))));
     } else if (sources.isConfigured(key) && switched.isEmpty()) {
       review.block(
           "Proxmox doesn't say which file has it; declare it as FILE:INDEX from: pivm package-source list");
