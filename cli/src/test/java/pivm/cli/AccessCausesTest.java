@@ -90,7 +90,7 @@ class AccessCausesTest extends AccessFixture {
     assertThat(pivm("who-can", "--user", "anna@pve!ci")).contains("No privileges", "privsep");
     grant("anna@pve", "Administrator", "/access");
     assertThat(pivm("who-can", "delete", "db-102", "--user", "anna@pve"))
-        .contains("only by first taking more privileges");
+        .contains("Not directly: ", "only by first taking more privileges");
   }
 
   @Test

@@ -189,4 +189,23 @@ class FirewallCommandsTest extends DeclaredFirewallFixture {
         .contains("no node nope", "pve-1, pve-2");
     assertThat(folder.resolve(ResourceKinds.FIREWALL.path())).doesNotExist();
   }
+
+  @Test
+  void anOptionThatACorrectedFileLacksIsNoLongerDeclared() throws IOException {
+    for (String policy : List.of("policy_in: REJECT\n", "")) {
+      Files.writeString(folder.resolve("cluster.fw"), "[OPTIONS]\nebtables: 0\n" + policy);
+      pivm("import", "cluster.fw");
+    }
+    apply("firewall");
+    assertThat(read("/cluster/firewall/options")).contains("ebtables").doesNotContain("REJECT");
+  }
+
+  @Test
+  void aRuleMayNameAnEmptyIpFilterBecauseProxmoxFillsIt() throws IOException {
+    database(
+        "{'ipsets': {'ipfilter-net0': []}, 'rules': ['IN ACCEPT -dest +guest/ipfilter-net0']}");
+    assertThat(pivm("validate")).doesNotContain("ipfilter");
+    apply();
+    assertThat(read("/nodes/pve-1/lxc/203/firewall/rules")).contains("ipfilter-net0");
+  }
 }

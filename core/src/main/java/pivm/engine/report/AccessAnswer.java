@@ -196,7 +196,10 @@ public record AccessAnswer(
     active.forEach(row -> allowed.or(row.grant().objects()));
     return active.isEmpty()
         ? "No: " + user.text() + " can't " + question.text(objects.text(all)) + "."
-        : (allowed.equals(all) ? "Yes: " : "Partly: ")
+        : (!question.equals(AccessQuestion.ADMINISTER)
+                    && active.stream().allMatch(row -> row.grant().indirect())
+                ? "Not directly: "
+                : allowed.equals(all) ? "Yes: " : "Partly: ")
             + user.text()
             + " can "
             + question.text(members(active.getFirst()) + objects.text(allowed))

@@ -123,7 +123,7 @@ final class FirewallLists {
             named(
                 "ipset",
                 "name",
-                name -> whole || sets.contains(name) || name.startsWith("ipfilter-"),
+                name -> whole || sets.contains(name) || name.startsWith(AddressNames.IP_FILTER),
                 this::ipset));
     config.ipsets().values().forEach(set -> set.entries().forEach(one -> used.add(one.cidr())));
     return withDormant(

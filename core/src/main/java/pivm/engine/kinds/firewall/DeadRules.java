@@ -84,6 +84,7 @@ final class DeadRules {
   static FirewallConfig certain(FirewallConfig config) {
     var sets = new HashMap<>(config.ipsets());
     sets.remove(AddressNames.MANAGEMENT);
+    sets.keySet().removeIf(name -> name.startsWith(AddressNames.IP_FILTER));
     MaintainedSet.in(config).forEach(set -> sets.remove(set.name()));
     sets.values()
         .removeIf(set ->

@@ -92,9 +92,18 @@ public record FirewallImport(
     return fields(parts, leftOut);
   }
 
-  /** Only declares the parts that the configuration has. */
+  /**
+   * Only declares the parts that the configuration has. Its options, if any, replace all declared
+   * ones.
+   */
   public List<String> own(Consumer<String> leftOut) {
-    return fields(parts(), leftOut);
+    Set<String> parts = parts();
+    if (!config.options().isEmpty()) {
+      declared.parts().stream()
+          .filter(part -> part.startsWith(FirewallParts.OPTIONS))
+          .forEach(parts::add);
+    }
+    return fields(parts, leftOut);
   }
 
   /** An owner without any configuration stays undeclared. */

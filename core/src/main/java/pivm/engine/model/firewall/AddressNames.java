@@ -23,6 +23,9 @@ public final class AddressNames {
   public static final String MANAGEMENT = "management";
   public static final String LOCAL_NETWORK = "local_network";
 
+  /** The start of the name of a card's IP filter. */
+  public static final String IP_FILTER = "ipfilter-";
+
   private static final Pattern REFERENCE =
       Pattern.compile("(\\+)?(?:(guest|dc|sdn)/)?([A-Za-z][\\w-]+)");
 

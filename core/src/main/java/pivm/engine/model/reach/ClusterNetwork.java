@@ -135,7 +135,7 @@ public final class ClusterNetwork {
     NodeChains node = node(endpoint.node());
     return endpoint.vmid() == 0
         ? List.of(node.of(inbound ? FirewallRule.Type.IN : FirewallRule.Type.OUT, inbound))
-        : new GuestChains(node, endpoint, inbound).all();
+        : new GuestChains(node, endpoint, inbound, inventory.guest(endpoint.vmid())).all();
   }
 
   private NodeChains node(String name) {

@@ -1,6 +1,7 @@
 package pivm.engine.model.reach;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -12,6 +13,7 @@ import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.firewall.NumberSet;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.Subnet;
@@ -21,7 +23,8 @@ import pivm.proxmox.config.Subnet;
  * generate_tap_rules_direction}; proxmox-firewall, src/firewall.rs). The cluster's rules and
  * policies never apply to guests.
  */
-record GuestChains(NodeChains node, Endpoint endpoint, boolean inbound) {
+record GuestChains(
+    NodeChains node, Endpoint endpoint, boolean inbound, @Nullable ObservedGuest guest) {
   private static final List<Packets> DHCP_REQUESTS =
       List.of(
           Packets.of("udp", "67", "68").withPeers(Addresses.V4),
@@ -84,6 +87,7 @@ record GuestChains(NodeChains node, Endpoint endpoint, boolean inbound) {
         node.lists()
             .of(
                 scope(),
+                withOwnAddresses(config, card),
                 type,
                 inbound,
                 name -> Bounds.exactly(name.equals(card.key()) ? NumberSet.ALL : NumberSet.NONE)));
@@ -92,11 +96,51 @@ record GuestChains(NodeChains node, Endpoint endpoint, boolean inbound) {
   }
 
   /**
+   * With iptables, the set {@code ipfilter-netN} also has the static addresses of a container's
+   * card, wherever a rule names it ({@code compile_ipsets}).
+   */
+  private FirewallConfig withOwnAddresses(FirewallConfig config, NetworkCard own) {
+    if (config.ipsets().isEmpty() || !isContainer() || state().usesNftables(endpoint.node())) {
+      return config;
+    }
+    var sets = new HashMap<>(config.ipsets());
+    Stream.concat(Stream.of(own), NetworkCard.of(guest == null ? null : guest.config()).stream())
+        .filter(NetworkCard::firewall)
+        .forEach(card ->
+            sets.computeIfPresent(
+                AddressNames.IP_FILTER + card.key(),
+                (_, set) ->
+                    withMembers(set, card.networks().stream().map(Subnet::address).toList())));
+    return new FirewallConfig(
+        config.options(),
+        config.aliases(),
+        sets,
+        config.groups(),
+        config.rules(),
+        config.dormant(),
+        config.dormantEntries());
+  }
+
+  private static FirewallConfig.IpSet withMembers(
+      FirewallConfig.IpSet set, List<String> addresses) {
+    return new FirewallConfig.IpSet(
+        set.comment(),
+        Stream.concat(
+                set.entries().stream().filter(one -> !addresses.contains(one.cidr())),
+                addresses.stream().map(FirewallConfig.Entry::parse))
+            .toList());
+  }
+
+  private boolean isContainer() {
+    return GuestType.LXC.manifestName().equals(endpoint.host().type());
+  }
+
+  /**
    * The filter drops what the guest sends from other addresses, apart from replies. It also stops
    * ARP and neighbour discovery, so that nobody finds the guest at such an address.
    */
   private List<Match> addressFilter(FirewallConfig config, NetworkCard card) {
-    String name = "ipfilter-" + card.key();
+    String name = AddressNames.IP_FILTER + card.key();
     boolean nftables = state().usesNftables(endpoint.node());
     boolean on = config.isOn("ipfilter", false);
     FirewallConfig.IpSet set = config.ipsets().get(name);
@@ -105,7 +149,7 @@ record GuestChains(NodeChains node, Endpoint endpoint, boolean inbound) {
     }
     AddressNames names = node.lists().names().in(config);
     NumberSet configured =
-        endpoint.host().type().equals(GuestType.LXC.manifestName()) && !(nftables && set != null)
+        isContainer() && !(nftables && set != null)
             ? NumberSet.union(
                 card.networks().stream().map(one -> Addresses.parse(one.address())).toList())
             : NumberSet.NONE;

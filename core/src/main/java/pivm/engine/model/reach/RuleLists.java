@@ -76,7 +76,18 @@ public final class RuleLists {
       FirewallRule.Type type,
       boolean inbound,
       Function<String, Bounds<NumberSet>> behind) {
-    FirewallConfig config = state.config(scope);
+    return of(scope, state.config(scope), type, inbound, behind);
+  }
+
+  /**
+   * @param config the owner's, with the members that Proxmox adds to its IP sets
+   */
+  List<Match> of(
+      FirewallScope scope,
+      FirewallConfig config,
+      FirewallRule.Type type,
+      boolean inbound,
+      Function<String, Bounds<NumberSet>> behind) {
     AddressNames known = scope.level() == Level.GUEST ? names.in(config) : names;
     boolean plain =
         scope.level() == Level.GUEST

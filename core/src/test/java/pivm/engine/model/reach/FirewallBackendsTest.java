@@ -39,6 +39,7 @@ class FirewallBackendsTest {
           [IPSET some];gone | policy_in: ACCEPT | open | unknown
           [IPSET blacklist];10.0.0.101 | enable: 0 | closed | open
           '' | policy_in: ACCEPT;ipfilter: 1 | open | open
+          '' | [IPSET ipfilter-net0];[RULES];IN ACCEPT -dest +guest/ipfilter-net0 | open | closed
           '' | policy_in: ACCEPT;[IPSET ipfilter-net0];10.0.0.9 | closed | open
           '' | policy_in: ACCEPT;ipfilter: 1;[IPSET ipfilter-net0];10.0.0.9 | open | closed
           """)

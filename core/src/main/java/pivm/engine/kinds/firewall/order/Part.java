@@ -70,7 +70,9 @@ record Part(Kind kind, String name) {
     return switch (kind) {
       case ALIAS -> name.equals(AddressNames.LOCAL_NETWORK);
       case SET ->
-          name.equals(AddressNames.MANAGEMENT) || equals(BLACKLIST) || name.startsWith("ipfilter-");
+          name.equals(AddressNames.MANAGEMENT)
+              || equals(BLACKLIST)
+              || name.startsWith(AddressNames.IP_FILTER);
       case GROUP -> false;
       case RULES, OPTIONS -> true;
     };
