@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.Addresses;
+import pivm.engine.model.firewall.FirewallParts;
+import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.firewall.NumberSet;
@@ -31,7 +33,9 @@ public final class ConnectionChanges {
   private final ClusterNetwork before;
   private final ClusterNetwork after;
   private final NumberSet taken;
-  private final boolean sameShared;
+  private final boolean sameForIncoming;
+  private boolean sameSenders;
+  private final boolean sameForOutgoing;
   private final List<SourcePorts> choices;
   private final List<ConnectionChange> found = new ArrayList<>();
 
@@ -45,7 +49,12 @@ public final class ConnectionChanges {
     this.after = after;
     choices = SourcePorts.in(before.state(), after.state());
     taken = before.taken().or(after.taken());
-    sameShared = shared(before.state()).equals(shared(after.state()));
+    sameForIncoming =
+        shared(before.state(), FirewallRule.Type.OUT)
+            .equals(shared(after.state(), FirewallRule.Type.OUT));
+    sameForOutgoing =
+        shared(before.state(), FirewallRule.Type.IN)
+            .equals(shared(after.state(), FirewallRule.Type.IN));
   }
 
   public static List<ConnectionChange> between(ClusterNetwork before, ClusterNetwork after) {
@@ -58,6 +67,7 @@ public final class ConnectionChanges {
     Map<Boolean, List<Host>> receivers =
         after.hosts().stream().collect(Collectors.partitioningBy(host -> differs(host, true)));
     List<Host> senders = after.hosts().stream().filter(host -> differs(host, false)).toList();
+    sameSenders = senders.isEmpty() && before.taken().equals(after.taken());
     new Pass(after.hosts(), true, Senders.NONE)
         .over(
             receivers.getOrDefault(true, List.of()).stream()
@@ -98,7 +108,8 @@ public final class ConnectionChanges {
       return NumberSet.ALL;
     }
     NumberSet services = NumberSet.NONE;
-    for (Endpoint endpoint : hasSameConfig(host) ? List.<Endpoint>of() : host.endpoints()) {
+    for (Endpoint endpoint :
+        hasSameConfig(host, inbound) ? List.<Endpoint>of() : host.endpoints()) {
       List<Chain> was = before.chains(endpoint, inbound);
       List<Chain> will = after.chains(endpoint, inbound);
       if (was.size() != will.size()) {
@@ -111,19 +122,30 @@ public final class ConnectionChanges {
     return services;
   }
 
-  private boolean hasSameConfig(Host host) {
+  private boolean hasSameConfig(Host host, boolean inbound) {
     FirewallScope own = FirewallScope.guest(host.subject().address().vmid());
-    return sameShared
+    return (inbound ? sameForIncoming : sameForOutgoing)
         && before.state().config(own).equals(after.state().config(own))
         && Objects.equals(before.state().unread().get(own), after.state().unread().get(own));
   }
 
-  /** Returns the state without what belongs to single guests. */
-  private static FirewallState shared(FirewallState state) {
+  /**
+   * Returns the state without what belongs to single guests, and without the cluster's rules for
+   * the other direction.
+   */
+  private static FirewallState shared(FirewallState state, FirewallRule.Type other) {
     var configs = new HashMap<>(state.configs());
     var unread = new HashMap<>(state.unread());
     configs.keySet().removeIf(scope -> scope.vmid() != 0);
     unread.keySet().removeIf(scope -> scope.vmid() != 0);
+    configs.computeIfPresent(
+        FirewallScope.CLUSTER,
+        (_, cluster) ->
+            FirewallParts.withLists(
+                    cluster,
+                    (_, rules) -> rules.stream().filter(rule -> rule.type() != other).toList())
+                .withDormant(cluster.dormant())
+                .withDormantEntries(cluster.dormantEntries()));
     return new FirewallState(configs, unread, state.nodes(), state.sdn());
   }
 
@@ -157,7 +179,7 @@ public final class ConnectionChanges {
       was =
           new SenderTable(
               before, senders.stream().map(ConnectionChanges.this::former).toList(), services);
-      will = new SenderTable(after, senders, services);
+      will = sameSenders ? was.towards(after) : new SenderTable(after, senders, services);
       changes = new RowChanges(taken, ignored, Senders.of(senders, ConnectionChanges.this::isNew));
     }
 
@@ -263,8 +285,9 @@ public final class ConnectionChanges {
           change.services().ranges().stream().limit(MOST_REASONS * MOST_REASONS).toList()) {
         NumberSet service = NumberSet.of(range.first());
         Trace now = trace(after, change.kind(), peer, host, card, service);
+        // The earlier state only tells which end has changed.
         Trace earlier =
-            isNew(host)
+            isNew(host) || sameSenders
                 ? null
                 : trace(before, change.kind(), former(peer), former(host), card, service);
         if (now == null) {

@@ -28,7 +28,7 @@ final class SenderTable {
   /** An endpoint for each network of the senders that have several cards to choose from. */
   private final Collection<Endpoint> choices;
 
-  private final Map<Route, View> views = new HashMap<>();
+  private Map<Route, View> views = new HashMap<>();
 
   /** Receivers with the same route get their packets from the same card of each sender. */
   private record Route(boolean v6, SourcePorts ports, List<Boolean> beside) {}
@@ -54,6 +54,13 @@ final class SenderTable {
     choices = distinct.values();
   }
 
+  /** Returns the table for a network in which only the receivers' rules differ. */
+  SenderTable towards(ClusterNetwork other) {
+    var table = new SenderTable(other, senders, services);
+    table.views = views;
+    return table;
+  }
+
   /** Returns, by service, who reaches any of the endpoints. */
   Pieces<Bounds<Senders>> reaching(List<Endpoint> receivers, SourcePorts ports) {
     List<Pieces<Bounds<Senders>>> rows = new ArrayList<>();
@@ -61,7 +68,10 @@ final class SenderTable {
       var route =
           new Route(
               receiver.v6(), ports, choices.stream().map(one -> one.isBeside(receiver)).toList());
-      rows.add(views.computeIfAbsent(route, _ -> new View(receiver, ports)).reaching(receiver));
+      rows.add(
+          views
+              .computeIfAbsent(route, _ -> new View(receiver, ports))
+              .reaching(receiver, network.peers(receiver, true, ports, services)));
     }
     return Pieces.merged(rows, Pieces.all(NOBODY), SenderTable::either);
   }
@@ -90,7 +100,7 @@ final class SenderTable {
   /** The senders, each with the card that it uses on one route. */
   private final class View {
     private final boolean v6;
-    private final SourcePorts ports;
+
     private final NavigableMap<BigInteger, List<Integer>> byAddress = new TreeMap<>();
     private final BitSet unknown = new BitSet();
 
@@ -106,7 +116,7 @@ final class SenderTable {
 
     View(Endpoint receiver, SourcePorts ports) {
       v6 = receiver.v6();
-      this.ports = ports;
+
       var alike = new LinkedHashMap<Pieces<Bounds<NumberSet>>, BitSet>();
       for (int i = 0; i < senders.size(); i++) {
         Endpoint from = senders.get(i).towards(receiver);
@@ -140,9 +150,9 @@ final class SenderTable {
               .isEmpty();
     }
 
-    Pieces<Bounds<Senders>> reaching(Endpoint receiver) {
+    Pieces<Bounds<Senders>> reaching(Endpoint receiver, Pieces<Bounds<NumberSet>> allowed) {
       NumberSet destination = network.addresses(receiver);
-      Pieces<Bounds<NumberSet>> allowed = network.peers(receiver, true, ports, services);
+
       return namesDestinations
           ? reaching(allowed, destination)
           : rows.computeIfAbsent(allowed, _ -> reaching(allowed, destination));
