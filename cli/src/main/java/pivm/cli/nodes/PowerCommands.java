@@ -3,7 +3,7 @@ package pivm.cli.nodes;
 import java.util.List;
 import pivm.cli.terminal.CommandEntry;
 
-/** The commands to shut down and start a whole cluster. */
+/** The commands about a whole cluster. */
 public final class PowerCommands {
   public static List<CommandEntry> entries() {
     return List.of(
@@ -25,7 +25,14 @@ public final class PowerCommands {
                 + " the guests that were running before. If PIVM didn't shut the cluster down, the command does nothing.",
             ClusterStartCommand::new,
             "pivm cluster start --yes",
-            "you can also run this every time a node boots"));
+            "you can also run this every time a node boots"),
+        CommandEntry.of(
+            "cluster accept",
+            "record that the manifests are meant for this cluster",
+            "Writes the cluster's fingerprint to cluster/identity.json. On any other cluster, such as a freshly installed one, apply then stops instead of creating the guests empty.",
+            ClusterAcceptCommand::new,
+            "pivm cluster accept",
+            "run it once, and commit the file"));
   }
 
   private PowerCommands() {}

@@ -76,9 +76,11 @@ public final class PlanCommand implements Command {
     PreparedPlan prepared;
     PlanningResult planned;
     boolean follows;
+    boolean isNew;
     try (ClusterManager manager = followed.manager(call)) {
       Request.Reconcile request = SelectedResources.toPlan(call, manager);
       guests = request.guests();
+      isNew = !manager.identityCheck().problem().isEmpty();
       prepared = manager.plan(request);
       planned = prepared.planned();
       keep(call, manager, prepared);
@@ -106,6 +108,7 @@ public final class PlanCommand implements Command {
           call.shell().directory().resolve(file), JsonText.write(PlanJson.of(report)) + "\n");
       call.printProgress("Saved as " + file + ". Next: pivm apply " + file);
     } else if (tried != ExitCode.FAILED
+        && !isNew
         && call.format() == CommandCall.Format.TABLE
         && !PlanPrinter.next(planned).isEmpty()) {
       call.printProgress("\n" + next(call, planned, follows));

@@ -20,6 +20,7 @@ import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ImageFinder;
+import pivm.engine.manager.identity.IdentityCheck;
 import pivm.engine.manager.order.InterruptedPlans;
 import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -154,7 +155,7 @@ public final class ClusterManager implements AutoCloseable {
    */
   public PreparedPlan plan(Request request, List<String> answers) throws InterruptedException {
     return plan(request, () -> new PlanApprovals(context(), workspace, answers(), answers, false))
-        .remarking(openRestarts());
+        .remarking(remarks(request));
   }
 
   public PreparedPlan plan(Request request) throws InterruptedException {
@@ -167,7 +168,7 @@ public final class ClusterManager implements AutoCloseable {
    */
   public PreparedPlan plan(Request.Reconcile request, EarlierObservation earlier)
       throws InterruptedException {
-    return plan(request, this::approvals, earlier).remarking(openRestarts());
+    return plan(request, this::approvals, earlier).remarking(remarks(request));
   }
 
   private PreparedPlan plan(Request request, Supplier<PlanApprovals> answers)
@@ -191,10 +192,20 @@ public final class ClusterManager implements AutoCloseable {
               this::identify)) {
         declared.guests();
         observation.awaitPreparation();
-        return planner().reconcile(reconcile, answers.get(), observation);
+        PreparedPlan prepared = planner().reconcile(reconcile, answers.get(), observation);
+        identityCheck().note(declared.guests(), prepared.planned().request().inventory());
+        return prepared;
       }
     }
     return planner().plan(request, answers.get());
+  }
+
+  private List<String> remarks(Request request) {
+    Stream<String> problem =
+        request instanceof Request.Reconcile && !caller.rebuilds()
+            ? identityCheck().problem().stream().limit(1)
+            : Stream.empty();
+    return Stream.concat(problem, openRestarts().stream()).toList();
   }
 
   /** Returns the guests whose configuration will probably be compared. */
@@ -317,7 +328,20 @@ public final class ClusterManager implements AutoCloseable {
     return new AnswerStore(context().store(), caller.approvals());
   }
 
+  public IdentityCheck identityCheck() {
+    return new IdentityCheck(
+        workspace,
+        connection,
+        identify(),
+        context().store(),
+        () -> declared.ifValid(ResourceKinds.GUESTS));
+  }
+
   private void checkSource(Request request) {
+    if (caller.rebuilds()) {
+      return;
+    }
+    identityCheck().check(request, caller.actor());
     if (workspace.settings().text(GitKeys.URL) == null) {
       sources().check(request, context().actor(), context().time().now());
     }

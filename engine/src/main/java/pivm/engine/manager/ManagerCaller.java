@@ -12,23 +12,29 @@ import pivm.engine.workers.network.NetworkConfirmation;
  * @param confirmation confirms or reverts network changes
  * @param approvals the approvals of a stored plan, which no other caller sees
  * @param hasTurn true for the run of a stored plan, which has waited for its turn already
+ * @param rebuilds true for a rebuild, which alone may apply manifests to a new cluster
  */
 public record ManagerCaller(
     Actor actor,
     String version,
     NetworkConfirmation confirmation,
     List<Answer> approvals,
-    boolean hasTurn) {
+    boolean hasTurn,
+    boolean rebuilds) {
 
   public ManagerCaller(Actor actor, String version, NetworkConfirmation confirmation) {
-    this(actor, version, confirmation, List.of(), false);
+    this(actor, version, confirmation, List.of(), false, false);
   }
 
   public ManagerCaller with(List<Answer> own) {
-    return new ManagerCaller(actor, version, confirmation, List.copyOf(own), hasTurn);
+    return new ManagerCaller(actor, version, confirmation, List.copyOf(own), hasTurn, rebuilds);
   }
 
   public ManagerCaller inTurn() {
-    return new ManagerCaller(actor, version, confirmation, approvals, true);
+    return new ManagerCaller(actor, version, confirmation, approvals, true, rebuilds);
+  }
+
+  public ManagerCaller forRebuild() {
+    return new ManagerCaller(actor, version, confirmation, approvals, hasTurn, true);
   }
 }

@@ -32,6 +32,7 @@ public final class NodeStore implements Store {
           "gitops",
           "given-ids",
           "given-addresses",
+          "identity",
           "images/failed",
           "images/previous-roots",
           "images/pulled",

@@ -1,0 +1,68 @@
+package pivm.cli.nodes;
+
+import pivm.cli.terminal.Actors;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.Prompt;
+import pivm.engine.ExitCode;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.identity.IdentityCheck;
+import pivm.engine.manager.identity.IdentityFile;
+import pivm.engine.model.settings.GitKeys;
+import pivm.proxmox.json.Json;
+
+/** {@code pivm cluster accept}: records that the manifests are meant for the connected cluster. */
+final class ClusterAcceptCommand implements Command {
+  @Override
+  public void declare(CommandOptions options) {
+    options.flag("-y --yes", "don't ask; required without a terminal").connection().manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) {
+    Actors.needPerson(call, "accept a cluster");
+    try (ClusterManager manager = call.manager()) {
+      IdentityCheck identity = manager.identityCheck();
+      if (!identity.problem().isEmpty()) {
+        call.printProgress(
+            "The certificate authority of "
+                + manager.connection().place()
+                + " is "
+                + identity.fingerprint()
+                + ". An apply may then create its missing guests empty; "
+                + call.workspace().command("rebuild")
+                + " would restore them.");
+        if (!new Prompt(call).confirmPlan("Accept this cluster as it is?")) {
+          return ExitCode.UNCONFIRMED;
+        }
+        identity.accept();
+      }
+      String done = record(call, manager);
+      if (call.format() == CommandCall.Format.JSON) {
+        call.output()
+            .json(
+                Json.object()
+                    .put("format", 1)
+                    .put("fingerprint", identity.fingerprint())
+                    .put("recorded", identity.recorded().contains(identity.fingerprint()))
+                    .build());
+      } else {
+        call.output().text(done);
+      }
+      return ExitCode.DONE;
+    }
+  }
+
+  private static String record(CommandCall call, ClusterManager manager) {
+    IdentityCheck identity = manager.identityCheck();
+    if (identity.recorded().equals(identity.toRecord())) {
+      return IdentityFile.PATH + " already names this cluster.\n";
+    }
+    if (call.settings().text(GitKeys.URL) != null || call.workspace().borrowsSources()) {
+      return "Commit this as " + IdentityFile.PATH + ":\n" + IdentityFile.text(identity.toRecord());
+    }
+    identity.record();
+    return IdentityFile.PATH + " now names this cluster. Keep it with the manifests.\n";
+  }
+}
