@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Objects;
@@ -15,7 +16,9 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.identity.IdentityCheck;
 import pivm.engine.manager.identity.IdentityFile;
 import pivm.engine.rails.Actor;
+import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
+import pivm.simulator.config.Kind;
 
 class NewClusterTest extends CollectionsFixture {
   private static final String GUEST = "{" + NEW_GUEST + "}";
@@ -39,12 +42,12 @@ class NewClusterTest extends CollectionsFixture {
     InProcess.Result result = pivm.run("apply", "--yes");
     assertThat(result.exit()).as(result.toString()).isEqualTo(ExitCode.BLOCKED);
     assertThat(result.err()).contains("pivm rebuild");
-    assertThat(hasGuest()).isFalse();
+    assertThat(hasGuest(300)).isFalse();
   }
 
-  private boolean hasGuest() {
+  private boolean hasGuest(int vmid) {
     try (ClusterManager manager = manager(new Actor.Timer("test"))) {
-      return manager.connection().observer().locate(300) != null;
+      return manager.connection().observer().locate(vmid) != null;
     }
   }
 
@@ -125,5 +128,31 @@ class NewClusterTest extends CollectionsFixture {
     applied(here().run("apply", "--yes"));
     Files.writeString(file, "{\"fingerprints\": [\"AA\"]}");
     assertThat(pivm("apply", "--yes")).contains("cluster/identity.json can't be read");
+  }
+
+  @Test
+  void withoutAnyRecordTheBackupsOnANewStorageStopAnEmptyGuest() throws IOException {
+    declare("storages", NAS);
+    guests(GUEST + "," + GUEST.replace("300", "301").replace("'web'", "'mail'"));
+    SimulatedCluster cluster = simulation.cluster();
+    cluster.intercept((request, answer) -> {
+      var reply = answer.apply(request);
+      if (request.path().equals("/storage") && request.parameters().containsKey("export")) {
+        cluster.addGuest(Kind.LXC, 300, "pve-1", "hostname: web\n", false);
+        cluster.addBackup(300, "nas", Duration.ofDays(1));
+        cluster.change(state ->
+            state.removeGuest(
+                state.guests().stream()
+                    .filter(one -> one.vmid() == 300)
+                    .findFirst()
+                    .orElseThrow()));
+      }
+      return reply;
+    });
+
+    assertThat(pivm("apply", "--yes"))
+        .contains("its last backup is nas:", "pivm guest restore 300");
+    assertThat(hasGuest(300)).isFalse();
+    assertThat(hasGuest(301)).isTrue();
   }
 }

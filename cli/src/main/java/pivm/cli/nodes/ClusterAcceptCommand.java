@@ -9,7 +9,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.identity.IdentityCheck;
 import pivm.engine.manager.identity.IdentityFile;
-import pivm.engine.model.settings.GitKeys;
+import pivm.gitops.agent.FollowedManifests;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm cluster accept}: records that the manifests are meant for the connected cluster. */
@@ -59,10 +59,16 @@ final class ClusterAcceptCommand implements Command {
     if (identity.recorded().equals(identity.toRecord())) {
       return IdentityFile.PATH + " already names this cluster.\n";
     }
-    if (call.settings().text(GitKeys.URL) != null || call.workspace().borrowsSources()) {
-      return "Commit this as " + IdentityFile.PATH + ":\n" + IdentityFile.text(identity.toRecord());
+    if ((call.workspace().tree() == null
+            && !call.parsed().has("--manifest")
+            && FollowedManifests.settings(call.workspace()) != null)
+        || call.workspace().borrowsSources()) {
+      return "Add this cluster to the repository's "
+          + IdentityFile.PATH
+          + ":\n"
+          + IdentityFile.text(identity.toRecord());
     }
     identity.record();
-    return IdentityFile.PATH + " now names this cluster. Keep it with the manifests.\n";
+    return IdentityFile.PATH + " now names this cluster. Commit it with the manifests.\n";
   }
 }

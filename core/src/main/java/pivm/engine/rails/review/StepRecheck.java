@@ -28,6 +28,7 @@ import pivm.engine.rails.backup.SnapshotAbility;
 import pivm.engine.rails.backup.SnapshotRail;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.MemoryLedger;
+import pivm.engine.rails.rule.MissingGuestRail;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.rails.rule.WindowRail;
 
@@ -74,6 +75,9 @@ final class StepRecheck {
     for (RailRule rule : step.onGuest() ? Rails.rules(rights, true) : Rails.workRules(rights)) {
       results.addAll(rule.check(situation));
       results.addAll(rule.check(step, situation));
+    }
+    if (MissingGuestRail.isDueAgain(reviewed.plan(), step)) {
+      results.addAll(new MissingGuestRail().check(step, situation));
     }
     List<Verdict> worse = new ArrayList<>(Verdicts.worse(reviewed.verdicts(), results));
     worse.removeIf(this::isApproved);

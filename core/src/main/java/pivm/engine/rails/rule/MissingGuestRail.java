@@ -5,11 +5,15 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ContainerImageOperation;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.FormerGuestRecord;
 import pivm.engine.rails.ProjectedCluster;
@@ -54,6 +58,26 @@ public final class MissingGuestRail implements RailRule {
                     before.subject(step),
                     "no longer exists (" + trace + ")")
                 .advising(choices(vmid, backup != null)));
+  }
+
+  /** True for the fields of a storage for backups. */
+  public static boolean mayHoldBackups(Map<String, String> storage) {
+    return "pbs".equals(storage.get("type"))
+        || storage.getOrDefault("content", "").contains("backup");
+  }
+
+  /**
+   * True if a step creates a guest after its plan has added a storage, whose backups the review
+   * couldn't see.
+   */
+  public static boolean isDueAgain(Plan plan, Step step) {
+    return step.operation().makesGuest()
+        && plan.steps().stream()
+            .anyMatch(one ->
+                step.after().contains(one.id())
+                    && one.operation() instanceof ObjectOperation write
+                    && write.isOfStorage()
+                    && mayHoldBackups(Setting.values(write.values())));
   }
 
   private static Advice choices(int vmid, boolean hasBackup) {

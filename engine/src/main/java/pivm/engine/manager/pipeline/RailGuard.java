@@ -24,6 +24,7 @@ import pivm.engine.rails.backup.SnapshotRail;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.rails.rule.MemoryLedger;
+import pivm.engine.rails.rule.MissingGuestRail;
 import pivm.engine.run.StepGuard;
 
 /**
@@ -109,13 +110,19 @@ final class RailGuard implements StepGuard {
   }
 
   private List<Verdict> checkNow(Step step, String node, @Nullable ObservedGuest guest) {
+    boolean listsBackups = MissingGuestRail.isDueAgain(reviewed.plan(), step);
+    Reading first =
+        forCopying(
+            step, listsBackups || Rails.affectsBackupJobs(step) ? newReading() : reading(MAX_AGE));
     List<Verdict> verdicts =
         check(
             step,
             node,
             guest,
-            forCopying(step, Rails.affectsBackupJobs(step) ? newReading() : reading(MAX_AGE)),
-            PlanningNeeds.nothing());
+            first,
+            listsBackups
+                ? PlanningNeeds.forReview(new TreeSet<>(List.of(step.vmid())), first.inventory())
+                : PlanningNeeds.nothing());
     SortedSet<Integer> freed = freed();
     if (freed.isEmpty()) {
       return verdicts;

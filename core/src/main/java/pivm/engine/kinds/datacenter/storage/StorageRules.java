@@ -28,6 +28,7 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.operation.SetupHandOver;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.engine.rails.rule.MissingGuestRail;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -363,5 +364,13 @@ final class StorageRules implements CollectionRules {
     return change.removes()
         ? List.of("Proxmox also deletes any permissions on it, and takes it out of its pools")
         : List.of();
+  }
+
+  /** A new storage may hold backups that show that a guest to be created has existed before. */
+  @Override
+  public boolean precedes(ObjectDifference change, Operation other, Inventory inventory) {
+    return other.makesGuest()
+        && change.action() == ChangeAction.CREATE
+        && MissingGuestRail.mayHoldBackups(Setting.values(change.written()));
   }
 }
