@@ -137,6 +137,7 @@ class ArchitectureTest {
             "workers",
             "procedures",
             "install",
+            "kit",
             "manager");
     Set<String> upwards = new TreeSet<>();
     for (JavaClass one : ALL) {

@@ -1,6 +1,7 @@
 package pivm.engine.secret;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encrypts and decrypts files in the format of {@code age} (age-encryption.org/v1). Supports X25519
- * keys and files that consist of a single chunk; that is sufficient for secrets.
+ * keys.
  */
 public final class AgeFile {
   private static final String FIRST = "age-encryption.org/v1";
@@ -31,6 +32,13 @@ public final class AgeFile {
   private static final int CHUNK = 64 * 1024;
   private static final Base64.Encoder TEXT = Base64.getEncoder().withoutPadding();
   private static final SecureRandom RANDOM = new SecureRandom();
+
+  /** Thrown if a file is encrypted for other keys than the given one. */
+  public static final class OtherKeys extends IllegalArgumentException {
+    private OtherKeys() {
+      super("it was encrypted for other keys");
+    }
+  }
 
   private AgeFile() {}
 
@@ -45,6 +53,11 @@ public final class AgeFile {
     if (content.length > CHUNK) {
       throw new IllegalArgumentException("it is too long for a secret");
     }
+    return encryptLarge(content, recipients);
+  }
+
+  /** Encrypts content that may be longer than a secret. */
+  public static byte[] encryptLarge(byte[] content, List<String> recipients) {
     byte[] key = random(KEY);
     var header = new StringBuilder(FIRST).append('\n');
     for (String recipient : recipients) {
@@ -65,10 +78,12 @@ public final class AgeFile {
     byte[] mac = mac(key, header.toString());
     header.append(' ').append(TEXT.encodeToString(mac)).append('\n');
     byte[] nonce = random(KEY);
-    var file = new ByteArrayOutputStream();
+    var file =
+        new ByteArrayOutputStream(
+            header.length() + KEY + content.length + TAG * (content.length / CHUNK + 1));
     file.writeBytes(header.toString().getBytes(StandardCharsets.US_ASCII));
     file.writeBytes(nonce);
-    file.writeBytes(cipher(Cipher.ENCRYPT_MODE, derived(key, nonce, "payload"), last(), content));
+    chunks(Cipher.ENCRYPT_MODE, derived(key, nonce, "payload"), content, 0, file);
     return file.toByteArray();
   }
 
@@ -79,11 +94,20 @@ public final class AgeFile {
    *     other keys; the message is a sentence fragment
    */
   public static byte[] decrypt(byte[] file, AgeKey identity) {
+    return decrypt(file, identity, CHUNK + TAG);
+  }
+
+  /** Decrypts a file that may be longer than a secret. */
+  public static byte[] decryptLarge(byte[] file, AgeKey identity) {
+    return decrypt(file, identity, file.length);
+  }
+
+  private static byte[] decrypt(byte[] file, AgeKey identity, int longest) {
     int end = headerEnd(file);
     String header = new String(file, 0, end, StandardCharsets.US_ASCII);
     byte[] key = fileKey(header, identity);
     if (key == null) {
-      throw new IllegalArgumentException("it was encrypted for other keys");
+      throw new OtherKeys();
     }
     int mark = header.lastIndexOf(END);
     byte[] expected = mac(key, header.substring(0, mark + END.length()));
@@ -92,17 +116,18 @@ public final class AgeFile {
     if (!MessageDigest.isEqual(expected, given) || file.length < body + TAG) {
       throw new IllegalArgumentException("it was modified after it was encrypted");
     }
-    if (file.length > body + CHUNK + TAG) {
+    if (file.length - body > longest) {
       throw new IllegalArgumentException("it is too long for a secret");
     }
     byte[] payload = derived(key, Arrays.copyOfRange(file, end, body), "payload");
-    return cipher(
-        Cipher.DECRYPT_MODE, payload, last(), Arrays.copyOfRange(file, body, file.length));
+    var content = new ByteArrayOutputStream(file.length);
+    chunks(Cipher.DECRYPT_MODE, payload, file, body, content);
+    return content.toByteArray();
   }
 
   /** Returns the position at which the header ends and the binary payload begins. */
   private static int headerEnd(byte[] file) {
-    String text = new String(file, StandardCharsets.ISO_8859_1);
+    String text = new String(file, 0, Math.min(file.length, CHUNK), StandardCharsets.ISO_8859_1);
     int mark = text.indexOf("\n" + END + " ");
     int end = mark < 0 ? -1 : text.indexOf('\n', mark + 1);
     if (!text.startsWith(FIRST + "\n") || end < 0) {
@@ -182,11 +207,16 @@ public final class AgeFile {
     }
   }
 
-  /** The nonce for the file's only chunk, which is marked as both the first and the last. */
-  private static byte[] last() {
-    byte[] nonce = new byte[12];
-    nonce[11] = 1;
-    return nonce;
+  /** Each chunk's nonce has its number and marks the last one, so a missing end is noticed. */
+  private static void chunks(
+      int mode, byte[] key, byte[] input, int start, ByteArrayOutputStream output) {
+    int size = mode == Cipher.ENCRYPT_MODE ? CHUNK : CHUNK + TAG;
+    for (int at = start, number = 0; number == 0 || at < input.length; at += size, number++) {
+      int end = Math.min(input.length, at + size);
+      byte[] nonce = new byte[12];
+      ByteBuffer.wrap(nonce).putInt(7, number).put(11, (byte) (end == input.length ? 1 : 0));
+      output.writeBytes(cipher(mode, key, nonce, Arrays.copyOfRange(input, at, end)));
+    }
   }
 
   private static byte[] cipher(int mode, byte[] key, byte[] nonce, byte[] content) {

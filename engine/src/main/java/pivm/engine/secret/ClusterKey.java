@@ -18,7 +18,7 @@ import pivm.proxmox.json.Json;
  * @param former the keys that it has replaced; older commits and open branches still need them
  */
 public record ClusterKey(AgeKey key, List<String> recipients, List<AgeKey> former) {
-  private static final String DOCUMENT = "secret-key";
+  public static final String DOCUMENT = "secret-key";
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
           new RecordCodec.Adapter<>(
@@ -39,7 +39,8 @@ public record ClusterKey(AgeKey key, List<String> recipients, List<AgeKey> forme
     return read(store.read(DOCUMENT).asObject());
   }
 
-  private static @Nullable ClusterKey read(Json.Obj form) {
+  /** Reads the stored form; returns null if it has no key. */
+  public static @Nullable ClusterKey read(Json.Obj form) {
     Stored stored = CODEC.read(Stored.class, form);
     return stored.key() == null
         ? null
@@ -54,6 +55,29 @@ public record ClusterKey(AgeKey key, List<String> recipients, List<AgeKey> forme
    */
   public static ClusterKey make(Store store, String offline) {
     return write(store, offline, false);
+  }
+
+  /** Returns the public half of the offline key. */
+  public String offline() {
+    return recipients.getLast();
+  }
+
+  /** Makes this the key of another store. The keys that the store has remain as former keys. */
+  public void restore(Store store) {
+    store.change(
+        DOCUMENT,
+        before -> {
+          ClusterKey present = read(before.asObject());
+          List<AgeKey> known =
+              present == null
+                  ? List.of()
+                  : Stream.concat(Stream.of(present.key), present.former.stream()).toList();
+          return known.stream().anyMatch(one -> one.recipient().equals(key.recipient()))
+              ? before
+              : CODEC.write(
+                  new ClusterKey(
+                      key, recipients, Stream.concat(former.stream(), known.stream()).toList()));
+        });
   }
 
   /** Replaces the key and the offline key. */

@@ -37,6 +37,7 @@ public final class NodeStore implements Store {
           "images/previous-roots",
           "images/pulled",
           "images/unconfirmed",
+          "kit",
           "maintenance",
           "network",
           "plans",

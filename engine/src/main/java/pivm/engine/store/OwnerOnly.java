@@ -2,6 +2,7 @@ package pivm.engine.store;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,12 +70,17 @@ public final class OwnerOnly {
    * Creates the file's folder if necessary.
    */
   public static void replace(Path file, String text) throws IOException {
+    replace(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Variant for binary content. */
+  public static void replace(Path file, byte[] content) throws IOException {
     Path folder = file.toAbsolutePath().resolveSibling("");
     makeFolder(folder);
     Path fresh = Files.createTempFile(folder, ".new-", ".tmp", attributes(folder, "rw-------"));
     try {
       try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-        write(channel, text);
+        Channels.newOutputStream(channel).write(content);
         channel.force(true);
       }
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -1,0 +1,92 @@
+package pivm.engine.kit;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.json.Json;
+
+/** Adds one of a kit's storages to a cluster, with its secrets. */
+record StorageRestore(Kit kit, Proxmox proxmox, String id) {
+  private static final String KEY = "encryption-key";
+  private static final String MASTER_KEY = "master-pubkey";
+
+  boolean run() {
+    Json.Obj former = Kit.storage(kit.files(), id);
+    SortedMap<String, String> secrets = kit.storageSecrets(id);
+    Json.Obj present =
+        proxmox.call(ApiCall.get("/storage")).objects().stream()
+            .filter(one -> id.equals(one.text("storage")))
+            .findFirst()
+            .orElse(null);
+    if (present == null) {
+      if (former.members().isEmpty() || (former.text(KEY) != null && !secrets.containsKey(KEY))) {
+        throw new PivmException(
+            ExitCode.FAILED,
+            "The kit doesn't have the storage "
+                + id
+                + " with its keys. Add it with pvesm add, then try again.");
+      }
+      send(ApiCall.post("/storage"), options(former), secrets);
+      return true;
+    }
+    String key = present.text(KEY);
+    if (!secrets.containsKey(KEY) || (key != null && key.equals(former.text(KEY)))) {
+      return false;
+    }
+    if (key != null) {
+      throw new PivmException(
+          ExitCode.BLOCKED,
+          List.of(
+              "The storage "
+                  + id
+                  + " has another encryption key than the kit, so the backups can't be read.",
+              "Keep a copy of /etc/pve/priv/storage/"
+                  + id
+                  + ".enc, then remove that key: pvesm set "
+                  + id
+                  + " --delete encryption-key"),
+          null);
+    }
+    secrets.keySet().retainAll(Set.of(KEY, MASTER_KEY));
+    send(ApiCall.put("/storage/" + id), Map.of("digest", present.text("digest", "")), secrets);
+    return true;
+  }
+
+  /** Proxmox shows some values that it derives, and refuses them as parameters. */
+  private static Map<String, String> options(Json.Obj former) {
+    Map<String, String> options = Kit.texts(former);
+    String type = former.text("type", "");
+    options.keySet().removeAll(Set.of("digest", KEY, MASTER_KEY));
+    if (!Set.of("dir", "btrfs", "lvm").contains(type)) {
+      options.remove("shared");
+    }
+    if (type.equals("pbs")) {
+      options.remove("path");
+    }
+    if (former.get("content-dirs") instanceof Json.Obj folders) {
+      options.put(
+          "content-dirs",
+          Kit.texts(folders).entrySet().stream()
+              .map(one -> one.getKey() + "=" + one.getValue())
+              .collect(Collectors.joining(",")));
+    }
+    return options;
+  }
+
+  private void send(ApiCall start, Map<String, String> options, Map<String, String> secrets) {
+    ApiCall call = start;
+    for (var option : options.entrySet()) {
+      call = call.with(option.getKey(), option.getValue());
+    }
+    for (var secret : secrets.entrySet()) {
+      call = call.withSecret(secret.getKey(), secret.getValue());
+    }
+    proxmox.call(call);
+  }
+}
