@@ -54,6 +54,8 @@
     <angus-mail.version>2.0.5</angus-mail.version>
     <jackson.version>3.2.4</jackson.version>
     <httpcore.version>5.4.3</httpcore.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
+    <pgjdbc.version>42.7.15</pgjdbc.version>
     <jetty.version>12.1.15</jetty.version>
     <mcp.version>2.2.0</mcp.version>
     <picocli.version>4.7.7</picocli.version>

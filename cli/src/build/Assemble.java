@@ -56,7 +56,12 @@ final class Assemble {
         if (mcp) {
           copies.put(assistant.resolve(name), jar);
         }
-        if (!web && !mcp) {
+        // ConnectionPool loads these with the first connection.
+        boolean database = name.matches("(postgresql|HikariCP|slf4j)-.*");
+        if (database) {
+          copies.put(lib.resolve("database").resolve(name), jar);
+        }
+        if (!web && !mcp && !database) {
           copies.put(lib.resolve(name), jar);
         }
       }

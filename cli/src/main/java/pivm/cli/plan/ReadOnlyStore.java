@@ -7,9 +7,9 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.store.FileStore;
-import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.ProxmoxException;
@@ -68,7 +68,7 @@ public record ReadOnlyStore(Store store, ExitCode end) {
 
   private static List<ReadOnlyStore> all(
       CommandCall call, RuntimeException outOfReach, ExitCode end) {
-    List<FileStore> known = FileStores.all(StateFolder.of(call.workspace()));
+    List<Store> known = Stores.clusters(call.workspace());
     if (known.size() < 2 || isNamed(call)) {
       throw outOfReach;
     }
@@ -87,7 +87,7 @@ public record ReadOnlyStore(Store store, ExitCode end) {
     if (isNamed(call)) {
       return new ManagedClusters(call.workspace()).one().store();
     }
-    List<FileStore> known = FileStores.all(StateFolder.of(call.workspace()));
+    List<Store> known = Stores.clusters(call.workspace());
     if (known.size() > 1) {
       throw outOfReach;
     }

@@ -24,6 +24,11 @@ public record FileStore(Path folder) implements Store {
   /** Threads of one process can't share a file lock, so they synchronise on this object. */
   private static final Object TURN = new Object();
 
+  /** Returns the name of the folder, which is the same on every machine. */
+  public String name() {
+    return String.valueOf(folder.getFileName());
+  }
+
   @Override
   public Json read(String document) {
     Path file = folder.resolve(document + ".json");
@@ -54,6 +59,7 @@ public record FileStore(Path folder) implements Store {
     Json before = read(document);
     Json after = change.apply(before);
     if (!Objects.equals(after, before)) {
+      MovedNote.requireNone(this);
       OwnerOnly.replace(folder.resolve(document + ".json"), JsonText.write(after) + "\n");
     }
   }
@@ -91,6 +97,7 @@ public record FileStore(Path folder) implements Store {
 
   @Override
   public Lines append(String journal) {
+    MovedNote.requireNone(this);
     try {
       return FileLines.append(runFile(journal));
     } catch (IOException unwritable) {

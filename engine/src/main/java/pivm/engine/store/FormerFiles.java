@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -15,6 +16,9 @@ import pivm.proxmox.json.JsonText;
  * written.
  */
 final class FormerFiles {
+  /** The documents that used to be folders. */
+  static final Set<String> FOLDERS = Set.of("network");
+
   private static final String EXTENSION = ".json";
 
   /**

@@ -64,8 +64,16 @@ public final class NodeStore implements Store {
   public NodeStore(FileStore local, Path pmxcfs, UnaryOperator<String> extractor) {
     this.local = local;
     this.pmxcfs = pmxcfs;
-    this.shared = new FileStore(pmxcfs.resolve("priv/pivm"));
+    this.shared = sharedIn(pmxcfs);
     this.extractor = extractor;
+  }
+
+  static FileStore sharedIn(Path pmxcfs) {
+    return new FileStore(pmxcfs.resolve("priv/pivm"));
+  }
+
+  static boolean shares(String document) {
+    return SHARED.contains(document);
   }
 
   @Override
@@ -131,6 +139,7 @@ public final class NodeStore implements Store {
 
   @Override
   public Lines append(String journal) {
+    MovedNote.requireNone(shared);
     String known = Files.exists(shared.runFile(journal)) ? shared.journal(journal) : "";
     boolean another = !known.isEmpty() && !Files.exists(local.runFile(journal));
     Lines lines = local.append(journal);

@@ -3,6 +3,7 @@ package pivm.engine.store;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
@@ -34,6 +35,35 @@ public interface Store {
 
   /** Returns the names of all journals, sorted. */
   List<String> journals();
+
+  /**
+   * Returns names of journals, newest first. A shared store uses its own order, not the managers'
+   * clocks.
+   *
+   * @param before the last name of the previous page; null for the first page
+   */
+  default List<String> journalPage(@Nullable String before, int limit) {
+    Stream<String> all = journals().stream().sorted(JournalLines.newestFirst(this::journal));
+    return (before == null ? all : all.dropWhile(name -> !name.equals(before)).skip(1))
+        .limit(limit)
+        .toList();
+  }
+
+  /** Returns the journals whose runs may not have ended, oldest first. */
+  default List<String> openJournals() {
+    return journals();
+  }
+
+  /** Returns the journals whose names have this suffix. */
+  default List<String> journalsEndingWith(String suffix) {
+    return journals().stream().filter(name -> name.endsWith(suffix)).toList();
+  }
+
+  /** Returns the journals with steps of a guest, newest first. */
+  default Stream<String> journalsMentioning(int vmid) {
+    return journalPage(null, Integer.MAX_VALUE).stream()
+        .filter(name -> journal(name).contains("\"" + vmid + "/"));
+  }
 
   /** Returns the text of a journal. The last line may be incomplete if its writer was killed. */
   String journal(String name);
@@ -96,6 +126,13 @@ public interface Store {
      */
     void write(String line, boolean lasting);
 
+    /**
+     * Returns why the run must not start further steps; null if it may. Lines can still be written.
+     */
+    default @Nullable String obstacle() {
+      return null;
+    }
+
     @Override
     void close();
   }
@@ -109,7 +146,7 @@ public interface Store {
 
   /** Thrown if another run holds the lock. */
   final class Busy extends RuntimeException {
-    Busy(String message) {
+    public Busy(String message) {
       super(message);
     }
   }

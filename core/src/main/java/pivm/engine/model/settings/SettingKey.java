@@ -42,7 +42,7 @@ public record SettingKey(
 
   /** Returns true if the value is secret and must not be shown. */
   public boolean secret() {
-    return value instanceof SettingType.Secret;
+    return value instanceof SettingType.Secret || value instanceof SettingType.DatabaseUrl;
   }
 
   /**

@@ -369,6 +369,7 @@ public final class SettingKeys {
                   HOST_MANIFEST,
                   HOST_DRY_RUN,
                   REALMS),
+              StoreKeys.ALL,
               GitKeys.ALL,
               NotificationKeys.ALL)
           .flatMap(List::stream)
@@ -385,6 +386,7 @@ public final class SettingKeys {
           "health",
           "rehearsal",
           "setup",
+          "store",
           "uninstall",
           "proxmox_dsc",
           "proxmox_iso_sync",

@@ -165,6 +165,23 @@ public sealed interface SettingType {
     }
   }
 
+  /** The address of a database without its password, or a reference to a secret address. */
+  record DatabaseUrl() implements SettingType {
+    @Override
+    public @Nullable String fault(String text) {
+      if (new Secret().fault(text) == null) {
+        return null;
+      }
+      try {
+        return DatabaseAddress.parse(text).hasPassword()
+            ? "it must not contain a password; set store.password to env:NAME, file:PATH or systemd:NAME"
+            : null;
+      } catch (IllegalArgumentException wrong) {
+        return String.valueOf(wrong.getMessage());
+      }
+    }
+  }
+
   private static Pattern severalOf(String one) {
     return Pattern.compile(one + "([,\\s]+" + one + ")*");
   }

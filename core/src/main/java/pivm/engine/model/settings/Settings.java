@@ -29,6 +29,9 @@ public final class Settings {
       if (text == null) {
         return "";
       }
+      if (key.value() instanceof SettingType.DatabaseUrl url) {
+        return url.fault(text) == null ? text : "(hidden)";
+      }
       return key.secret() ? hidden(text) : text;
     }
 

@@ -25,7 +25,9 @@ import pivm.engine.secret.SecretUnavailable;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
+import pivm.engine.store.StoreFiles;
 import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -381,7 +383,10 @@ public record ClusterConnection(
 
   private static Store store(Workspace workspace, String cluster, @Nullable Path shared) {
     FileStore local = FileStores.of(StateFolder.of(workspace), cluster);
-    return shared == null ? local : UnfinishedJournal.onNode(local, shared);
+    return Stores.open(
+        workspace,
+        new StoreFiles(local, shared),
+        shared == null ? local : UnfinishedJournal.onNode(local, shared));
   }
 
   /**

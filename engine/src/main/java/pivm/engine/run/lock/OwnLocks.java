@@ -23,7 +23,8 @@ final class OwnLocks {
    * @param store null to remember nothing
    */
   OwnLocks(@Nullable Store store) {
-    this.store = store;
+    // An expired lease in a shared store doesn't prove that another machine's run is dead.
+    this.store = store == null ? null : store.local();
   }
 
   List<String> left() {

@@ -1,0 +1,169 @@
+package pivm.engine.store.postgres;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.settings.DatabaseAddress;
+import pivm.engine.store.StoreUnavailable;
+
+/**
+ * The PostgreSQL database that managers share. It connects and creates its tables on first use. No
+ * state outlives a transaction, so it works behind a pooler. Methods throw {@link
+ * StoreUnavailable}.
+ */
+public final class Database implements AutoCloseable {
+  /** A paused manager loses its row locks before the others stop waiting for them. */
+  private static final String BEGIN =
+      """
+      set transaction isolation level read committed;
+      set local idle_in_transaction_session_timeout = '5s';
+      set local tcp_user_timeout = '5s';
+      set local statement_timeout = '10s';
+      set local synchronous_commit = on
+      """;
+
+  private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final Map<List<Object>, Database> SHARED = new ConcurrentHashMap<>();
+  private final ScopedValue<Sql> current = ScopedValue.newInstance();
+  private final DatabaseAddress address;
+  private final StoreKey key;
+  private @Nullable ConnectionPool pool;
+  private volatile String id = "";
+  private volatile @Nullable Outage outage;
+
+  /** After a timeout, calls fail at once for a moment, so that timeouts don't add up. */
+  private record Outage(StoreUnavailable error, long since) {}
+
+  /** The statements of a transaction. */
+  @FunctionalInterface
+  public interface Work<T> {
+    T run(Sql sql) throws SQLException;
+  }
+
+  public Database(DatabaseAddress address, String key) {
+    this.address = address;
+    this.key = new StoreKey(key);
+  }
+
+  /** Returns the instance that all stores of this process share. */
+  public static Database shared(DatabaseAddress address, String key) {
+    return SHARED.computeIfAbsent(List.of(address, key), _ -> new Database(address, key));
+  }
+
+  public DatabaseAddress address() {
+    return address;
+  }
+
+  public Leases leases() {
+    return new Leases(this);
+  }
+
+  /** Returns the time on the database's clock. */
+  public Instant now() {
+    return repeatable(sql ->
+            sql.list(
+                "select clock_timestamp()",
+                row -> row.getObject(1, java.time.OffsetDateTime.class).toInstant()))
+        .getFirst();
+  }
+
+  /** Returns the names of the stores that have been written to, sorted. */
+  public List<String> stores() {
+    return repeatable(sql -> sql.texts("select name from pivm_stores order by name"));
+  }
+
+  /** Identifies the data, whatever address it has. */
+  String id() {
+    return id.isEmpty() ? repeatable(_ -> id) : id;
+  }
+
+  StoreKey key() {
+    return key;
+  }
+
+  /**
+   * Like {@link #transaction}, but tries once more if the connection breaks. The work must be
+   * idempotent.
+   */
+  public <T> T repeatable(Work<T> work) {
+    try {
+      return transaction(work);
+    } catch (StoreUnavailable failed) {
+      if (!failed.unreachable()) {
+        throw failed;
+      }
+      return transaction(work);
+    }
+  }
+
+  /**
+   * Runs the work at most once and commits it. Inside another transaction, it becomes a part of
+   * that one.
+   */
+  public <T> T transaction(Work<T> work) {
+
+    Outage known = outage;
+    if (known != null && System.nanoTime() - known.since() < PAUSE_NANOS) {
+      throw new StoreUnavailable(String.valueOf(known.error().getMessage()), true, known.error());
+    }
+    try {
+      return current.isBound() ? work.run(current.get()) : commit(work);
+    } catch (SQLException failed) {
+      StoreUnavailable error = DatabaseErrors.explain(address, failed);
+      if (error.unreachable() || "25006".equals(failed.getSQLState())) {
+        reset();
+      }
+      boolean silent =
+          failed.getCause() instanceof java.net.SocketTimeoutException
+              || String.valueOf(failed.getMessage()).contains("attempt timed out");
+      if (silent) {
+        outage = new Outage(error, System.nanoTime());
+      }
+      throw error;
+    }
+  }
+
+  private <T> T commit(Work<T> work) throws SQLException {
+    // Closing a connection rolls back what wasn't committed.
+    try (Connection connection = pool().take()) {
+      var sql = new Sql(connection);
+      if (id.isEmpty()) {
+        sql.update(BEGIN);
+        Tables.createIfMissing(sql, key);
+        connection.commit();
+      }
+      sql.update(BEGIN);
+      id = Tables.check(sql, key, address);
+      T result = ScopedValue.where(current, sql).call(() -> work.run(sql));
+      connection.commit();
+      return result;
+    }
+  }
+
+  private synchronized ConnectionPool pool() {
+    if (pool == null) {
+      pool = new ConnectionPool(address);
+    }
+    return pool;
+  }
+
+  private synchronized void reset() {
+    if (pool != null) {
+      pool.reset();
+    }
+  }
+
+  /** Closes the connections. The next call opens new ones. */
+  @Override
+  public synchronized void close() {
+    if (pool != null) {
+      pool.close();
+      pool = null;
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package pivm.engine.store.postgres;
+
+import java.sql.SQLException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.store.JournalLines;
+import pivm.engine.store.StoreUnavailable;
+
+/**
+ * The journals of one store. Journals and lines have the order in which they reached the database.
+ */
+record JournalRows(StoreKey key, String store) {
+  private static final String NAMES = "select name from pivm_journals where store = ? ";
+  private static final int BATCH = 2000;
+
+  List<String> names(Sql sql) throws SQLException {
+    return sql.texts(NAMES + "order by name", store);
+  }
+
+  List<String> page(Sql sql, @Nullable String before, int limit) throws SQLException {
+    return before == null
+        ? sql.texts(NAMES + "order by id desc limit ?", store, limit)
+        : sql.texts(
+            NAMES
+                + "and id < (select id from pivm_journals where store = ? and name = ?) order by id desc limit ?",
+            store,
+            store,
+            before,
+            limit);
+  }
+
+  List<String> open(Sql sql) throws SQLException {
+    return sql.texts(NAMES + "and not ended order by id", store);
+  }
+
+  List<String> endingWith(Sql sql, String suffix) throws SQLException {
+    return suffix.contains("\0")
+        ? List.of()
+        : sql.texts(NAMES + "and starts_with(reverse(name), reverse(?))", store, suffix);
+  }
+
+  List<String> mentioning(Sql sql, int vmid) throws SQLException {
+    return sql.texts(
+        NAMES + "and id in (select journal from pivm_mentions where tag = ?) order by id desc",
+        store,
+        tag(Integer.toString(vmid)));
+  }
+
+  /**
+   * Returns the encrypted lines, so that the transaction can end before {@link #text} decrypts
+   * them.
+   */
+  List<byte[]> lines(Sql sql, String name) throws SQLException {
+    List<Long> id = id(sql, name, "");
+    if (id.isEmpty()) {
+      throw new StoreUnavailable("the database has no journal " + name);
+    }
+    return sql.list(
+        "select body from pivm_lines where journal = ? order by position",
+        row -> row.getBytes(1),
+        id.getFirst());
+  }
+
+  String text(String name, List<byte[]> lines) {
+    String place = place(name);
+    var text = new StringBuilder();
+    lines.forEach(line -> text.append(key.open(place, line)).append('\n'));
+    return text.toString();
+  }
+
+  private List<Long> id(Sql sql, String name, String lock) throws SQLException {
+    return sql.list(
+        "select id from pivm_journals where store = ? and name = ?" + lock,
+        row -> row.getLong(1),
+        store,
+        name);
+  }
+
+  /**
+   * Adds a writer's lines, except for those that have arrived before, and creates the journal if
+   * necessary.
+   *
+   * @param earlier the number of lines that this writer has written before these
+   * @return the number of new lines
+   */
+  int add(Sql sql, String name, long writer, int earlier, List<String> lines) throws SQLException {
+    sql.update(
+        "insert into pivm_journals (store, name) values (?, ?) on conflict do nothing",
+        store,
+        name);
+    long id = id(sql, name, " for update").getFirst();
+    int added = 0;
+    for (int from = 0; from < lines.size(); from += BATCH) {
+      byte[][] sealed =
+          lines.subList(from, Math.min(lines.size(), from + BATCH)).stream()
+              .map(line -> key.seal(place(name), line))
+              .toArray(byte[][]::new);
+      added +=
+          sql.update(
+              "insert into pivm_lines (journal, writer, number, body) select ?, ?, ? + n, body from unnest(?::bytea[]) with ordinality as line(body, n) order by n on conflict do nothing",
+              id,
+              writer,
+              earlier + from,
+              sealed);
+    }
+    long[] tags =
+        lines.stream().flatMap(JournalLines::guests).distinct().mapToLong(this::tag).toArray();
+    if (tags.length > 0) {
+      sql.update(
+          "insert into pivm_mentions select unnest(?::bigint[]), ? on conflict do nothing",
+          tags,
+          id);
+    }
+    if (lines.stream().anyMatch(JournalLines::endsRun)) {
+      sql.update("update pivm_journals set ended = true where id = ?", id);
+    }
+    return added;
+  }
+
+  private long tag(String vmid) {
+    return key.tag("guest " + store + "/" + vmid);
+  }
+
+  private String place(String name) {
+    return "journal " + store + "/" + name;
+  }
+}
