@@ -11,7 +11,6 @@ import pivm.engine.store.Store;
 import pivm.engine.store.StoreFiles;
 import pivm.engine.store.StoreUnavailable;
 import pivm.proxmox.json.Json;
-import pivm.simulator.config.Lines;
 
 /** A store in the database that managers share. Opening it needs no connection. */
 public final class PostgresStore implements Store {
