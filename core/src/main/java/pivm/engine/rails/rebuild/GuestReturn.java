@@ -1,0 +1,72 @@
+package pivm.engine.rails.rebuild;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+
+/**
+ * How one guest would come back.
+ *
+ * @param replica the node whose replica has its disks; null for none
+ * @param dataFrom the time of its backup or replica; null if it uses neither
+ * @param missing why it doesn't come back, or which data or files it lacks
+ * @param notes what else is different afterwards
+ */
+public record GuestReturn(
+    ObservedGuest guest,
+    Result result,
+    GuestSource source,
+    @Nullable String replica,
+    @Nullable Instant dataFrom,
+    List<String> missing,
+    List<String> notes) {
+  /** The outcomes, worst first. */
+  public enum Result {
+    LOST,
+    /** It lacks some of its data, or a file without which it doesn't start. */
+    INCOMPLETE,
+    UNKNOWN,
+    COMES_BACK;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  static GuestReturn lost(ObservedGuest guest, String reason) {
+    return new GuestReturn(
+        guest,
+        Result.LOST,
+        new GuestSource.Nothing(reason),
+        null,
+        null,
+        List.of(reason),
+        List.of());
+  }
+
+  static GuestReturn unknown(ObservedGuest guest, String reason) {
+    return new GuestReturn(
+        guest,
+        Result.UNKNOWN,
+        new GuestSource.Unknown(reason),
+        null,
+        null,
+        List.of(reason),
+        List.of());
+  }
+
+  /** Returns null unless it is restored. */
+  public Storage.@Nullable Volume backup() {
+    return source instanceof GuestSource.Backup found ? found.volume() : null;
+  }
+
+  /** True if something is lost, and no tag says that this is intended. */
+  boolean isHarmed() {
+    return result == Result.INCOMPLETE
+        || (result == Result.LOST && !guest.tags().contains(GuestBackup.EXEMPT_TAG));
+  }
+}

@@ -1,0 +1,188 @@
+package pivm.engine.rails.rebuild;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.outage.GuestOutcome;
+import pivm.engine.model.outage.NodeFailures;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.rebuild.RebuildForecast.ManualStep;
+import pivm.proxmox.GuestType;
+
+/** The steps that replace one lost node (pve-docs, pvecm.adoc, pmxcfs.adoc and pveceph.adoc). */
+record ReplacementSteps(Loss loss, String node, List<GuestReturn> guests) {
+  List<ManualStep> all() {
+    var install = new InstallSteps(loss);
+    List<ManualStep> steps = new ArrayList<>();
+    steps.add(
+        new ManualStep(
+            "Make sure that "
+                + node
+                + " is off, and never starts again with its old installation."));
+    if (!loss.inventory().hosting().votes().without(node, loss.inventory())) {
+      steps.add(
+          new ManualStep(
+              "If pvecm status on "
+                  + member()
+                  + " shows no quorum, lower the expected votes to those that are left.",
+              "pvecm expected " + votesLeft()));
+    }
+    steps.addAll(moves());
+    steps.addAll(removal(install));
+    steps.add(install.install());
+    steps.add(
+        new ManualStep(
+            "On "
+                + node
+                + ", set up the network as it was, and join. With a separate cluster network, add --link0 and the node's address in it.",
+            InstallSteps.join(member()),
+            "pvecm updatecerts"));
+    steps.addAll(install.afterJoining());
+    addIfNeeded(
+        steps,
+        "Restore the guests whose disks are lost. Set their configurations aside first, so that no surviving disk is deleted.",
+        guests.stream().flatMap(ReplacementSteps::restore));
+    steps.add(
+        new ManualStep(
+            "Put back what the manifests declare, such as replication jobs.", "pivm apply"));
+    return steps;
+  }
+
+  private Stream<String> remaining() {
+    return loss.inventory().nodes().keySet().stream()
+        .filter(one -> !one.equals(node))
+        .sorted(Comparator.comparing(one -> !loss.inventory().online(one)));
+  }
+
+  private String member() {
+    return remaining().findFirst().orElseThrow();
+  }
+
+  private int votesLeft() {
+    return remaining()
+        .filter(loss.inventory()::online)
+        .mapToInt(one -> loss.inventory().hosting().votes().nodes().getOrDefault(one, 1))
+        .sum();
+  }
+
+  private List<ManualStep> moves() {
+    var failures = new NodeFailures(loss.inventory());
+    List<String> byHa = new ArrayList<>();
+    List<String> moves = new ArrayList<>();
+    List<String> unsure = new ArrayList<>();
+    for (GuestReturn one : guests) {
+      ObservedGuest guest = one.guest();
+      if (one.source() instanceof GuestSource.Disks) {
+        GuestOutcome outcome = failures.of(guest.vmid());
+        if (guest.byHa()) {
+          byHa.add(
+              guest.subject()
+                  + (outcome == null || outcome.fate() == GuestOutcome.Result.STARTS
+                      ? ""
+                      : " (but " + outcome.reason() + ")"));
+        } else {
+          target(one).ifPresent(target -> moves.add(move(guest, folder(guest, target))));
+        }
+      } else if (one.source() instanceof GuestSource.Unknown && !guest.byHa()) {
+        loss.jobs(guest)
+            .findFirst()
+            .ifPresent(job -> unsure.add(move(guest, folder(guest, job.target()))));
+      }
+    }
+    List<ManualStep> steps = new ArrayList<>();
+    if (!byHa.isEmpty()) {
+      steps.add(
+          new ManualStep(
+              "Wait until HA has recovered " + SpelledNumbers.list(byHa) + ".",
+              "ha-manager status"));
+    }
+    addIfNeeded(
+        steps,
+        "On " + member() + ", move the guests whose disks survive, and start them.",
+        moves.stream());
+    addIfNeeded(
+        steps,
+        "Move these guests if zfs list on the target shows all their disks.",
+        unsure.stream());
+    return steps;
+  }
+
+  /** A guest whose storages no other node has waits for the new node. */
+  private Optional<String> target(GuestReturn one) {
+    return Optional.ofNullable(one.replica())
+        .or(() ->
+            remaining()
+                .filter(other ->
+                    Dependencies.storagesOf(one.guest()).stream()
+                        .map(loss.inventory()::storage)
+                        .allMatch(storage -> storage != null && storage.usableOn(other)))
+                .findFirst());
+  }
+
+  private List<ManualStep> removal(InstallSteps install) {
+    List<ManualStep> steps = new ArrayList<>();
+    addIfNeeded(
+        steps,
+        "Remove the replication jobs from and to " + node + ".",
+        Objects.requireNonNullElse(
+                loss.inventory().cluster().replication(), List.<ReplicationJob>of())
+            .stream()
+            .filter(this::involves)
+            .map(job -> "pvesr delete " + job.id() + " --force"));
+    if (install.hasCeph()) {
+      steps.add(
+          new ManualStep(
+              "Remove its Ceph monitor, also from /etc/pve/ceph.conf, and each OSD that ceph osd tree lists for it.",
+              "ceph mon remove " + node,
+              "ceph osd purge ID --yes-i-really-mean-it",
+              "ceph osd crush remove " + node));
+    }
+    if (install.hasQuorumDevice()) {
+      steps.add(new ManualStep("Remove the QDevice.", "pvecm qdevice remove"));
+    }
+    steps.add(
+        new ManualStep(
+            "On "
+                + member()
+                + ", remove the node. Keep /etc/pve/nodes/"
+                + node
+                + ", which has its guests' configurations.",
+            "pvecm delnode " + node));
+    return steps;
+  }
+
+  private boolean involves(ReplicationJob job) {
+    ObservedGuest guest = loss.inventory().guest(job.vmid());
+    return job.target().equals(node) || (guest != null && guest.node().equals(node));
+  }
+
+  private static Stream<String> restore(GuestReturn one) {
+    ObservedGuest guest = one.guest();
+    return one.backup() == null
+        ? Stream.of()
+        : Stream.of(
+            move(guest, "/root/"),
+            "pivm guest restore " + guest.vmid() + " --node " + guest.node());
+  }
+
+  private static String move(ObservedGuest guest, String to) {
+    return "mv " + folder(guest, guest.node()) + guest.vmid() + ".conf " + to;
+  }
+
+  private static String folder(ObservedGuest guest, String on) {
+    return "/etc/pve/nodes/" + on + (guest.type() == GuestType.QEMU ? "/qemu-server/" : "/lxc/");
+  }
+
+  private static void addIfNeeded(List<ManualStep> steps, String text, Stream<String> commands) {
+    List<String> all = commands.toList();
+    if (!all.isEmpty()) {
+      steps.add(new ManualStep(text, all));
+    }
+  }
+}
