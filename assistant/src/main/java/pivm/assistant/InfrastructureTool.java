@@ -44,9 +44,11 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
           case "network" -> networks(id, data);
           case "container_updates" -> containers(id, data);
           case "backups" ->
-              id.isEmpty()
-                  ? new BackupsText(context).all(data)
-                  : new BackupsText(context).each(context.manager().guest(id));
+              id.startsWith(RebuildText.ID)
+                  ? recorded(new RebuildText(context, reader).details(id), data)
+                  : id.isEmpty()
+                      ? new BackupsText(context).all(data)
+                      : new BackupsText(context).each(context.manager().guest(id));
           case "host_updates" -> hosts(id, data);
           default -> objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), name, data);
         };

@@ -15,6 +15,7 @@ import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.query.PromiseReport;
+import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -39,7 +40,7 @@ import pivm.proxmox.json.Json;
  * {@code cluster_status}: reports the health of the cluster and anything that needs a person's
  * attention.
  */
-record StatusTool(ToolContext context) {
+record StatusTool(ToolContext context, Visibility reader) {
   private static final int MOST_PLANS = 5;
   private static final double BUSY = 0.9;
 
@@ -94,6 +95,7 @@ record StatusTool(ToolContext context) {
     lines.addAll(busy(seen));
     lines.addAll(storages(StoragePlace.of(withCapacity)));
     lines.add(guests(seen, states));
+    lines.addAll(new RebuildText(context, reader).headline());
     lines.addAll(new StateNotes(context).all());
     lines.addAll(waiting());
     return ToolAnswer.of(lines).with(data(health, seen, seen.nodes().values(), loads));

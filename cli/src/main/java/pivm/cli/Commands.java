@@ -31,6 +31,7 @@ import pivm.cli.nodes.UpdateCommands;
 import pivm.cli.objects.FirewallCommands;
 import pivm.cli.objects.ObjectCommands;
 import pivm.cli.plan.PlanCommands;
+import pivm.cli.rebuild.RebuildCommand;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.model.action.Action;
 
@@ -55,7 +56,9 @@ final class Commands {
             () -> both(ObjectCommands.networks(followed), NetworkCommands.entries())),
         new CommandCatalogue.Section(
             "Images", () -> both(ImageCommands.entries(), ObjectCommands.images(followed))),
-        new CommandCatalogue.Section("Power cuts", PowerCommands::entries),
+        new CommandCatalogue.Section(
+            "Power cuts",
+            () -> both(PowerCommands.entries(), List.of(RebuildCommand.entry(followed)))),
         new CommandCatalogue.Section("Manifests", () -> ManifestCommands.entries(followed)),
         new CommandCatalogue.Section("Git", GitopsCommands::entries),
         new CommandCatalogue.Section("AI assistants", Commands::assistants),

@@ -13,7 +13,9 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
+import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.manager.forecast.RebuildForecasts;
 import pivm.engine.manager.query.BackupCoverage;
 import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.model.backup.BackupStatus;
@@ -26,9 +28,13 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.ConditionReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.OutageReader;
+import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.report.BackupJson;
 import pivm.engine.report.BackupText;
+import pivm.engine.report.RebuildJson;
+import pivm.engine.report.RebuildReport;
 import pivm.engine.report.TextTable;
+import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
@@ -63,12 +69,16 @@ public final class HealthCommand implements Command {
     OutageOutput outages = null;
     BackupStatus backups;
     PromiseReport promises;
+    RebuildForecast rebuild = null;
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
+      Inventory configured = null;
       if (!call.parsed().has("--no-outages")) {
+        configured = connection.observer().withAddresses(seen);
         outages =
             new OutageOutput(
-                call, OutageReader.forecast(connection.proxmox(), connection.observer(), seen));
+                call,
+                OutageReader.forecast(connection.proxmox(), connection.observer(), configured));
         if (call.parsed().has("--if-down")) {
           return outages.show(call.parsed().text("--if-down", ""), seen);
         }
@@ -77,16 +87,22 @@ public final class HealthCommand implements Command {
         }
       }
       health = of(call, seen, new ConditionReader(connection.proxmox()).read(seen));
-      promises =
-          PromiseReport.read(followed.actingWorkspace(call), connection, seen, Instant.now());
+      Workspace manifests = followed.actingWorkspace(call);
+      promises = PromiseReport.read(manifests, connection, seen, Instant.now());
       backups =
           BackupCoverage.read(
               connection,
               connection.store(call.workspace(), connection.cluster()),
               seen,
               Instant.now());
+      if (configured != null) {
+        try (ClusterManager manager = ClusterManager.open(manifests, call.caller())) {
+          rebuild =
+              new RebuildForecasts(manager, RebuildForecasts.Depth.QUICK).ifReadable(configured);
+        }
+      }
     }
-    show(call, health, outages, backups, promises);
+    show(call, health, outages, backups, promises, rebuild);
     ObservedGuest full =
         seen.guests().values().stream().filter(ObservedGuest::diskFull).findFirst().orElse(null);
     String details = outages == null || call.output().json() ? null : outages.next();
@@ -114,11 +130,15 @@ public final class HealthCommand implements Command {
       ClusterHealth health,
       @Nullable OutageOutput outages,
       BackupStatus backups,
-      PromiseReport promises) {
+      PromiseReport promises,
+      @Nullable RebuildForecast rebuild) {
     CommandOutput output = call.output();
     if (output.json()) {
       Json.Builder form =
           form(health).put("backups", BackupJson.gaps(backups)).put("promises", promises.json());
+      if (rebuild != null) {
+        form.put("rebuild", RebuildJson.summary(rebuild));
+      }
       output.json((outages == null ? form : form.put("outages", outages.json())).build());
       return;
     }
@@ -156,6 +176,10 @@ public final class HealthCommand implements Command {
       BackupText.coverage(backups).forEach(coverage::row);
       output.line("");
       show(call, coverage.build());
+    }
+    if (rebuild != null && !rebuild.guests().isEmpty()) {
+      output.line("");
+      output.line(RebuildReport.headline(rebuild) + " Details: pivm rebuild --dry-run");
     }
     for (UnreadPart unseen : health.unknown()) {
       call.printProgress("Not known: " + unseen.subject() + ": " + unseen.reason());

@@ -10,6 +10,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.forecast.RebuildForecasts;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.BackupCoverage;
 import pivm.engine.manager.query.ClusterMetrics;
@@ -82,6 +83,9 @@ public final class MetricsCommand implements Command {
           manager.context().store(),
           TimeSource.system().now());
       metrics.backups(BackupCoverage.recent(manager, planned.inventory()));
+      metrics.rebuild(
+          new RebuildForecasts(manager, RebuildForecasts.Depth.SUMMARY)
+              .ifReadable(planned.inventory()));
     }
   }
 }

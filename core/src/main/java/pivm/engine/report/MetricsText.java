@@ -12,6 +12,8 @@ import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.rails.rebuild.GuestForecast;
+import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.report.plan.PlanReport;
 
 /** Exports metrics in Prometheus's text format. */
@@ -115,6 +117,25 @@ public final class MetricsText {
         "pivm_backup_unknown",
         "Guests whose backups or backup jobs could not be read",
         status.in(GuestBackup.State.UNKNOWN).size());
+  }
+
+  /** Adds what would come back after the loss of the cluster; nothing if that is null. */
+  public void rebuild(@Nullable RebuildForecast forecast) {
+    if (forecast == null) {
+      return;
+    }
+    for (GuestForecast.Result result : GuestForecast.Result.values()) {
+      String help =
+          switch (result) {
+            case COMES_BACK -> "Guests that a rebuild would bring back";
+            case INCOMPLETE -> "Guests that would lack data or files after a rebuild";
+            case LOST -> "Guests that a rebuild would not bring back";
+            case UNKNOWN -> "Guests for which the result of a rebuild is unknown";
+          };
+      gauge("pivm_rebuild_" + result.word(), help, forecast.with(result).size());
+    }
+    gauge(
+        "pivm_rebuild_blockers", "Problems that would stop a rebuild", forecast.blockers().size());
   }
 
   /** Reports whether a newer commit is waiting to be applied. */

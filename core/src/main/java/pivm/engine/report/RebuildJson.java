@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.rails.rebuild.GuestReturn;
-import pivm.engine.rails.rebuild.GuestReturn.Result;
+import pivm.engine.rails.rebuild.GuestForecast;
+import pivm.engine.rails.rebuild.GuestForecast.Result;
 import pivm.engine.rails.rebuild.GuestSource;
 import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.rails.rebuild.RebuildForecast.Remark;
@@ -63,7 +63,7 @@ public final class RebuildJson {
         .build();
   }
 
-  private static Json guest(GuestReturn one) {
+  private static Json guest(GuestForecast one) {
     Storage.Volume backup = one.backup();
     String source =
         switch (one.source()) {

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.SpelledNumbers;
-import pivm.engine.rails.rebuild.GuestReturn;
-import pivm.engine.rails.rebuild.GuestReturn.Result;
+import pivm.engine.rails.rebuild.GuestForecast;
+import pivm.engine.rails.rebuild.GuestForecast.Result;
 import pivm.engine.rails.rebuild.GuestSource;
 import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.rails.rebuild.RebuildForecast.ManualStep;
@@ -35,7 +35,7 @@ public record RebuildReport(
 
   public static RebuildReport of(RebuildForecast forecast) {
     List<Remark> unknown =
-        new ArrayList<>(rows(forecast.with(Result.UNKNOWN), GuestReturn::missing));
+        new ArrayList<>(rows(forecast.with(Result.UNKNOWN), GuestForecast::missing));
     SameReasons.groups(forecast.unread(), UnreadPart::reason)
         .forEach(same ->
             unknown.add(
@@ -48,11 +48,11 @@ public record RebuildReport(
                 new Section(
                     "Would not come back",
                     true,
-                    rows(forecast.with(Result.LOST), GuestReturn::missing)),
+                    rows(forecast.with(Result.LOST), GuestForecast::missing)),
                 new Section(
                     "Would come back incomplete",
                     true,
-                    rows(forecast.with(Result.INCOMPLETE), GuestReturn::missing)),
+                    rows(forecast.with(Result.INCOMPLETE), GuestForecast::missing)),
                 new Section("Not known", true, unknown),
                 new Section("Not in the repository", true, forecast.undeclared()),
                 new Section(
@@ -60,7 +60,7 @@ public record RebuildReport(
                     false,
                     rows(forecast.guests(), one -> origin(one, forecast.at()))),
                 new Section(
-                    "Different afterwards", false, rows(forecast.guests(), GuestReturn::notes)),
+                    "Different afterwards", false, rows(forecast.guests(), GuestForecast::notes)),
                 new Section("Assumed to be outside the cluster", false, forecast.assumed()))
             .filter(section -> !section.rows().isEmpty())
             .toList();
@@ -100,9 +100,9 @@ public record RebuildReport(
 
   /** Guests with the same finding share a row. */
   private static List<Remark> rows(
-      List<GuestReturn> guests, Function<GuestReturn, List<String>> findings) {
+      List<GuestForecast> guests, Function<GuestForecast, List<String>> findings) {
     var names = new LinkedHashMap<String, List<String>>();
-    for (GuestReturn one : guests) {
+    for (GuestForecast one : guests) {
       String name =
           (one.guest().vmid() + " " + one.guest().name()).strip()
               + (one.guest().template() ? " (template)" : "");
@@ -115,7 +115,7 @@ public record RebuildReport(
         .toList();
   }
 
-  private static List<String> origin(GuestReturn one, Instant now) {
+  private static List<String> origin(GuestForecast one, Instant now) {
     Instant from = one.dataFrom();
     String age =
         from == null

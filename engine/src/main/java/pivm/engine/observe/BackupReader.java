@@ -7,10 +7,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup.Backup;
@@ -23,6 +26,7 @@ import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.rails.backup.BackupName;
+import pivm.engine.rails.rebuild.BackupPlace;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
@@ -57,6 +61,59 @@ public final class BackupReader {
     List<Backup> backups = new ArrayList<>(own(all, seen));
     all.stream().filter(one -> seen.guest(one.vmid()) == null).forEach(backups::add);
     return BackupStatus.of(withDefaults(seen, jobs), jobs, backups, unread, now);
+  }
+
+  /** Reads the backups of the existing guests, by the place where they are. */
+  public List<BackupPlace> byPlace(Inventory seen, Listings listings) {
+    List<StoragePlace> places = places(seen);
+    List<Optional<List<Backup>>> listed =
+        ParallelReads.mapSlow(
+            places,
+            place ->
+                Optional.ofNullable(
+                    listings.of(place.storage(), () -> of(place, null, new ArrayList<>()))));
+    Set<Backup> own =
+        Set.copyOf(
+            own(listed.stream().flatMap(Optional::stream).flatMap(List::stream).toList(), seen));
+    List<BackupPlace> found = new ArrayList<>();
+    for (int i = 0; i < places.size(); i++) {
+      found.add(
+          new BackupPlace(
+              places.get(i).storage().id(),
+              places.get(i).node(),
+              listed.get(i).map(all -> byGuest(all.stream().filter(own::contains))).orElse(null)));
+    }
+    for (Storage storage : seen.storages().values()) {
+      if (BackupStatus.holdsBackups(storage)
+          && (!storage.shared()
+              || found.stream().noneMatch(one -> one.storage().equals(storage.id())))) {
+        seen.nodes().keySet().stream()
+            .filter(node -> storage.onNode(node) && !seen.online(node))
+            .forEach(node -> found.add(new BackupPlace(storage.id(), node, null)));
+      }
+    }
+    return found;
+  }
+
+  private static Map<Integer, List<Storage.Volume>> byGuest(Stream<Backup> backups) {
+    return backups.collect(
+        Collectors.groupingBy(
+            Backup::vmid, Collectors.mapping(BackupReader::volume, Collectors.toList())));
+  }
+
+  private static Storage.Volume volume(Backup one) {
+    return new Storage.Volume(
+        one.volume(),
+        "backup",
+        one.vmid(),
+        one.size(),
+        "",
+        one.at().getEpochSecond(),
+        null,
+        null,
+        false,
+        one.damaged(),
+        one.key());
   }
 
   private Inventory withDefaults(Inventory seen, @Nullable List<JobContent> jobs) {
@@ -230,6 +287,7 @@ public final class BackupReader {
         Objects.requireNonNullElse(volume.owner(), 0),
         Instant.ofEpochSecond(volume.created()),
         volume.size(),
-        volume.damaged());
+        volume.damaged(),
+        volume.key());
   }
 }

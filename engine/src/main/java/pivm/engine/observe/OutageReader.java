@@ -17,6 +17,12 @@ public final class OutageReader {
 
   /** Predicts the effects of each single node failure, and of a power cut. */
   public static OutageForecast forecast(Proxmox proxmox, Observer observer, Inventory seen) {
+    Inventory inventory = completed(proxmox, observer, seen);
+    return OutageForecast.of(inventory, unread(inventory));
+  }
+
+  /** Adds all configurations, the votes, and what decides where guests can run. */
+  public static Inventory completed(Proxmox proxmox, Observer observer, Inventory seen) {
     Inventory configured = observer.withAddresses(seen);
     Inventory inventory =
         observer.withHosting(configured, configured.guests().values(), seen.nodes().keySet());
@@ -24,7 +30,7 @@ public final class OutageReader {
     if (!facts.votes().known()) {
       inventory = inventory.withHosting(facts.withVotes(VoteReader.read(proxmox)));
     }
-    return OutageForecast.of(inventory, unread(inventory));
+    return inventory;
   }
 
   private static List<UnreadPart> unread(Inventory inventory) {

@@ -37,7 +37,7 @@ public final class ParallelReads {
   }
 
   /** Variant for reads that may each take a long time. */
-  static <T, R> List<R> mapSlow(List<T> items, Function<T, R> function) {
+  public static <T, R> List<R> mapSlow(List<T> items, Function<T, R> function) {
     return map(items, Math.min(SLOW, items.size()), function);
   }
 

@@ -325,7 +325,10 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
             risks.marks(),
             risks.unchecked(),
             OutageApi.may(rights),
-            OutageApi.facts(overview.view(), rights, last, index.side()),
+            Stream.concat(
+                    OutageApi.facts(overview.view(), rights, last, index.side()).stream(),
+                    new RebuildApi(cache, overview.view()).facts(rights).stream())
+                .toList(),
             ManagedKinds.of(new DatacenterApi(cache), images, networks, updates)
                 .facts(overview.view(), rights, last, index.side()));
     return new OverviewBuilder(overview, runIndex, rights, cache.asOf(), neighbours.name())

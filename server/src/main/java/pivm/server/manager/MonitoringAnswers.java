@@ -57,6 +57,7 @@ record MonitoringAnswers(ClusterCache cache, UserLookup visitors, String cluster
     if (backups != null) {
       metrics.backups(backups);
     }
+    metrics.rebuild(new RebuildApi(cache, view).known());
     AgentState git = AgentState.of(view.store());
     if (git.seen() != null) {
       boolean behind = !git.seen().equals(git.carriedOut());

@@ -65,7 +65,8 @@ record OutageApi(ClusterCache cache) {
             OutageText.risk(forecast), () -> OutageText.headline(forecast.powerCut())),
         forecast.all().stream().map(outage -> prediction(outage, text, filter)).toList(),
         unread,
-        view.dates().now());
+        view.dates().now(),
+        new RebuildApi(cache, view).details(rights));
   }
 
   /**
@@ -86,10 +87,7 @@ record OutageApi(ClusterCache cache) {
   static List<Fact> facts(
       ClusterCache.View view, AccessRights rights, @Nullable RunLine run, BackgroundReadings side) {
     Collection<ObservedGuest> guests = view.planned().inventory().guests().values();
-    // A forecast would have to read every guest configuration that isn't loaded yet, and this
-    // summary isn't worth thousands of API calls.
-    if (!may(rights)
-        || guests.stream().filter(guest -> guest.config() == null).count() > MOST_READ) {
+    if (!may(rights) || isCostly(view)) {
       return List.of();
     }
     int running =
@@ -104,6 +102,17 @@ record OutageApi(ClusterCache cache) {
             Arrays.asList(running, run),
             manager -> facts(visible(read(manager, view), rights)));
     return facts == null ? List.of() : facts;
+  }
+
+  /**
+   * A forecast has to read every guest configuration that isn't loaded yet, and a summary isn't
+   * worth thousands of API calls.
+   */
+  static boolean isCostly(ClusterCache.View view) {
+    return view.planned().inventory().guests().values().stream()
+            .filter(guest -> guest.config() == null)
+            .count()
+        > MOST_READ;
   }
 
   private static List<Fact> facts(OutageForecast forecast) {

@@ -12,7 +12,7 @@ public final class OutagesPage {
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>This prediction is based on the cluster as it was {}. Nothing was actually switched off.</p></header>
-        <div class="stack">{}{}</div>
+        <div class="stack">{}{}{}</div>
         """,
         seen.answer(),
         MomentText.past(seen.seen()),
@@ -21,8 +21,8 @@ public final class OutagesPage {
             !seen.unread().isEmpty(),
             Html.of(
                 "<section><h2>Not known</h2><ul class=\"list\">{}</ul></section>",
-                Html.all(
-                    seen.unread().stream().map(one -> Html.of("<li>{}</li>", one)).toList()))));
+                Html.all(seen.unread().stream().map(one -> Html.of("<li>{}</li>", one)).toList()))),
+        RebuildSection.of(seen.rebuild()));
   }
 
   private static Html section(Prediction event) {

@@ -12,9 +12,14 @@ import pivm.engine.model.outage.GuestOutcome.Result;
  * @param events the failure of each node, and then the power cut
  * @param unread data that couldn't be read and might change the prediction
  * @param seen the time of the observation
+ * @param rebuild null unless the user may see everything
  */
 public record OutagesView(
-    String answer, List<Prediction> events, List<String> unread, Instant seen) {
+    String answer,
+    List<Prediction> events,
+    List<String> unread,
+    Instant seen,
+    @Nullable RebuildView rebuild) {
   /**
    * One outage.
    *

@@ -38,8 +38,10 @@ public record GuestBackup(
    * @param volume {@code nas:backup/vzdump-lxc-104-2026_12_17-02_00_04.tar.zst}
    * @param size the size in bytes
    * @param damaged true if it failed its last verification
+   * @param key the fingerprint of its encryption key; null if it has none
    */
-  public record Backup(String volume, int vmid, Instant at, long size, boolean damaged) {
+  public record Backup(
+      String volume, int vmid, Instant at, long size, boolean damaged, @Nullable String key) {
     public String storage() {
       return volume.substring(0, Math.max(0, volume.indexOf(':')));
     }

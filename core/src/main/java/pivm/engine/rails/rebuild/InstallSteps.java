@@ -11,7 +11,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.rebuild.RebuildForecast.ManualStep;
 
 /** The steps that prepare new nodes (pve-docs, pvecm.adoc and pveceph.adoc). */
-record InstallSteps(Loss loss) {
+record InstallSteps(Disaster loss) {
   List<ManualStep> ofCluster() {
     Inventory inventory = loss.inventory();
     List<ManualStep> steps = new ArrayList<>(List.of(install()));

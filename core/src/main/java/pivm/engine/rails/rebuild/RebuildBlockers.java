@@ -8,7 +8,7 @@ import pivm.engine.rails.rebuild.GuestSource.Survival;
 import pivm.engine.rails.rebuild.RebuildForecast.Remark;
 
 /** Finds what a rebuild needs, but would be lost too. */
-record RebuildBlockers(Loss loss, KitFacts kit) {
+record RebuildBlockers(Disaster loss, KitFacts kit) {
   List<Remark> all() {
     List<Remark> found = new ArrayList<>();
     if (loss.node() == null) {

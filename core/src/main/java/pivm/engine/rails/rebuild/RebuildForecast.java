@@ -20,7 +20,7 @@ import pivm.proxmox.config.GuestConfig;
 public record RebuildForecast(
     @Nullable String node,
     Instant at,
-    List<GuestReturn> guests,
+    List<GuestForecast> guests,
     List<Remark> blockers,
     List<Remark> undeclared,
     List<Remark> assumed,
@@ -38,13 +38,13 @@ public record RebuildForecast(
   }
 
   public static RebuildForecast of(
-      GuestReturns facts,
+      GuestForecasts facts,
       Map<Storage.Volume, GuestConfig> saved,
       List<Remark> undeclared,
       List<UnreadPart> unread,
       Instant now) {
-    Loss loss = facts.loss();
-    List<GuestReturn> guests = facts.all(saved);
+    Disaster loss = facts.loss();
+    List<GuestForecast> guests = facts.all(saved);
     var servers = new RebuildBlockers(loss, facts.kit());
     String node = loss.node();
     return new RebuildForecast(
@@ -61,15 +61,15 @@ public record RebuildForecast(
         unread.stream().distinct().toList());
   }
 
-  public List<GuestReturn> with(GuestReturn.Result result) {
+  public List<GuestForecast> with(GuestForecast.Result result) {
     return guests.stream().filter(one -> one.result() == result).toList();
   }
 
   public boolean isHarmful() {
-    return !blockers.isEmpty() || guests.stream().anyMatch(GuestReturn::isHarmed);
+    return !blockers.isEmpty() || guests.stream().anyMatch(GuestForecast::isHarmed);
   }
 
   public boolean isUncertain() {
-    return !unread.isEmpty() || !with(GuestReturn.Result.UNKNOWN).isEmpty();
+    return !unread.isEmpty() || !with(GuestForecast.Result.UNKNOWN).isEmpty();
   }
 }

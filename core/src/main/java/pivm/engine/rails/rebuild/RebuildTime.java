@@ -16,14 +16,14 @@ import pivm.engine.model.inventory.Storage;
  * @param bytes the size of all backups
  */
 public record RebuildTime(@Nullable Duration total, int restores, int rehearsed, long bytes) {
-  static RebuildTime of(List<GuestReturn> guests, Map<Integer, RehearsalResult> rehearsals) {
+  static RebuildTime of(List<GuestForecast> guests, Map<Integer, RehearsalResult> rehearsals) {
     Duration restoring = Duration.ZERO;
     Duration starting = Duration.ZERO;
     int restores = 0;
     int rehearsed = 0;
     long bytes = 0;
     long measured = 0;
-    for (GuestReturn one : guests) {
+    for (GuestForecast one : guests) {
       Storage.Volume backup = one.backup();
       if (backup == null) {
         continue;

@@ -16,7 +16,7 @@ import pivm.engine.rails.rebuild.RebuildForecast.ManualStep;
 import pivm.proxmox.GuestType;
 
 /** The steps that replace one lost node (pve-docs, pvecm.adoc, pmxcfs.adoc and pveceph.adoc). */
-record ReplacementSteps(Loss loss, String node, List<GuestReturn> guests) {
+record ReplacementSteps(Disaster loss, String node, List<GuestForecast> guests) {
   List<ManualStep> all() {
     var install = new InstallSteps(loss);
     List<ManualStep> steps = new ArrayList<>();
@@ -76,7 +76,7 @@ record ReplacementSteps(Loss loss, String node, List<GuestReturn> guests) {
     List<String> byHa = new ArrayList<>();
     List<String> moves = new ArrayList<>();
     List<String> unsure = new ArrayList<>();
-    for (GuestReturn one : guests) {
+    for (GuestForecast one : guests) {
       ObservedGuest guest = one.guest();
       if (one.source() instanceof GuestSource.Disks) {
         GuestOutcome outcome = failures.of(guest.vmid());
@@ -114,7 +114,7 @@ record ReplacementSteps(Loss loss, String node, List<GuestReturn> guests) {
   }
 
   /** A guest whose storages no other node has waits for the new node. */
-  private Optional<String> target(GuestReturn one) {
+  private Optional<String> target(GuestForecast one) {
     return Optional.ofNullable(one.replica())
         .or(() ->
             remaining()
@@ -143,9 +143,6 @@ record ReplacementSteps(Loss loss, String node, List<GuestReturn> guests) {
               "ceph osd purge ID --yes-i-really-mean-it",
               "ceph osd crush remove " + node));
     }
-    if (install.hasQuorumDevice()) {
-      steps.add(new ManualStep("Remove the QDevice.", "pvecm qdevice remove"));
-    }
     steps.add(
         new ManualStep(
             "On "
@@ -154,6 +151,10 @@ record ReplacementSteps(Loss loss, String node, List<GuestReturn> guests) {
                 + node
                 + ", which has its guests' configurations.",
             "pvecm delnode " + node));
+    if (install.hasQuorumDevice()) {
+      // The manual does this first, but pvecm refuses it while a member is offline.
+      steps.add(new ManualStep("Remove the QDevice.", "pvecm qdevice remove"));
+    }
     return steps;
   }
 
@@ -162,13 +163,12 @@ record ReplacementSteps(Loss loss, String node, List<GuestReturn> guests) {
     return job.target().equals(node) || (guest != null && guest.node().equals(node));
   }
 
-  private static Stream<String> restore(GuestReturn one) {
+  private static Stream<String> restore(GuestForecast one) {
     ObservedGuest guest = one.guest();
     return one.backup() == null
         ? Stream.of()
         : Stream.of(
-            move(guest, "/root/"),
-            "pivm guest restore " + guest.vmid() + " --node " + guest.node());
+            move(guest, "/root/"), "pivm guest restore " + guest.vmid() + " --to " + guest.node());
   }
 
   private static String move(ObservedGuest guest, String to) {

@@ -24,29 +24,29 @@ final class ReturnGaps {
   static final String UNREAD = "its configuration can't be read";
   private static final Pattern LINKED = Pattern.compile("base(?:vol)?-\\d+-[^/]*/");
 
-  private final Loss loss;
+  private final Disaster loss;
   private final ObservedGuest guest;
   private final Predicate<StartNeeds.Item> provided;
   private final List<String> missing = new ArrayList<>();
   private final List<String> unknown = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
 
-  ReturnGaps(Loss loss, ObservedGuest guest, Predicate<StartNeeds.Item> provided) {
+  ReturnGaps(Disaster loss, ObservedGuest guest, Predicate<StartNeeds.Item> provided) {
     this.loss = loss;
     this.guest = guest;
     this.provided = provided;
   }
 
-  GuestReturn of(GuestSource.Disks source) {
+  GuestForecast of(GuestSource.Disks source) {
     GuestDisk.of(guest).stream().filter(GuestDisk::isPath).forEach(this::path);
     needs(StartNeeds.of(source.config()));
-    Loss.Replica replica = loss.replica(guest);
+    Disaster.Replica replica = loss.replica(guest);
     return replica == null
         ? result(source, null, null)
         : result(source, replica.node(), replica.at());
   }
 
-  GuestReturn of(GuestSource.Backup source, @Nullable RehearsalResult rehearsal) {
+  GuestForecast of(GuestSource.Backup source, @Nullable RehearsalResult rehearsal) {
     GuestDisk.of(guest).forEach(disk -> restored(disk, source.saved()));
     IntendedRestore restore = IntendedRestore.afterLoss(source.saved(), guest.node(), guest);
     restore.sizes().keySet().stream()
@@ -64,15 +64,15 @@ final class ReturnGaps {
     return result(source, null, Instant.ofEpochSecond(source.volume().created()));
   }
 
-  private GuestReturn result(GuestSource source, @Nullable String replica, @Nullable Instant at) {
+  private GuestForecast result(GuestSource source, @Nullable String replica, @Nullable Instant at) {
     if (guest.config() == null) {
       unknown.add(UNREAD);
     }
-    GuestReturn.Result result =
+    GuestForecast.Result result =
         !missing.isEmpty()
-            ? GuestReturn.Result.INCOMPLETE
-            : unknown.isEmpty() ? GuestReturn.Result.COMES_BACK : GuestReturn.Result.UNKNOWN;
-    return new GuestReturn(
+            ? GuestForecast.Result.INCOMPLETE
+            : unknown.isEmpty() ? GuestForecast.Result.COMES_BACK : GuestForecast.Result.UNKNOWN;
+    return new GuestForecast(
         guest,
         result,
         source,

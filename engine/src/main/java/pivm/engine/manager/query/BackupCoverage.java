@@ -13,6 +13,7 @@ import pivm.engine.notice.Notice;
 import pivm.engine.notice.NoticeSender;
 import pivm.engine.observe.BackupReader;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
+import pivm.engine.rails.rebuild.BackupPlace;
 import pivm.engine.store.Store;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
@@ -47,6 +48,23 @@ public final class BackupCoverage {
         seen,
         manager.context().time().now(),
         true);
+  }
+
+  /**
+   * Reads where the backups of the existing guests are.
+   *
+   * @param reuse true to use a recent listing of a backup server again
+   */
+  public static List<BackupPlace> places(ClusterManager manager, Inventory seen, boolean reuse) {
+    return new BackupReader(manager.connection().proxmox())
+        .byPlace(
+            seen,
+            new RecentListings(
+                manager.connection(),
+                manager.context().store(),
+                seen,
+                manager.context().time().now(),
+                reuse));
   }
 
   private static BackupStatus read(

@@ -1,6 +1,5 @@
 package pivm.engine.manager.query;
 
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -17,12 +16,11 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.observe.BackupReader;
 import pivm.engine.rails.backup.BackupName;
-import pivm.engine.store.RecordCodec;
+import pivm.engine.store.CachedDocument;
 import pivm.engine.store.Store;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
 
 /**
  * Remembers each guest's newest backup on each backup server. A server reads a file for every
@@ -54,7 +52,7 @@ final class RecentListings implements BackupReader.Listings {
   RecentListings(
       ClusterConnection connection, Store store, Inventory seen, Instant now, boolean reuse) {
     this.connection = connection;
-    this.store = store.local();
+    this.store = store;
     this.seen = seen;
     this.now = now;
     this.reuse = reuse;
@@ -65,16 +63,20 @@ final class RecentListings implements BackupReader.Listings {
     if (!storage.isBackupServer()) {
       return listing.get();
     }
-    String document = "backup-servers/" + TextDigest.of(storage.id(), 6);
+    var document =
+        new CachedDocument<>(
+            store, "backup-servers/" + TextDigest.of(storage.id(), 6), Listing.class);
+    // The prefix outdates the listings of releases that left out the keys.
     String source =
-        TextDigest.of(storage.fields() + " " + connection.user() + " " + seen.rights(), 8);
-    Listing known = reuse ? read(document) : null;
+        TextDigest.of(
+            "keys " + storage.fields() + " " + connection.user() + " " + seen.rights(), 8);
+    Listing known = reuse ? document.read() : null;
     if (known != null && known.source().equals(source) && isCurrent(known.at())) {
       return known.newest();
     }
     List<Backup> all = listing.get();
     if (all != null) {
-      write(document, new Listing(source, now, newest(all)));
+      document.write(new Listing(source, now, newest(all)));
     }
     return all;
   }
@@ -121,26 +123,6 @@ final class RecentListings implements BackupReader.Listings {
                       && task.integer("endtime", 0) >= since.getEpochSecond());
     } catch (ProxmoxException unread) {
       return false;
-    }
-  }
-
-  /** The document only saves time, so PIVM works without it. */
-  private @Nullable Listing read(String document) {
-    try {
-      Json stored = store.read(document);
-      return stored instanceof Json.Obj object
-          ? RecordCodec.COMMON.read(Listing.class, object)
-          : null;
-    } catch (UncheckedIOException | IllegalArgumentException unreadable) {
-      return null;
-    }
-  }
-
-  private void write(String document, Listing listing) {
-    try {
-      store.change(document, _ -> RecordCodec.COMMON.write(listing));
-    } catch (UncheckedIOException readOnly) {
-      // The server is listed again next time.
     }
   }
 }

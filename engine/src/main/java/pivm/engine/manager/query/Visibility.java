@@ -27,6 +27,14 @@ public record Visibility(AccessRights rights) {
         && rights.hasBelow("/storage", STORAGE);
   }
 
+  /** A rebuild's forecast names guests, storages, users and backups alike. */
+  public boolean seesRebuildForecast() {
+    return seesPermissions()
+        && (rights.hasBelow("/storage", "Datastore.Allocate")
+            || (rights.hasBelow("/storage", "Datastore.AllocateSpace")
+                && rights.hasBelow("/vms", "VM.Backup")));
+  }
+
   /** True if Proxmox would show the reader everything that decides what others may do. */
   public boolean seesPermissions() {
     return seesEverything() && AccessGap.of(rights).isEmpty();

@@ -1,6 +1,8 @@
 package pivm.engine.observe.preflight;
 
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -71,9 +73,26 @@ public record GuestRoles(@Nullable String repository, LocalNetwork around) {
     if (guest.config() == null) {
       return GuestRole.NONE;
     }
+    var servers = new TreeSet<String>();
+    var dependencies = new Dependencies(inventory, Map.of(guest.vmid(), addresses(guest, known)));
+    inventory.storages().values().stream()
+        .flatMap(storage -> dependencies.hostsOf(storage).stream())
+        .distinct()
+        .filter(server -> is(guest, server, dependencies))
+        .forEach(servers::add);
+    String git = hostOf(repository);
+    boolean isGit = git != null && is(guest, git, dependencies);
+    if (isGit) {
+      servers.add(git);
+    }
+    return new GuestRole(
+        runsPivm(guest) ? VitalService.PIVM : isGit ? VitalService.GIT : null, servers);
+  }
+
+  private Set<String> addresses(ObservedGuest guest, Collection<String> known) {
     var cards = new HashSet<String>();
     var addresses = new HashSet<>(known);
-    for (NetworkCard card : NetworkCard.of(guest.type(), guest.config().values())) {
+    for (NetworkCard card : NetworkCard.of(guest.config())) {
 
       if (card.mac() != null) {
         cards.add(card.mac().toLowerCase(Locale.ROOT));
@@ -86,20 +105,21 @@ public record GuestRoles(@Nullable String repository, LocalNetwork around) {
             addresses.add(address);
           }
         });
-    var servers = new TreeSet<String>();
-    var dependencies = new Dependencies(inventory, Map.of(guest.vmid(), addresses));
-    inventory.storages().values().stream()
-        .flatMap(storage -> dependencies.hostsOf(storage).stream())
-        .distinct()
-        .filter(server -> is(guest, server, dependencies))
-        .forEach(servers::add);
-    String git = host();
-    boolean isGit = git != null && is(guest, git, dependencies);
-    if (isGit) {
-      servers.add(git);
-    }
-    return new GuestRole(
-        runsPivm(guest) ? VitalService.PIVM : isGit ? VitalService.GIT : null, servers);
+    return addresses;
+  }
+
+  /**
+   * Returns those of some hosts that are the guest.
+   *
+   * @param known addresses that the guest itself reports
+   */
+  public List<String> among(
+      Collection<String> hosts,
+      ObservedGuest guest,
+      Inventory inventory,
+      Collection<String> known) {
+    var dependencies = new Dependencies(inventory, Map.of(guest.vmid(), addresses(guest, known)));
+    return hosts.stream().filter(host -> is(guest, host, dependencies)).toList();
   }
 
   /** True if one of the guest's network cards belongs to this machine. */
@@ -118,9 +138,9 @@ public record GuestRoles(@Nullable String repository, LocalNetwork around) {
             .anyMatch(mac -> mac != null && cards.contains(mac.toLowerCase(Locale.ROOT)));
   }
 
-  /** Returns the host name of the git server; null if the repository is a local folder. */
-  private @Nullable String host() {
-    Matcher host = HOST.matcher(repository == null ? "" : repository);
+  /** Returns the host in a URL or in {@code user@host:path}; null for a local folder. */
+  public static @Nullable String hostOf(@Nullable String address) {
+    Matcher host = HOST.matcher(address == null ? "" : address);
     return host.matches()
         ? host.group(1).replaceAll("[\\[\\]]", "").toLowerCase(Locale.ROOT)
         : null;

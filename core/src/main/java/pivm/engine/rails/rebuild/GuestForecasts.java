@@ -22,8 +22,8 @@ import pivm.proxmox.config.GuestConfig;
  *
  * @param provided tells whether the manifests bring back an ISO image, a snippet or a mapping
  */
-public record GuestReturns(
-    Loss loss,
+public record GuestForecasts(
+    Disaster loss,
     List<BackupPlace> places,
     KitFacts kit,
     Map<Integer, RehearsalResult> rehearsals,
@@ -57,7 +57,7 @@ public record GuestReturns(
   /**
    * @param saved the configurations of the {@link #wanted} backups that could be read
    */
-  public List<GuestReturn> all(Map<Storage.Volume, GuestConfig> saved) {
+  public List<GuestForecast> all(Map<Storage.Volume, GuestConfig> saved) {
     return loss.guests().stream()
         .map(guest ->
             of(
@@ -67,28 +67,28 @@ public record GuestReturns(
         .toList();
   }
 
-  private GuestReturn of(ObservedGuest guest, GuestSource source) {
+  private GuestForecast of(ObservedGuest guest, GuestSource source) {
     return switch (source) {
-      case GuestSource.Unknown(String reason) -> GuestReturn.unknown(guest, reason);
+      case GuestSource.Unknown(String reason) -> GuestForecast.unknown(guest, reason);
       case GuestSource.Nothing(String reason) ->
           guest.config() == null
-              ? GuestReturn.unknown(
+              ? GuestForecast.unknown(
                   guest, ReturnGaps.UNREAD + ", and " + lostBackups(guest, reason))
-              : GuestReturn.lost(guest, lostBackups(guest, reason));
+              : GuestForecast.lost(guest, lostBackups(guest, reason));
       case GuestSource.Disks disks -> new ReturnGaps(loss, guest, provided).of(disks);
       case GuestSource.Backup backup -> restored(guest, backup);
     };
   }
 
-  private GuestReturn restored(ObservedGuest guest, GuestSource.Backup backup) {
+  private GuestForecast restored(ObservedGuest guest, GuestSource.Backup backup) {
     String key = backup.volume().key();
     String storage = backup.volume().id().split(":", 2)[0];
     return switch (key == null || loss.node() != null ? Survival.SURVIVES : kit.key(storage, key)) {
       case LOST ->
-          GuestReturn.lost(
+          GuestForecast.lost(
               guest, "its backup on " + storage + " is encrypted with a key that is in no kit");
       case UNKNOWN ->
-          GuestReturn.unknown(
+          GuestForecast.unknown(
               guest, "its backup on " + storage + " is encrypted, and the kit is unknown");
       case SURVIVES ->
           new ReturnGaps(loss, guest, provided).of(backup, rehearsals.get(guest.vmid()));
@@ -134,7 +134,7 @@ public record GuestReturns(
   }
 
   private record Left(
-      GuestReturns facts,
+      GuestForecasts facts,
       ObservedGuest guest,
       Function<Storage.Volume, @Nullable GuestConfig> configs)
       implements GuestSource.Remains {

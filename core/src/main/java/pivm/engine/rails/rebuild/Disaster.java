@@ -22,7 +22,7 @@ import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
 /** The loss of one node or of all, with everything in it or plugged into it. Not thread-safe. */
-public final class Loss {
+public final class Disaster {
   /** With fewer nodes, Ceph's monitors may lose their majority. */
   private static final int CEPH_NODES = 3;
 
@@ -41,7 +41,7 @@ public final class Loss {
   /**
    * @param node null for the whole cluster
    */
-  public Loss(Inventory inventory, @Nullable String node, Surroundings around) {
+  public Disaster(Inventory inventory, @Nullable String node, Surroundings around) {
     this.inventory = inventory;
     this.node = node;
     this.around = around;

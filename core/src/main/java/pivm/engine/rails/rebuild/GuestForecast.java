@@ -16,7 +16,7 @@ import pivm.engine.model.inventory.Storage;
  * @param missing why it doesn't come back, or which data or files it lacks
  * @param notes what else is different afterwards
  */
-public record GuestReturn(
+public record GuestForecast(
     ObservedGuest guest,
     Result result,
     GuestSource source,
@@ -37,8 +37,8 @@ public record GuestReturn(
     }
   }
 
-  static GuestReturn lost(ObservedGuest guest, String reason) {
-    return new GuestReturn(
+  static GuestForecast lost(ObservedGuest guest, String reason) {
+    return new GuestForecast(
         guest,
         Result.LOST,
         new GuestSource.Nothing(reason),
@@ -48,8 +48,8 @@ public record GuestReturn(
         List.of());
   }
 
-  static GuestReturn unknown(ObservedGuest guest, String reason) {
-    return new GuestReturn(
+  static GuestForecast unknown(ObservedGuest guest, String reason) {
+    return new GuestForecast(
         guest,
         Result.UNKNOWN,
         new GuestSource.Unknown(reason),

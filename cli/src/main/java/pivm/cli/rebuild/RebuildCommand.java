@@ -1,0 +1,49 @@
+package pivm.cli.rebuild;
+
+import pivm.cli.plan.FollowedCluster;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandEntry;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.manager.ClusterManager;
+
+/** {@code pivm rebuild}: brings back a lost cluster, or predicts how that would go. */
+public final class RebuildCommand implements Command {
+  private final FollowedCluster followed;
+
+  private RebuildCommand(FollowedCluster followed) {
+    this.followed = followed;
+  }
+
+  public static CommandEntry entry(FollowedCluster followed) {
+    return CommandEntry.of(
+        "rebuild",
+        "bring back a lost cluster, or see what would come back",
+        "The dry run only reads. It exits with 2 if something would stop a rebuild or would not come back, or with 5 if that is unknown.",
+        () -> new RebuildCommand(followed),
+        "pivm rebuild --dry-run",
+        "what would come back if the cluster were lost now",
+        "pivm rebuild --dry-run --lost pve-2",
+        "the same for one node, with the steps to replace it");
+  }
+
+  @Override
+  public void declare(CommandOptions options) {
+    options
+        .flag("--dry-run", "only show what would come back")
+        .value("--lost", "NODE", "with --dry-run: only this node is lost")
+        .connection()
+        .manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws InterruptedException {
+    if (!call.parsed().has("--dry-run")) {
+      throw call.parsed().usage("add --dry-run to see what would come back");
+    }
+    try (ClusterManager manager = followed.acting(call)) {
+      return new DryRun(call).show(manager);
+    }
+  }
+}

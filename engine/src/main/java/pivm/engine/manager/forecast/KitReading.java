@@ -1,0 +1,107 @@
+package pivm.engine.manager.forecast;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kit.KitRecord;
+import pivm.engine.kit.KitSummary;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.observe.preflight.GuestRoles;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.rebuild.KitFacts;
+import pivm.engine.rails.rebuild.Surroundings;
+
+/** Compares the record of the last recovery kit with the cluster. */
+final class KitReading {
+  private final Inventory seen;
+  private final @Nullable KitRecord last;
+  private final boolean onNode;
+
+  KitReading(ClusterManager manager, Inventory seen) {
+    this.seen = seen;
+    this.last = KitRecord.read(manager.context().store());
+    this.onNode = manager.connection().node() != null;
+  }
+
+  /** Returns the servers with the kit, unless it is in a folder too. */
+  Stream<Surroundings.Service> services() {
+    List<KitRecord.Copy> copies =
+        last == null
+            ? List.of()
+            : last.copies().stream().filter(copy -> copy.risk() == null).toList();
+    List<String> hosts =
+        copies.stream()
+            .map(copy -> GuestRoles.hostOf(copy.destination()))
+            .filter(Objects::nonNull)
+            .toList();
+    return hosts.size() < copies.size()
+        ? Stream.of()
+        : Stream.of(
+            new Surroundings.Service("kit", hosts, "keep it elsewhere: pivm kit --to DESTINATION"));
+  }
+
+  KitFacts facts() {
+    if (last == null) {
+      // Only the nodes share their records, so another machine can't rule out that they write a
+      // kit.
+      return onNode
+          ? new KitFacts(Map.of(), List.of("there is no recovery kit: pivm kit"))
+          : new KitFacts(
+              null,
+              List.of(
+                  "this machine knows of no recovery kit; ask on a node, or write one: pivm kit"));
+    }
+    var keys = new TreeMap<String, String>();
+    last.summary()
+        .storages()
+        .forEach(one -> Optional.ofNullable(one.key()).ifPresent(key -> keys.put(one.id(), key)));
+    return new KitFacts(keys, problems(last));
+  }
+
+  private List<String> problems(KitRecord kit) {
+    List<String> problems = new ArrayList<>();
+    if (!kit.isOffCluster()) {
+      problems.add(
+          "it would be lost too"
+              + kit.copies().stream()
+                  .map(KitRecord.Copy::risk)
+                  .filter(Objects::nonNull)
+                  .findFirst()
+                  .map(risk -> " (" + risk + ")")
+                  .orElse("")
+              + ": pivm kit --to DESTINATION");
+    }
+    List<String> lacking = lacking(kit.summary());
+    if (!lacking.isEmpty()) {
+      problems.add(
+          "it lacks " + SpelledNumbers.list(lacking) + "; renew it as root on a node: pivm kit");
+    }
+    return problems;
+  }
+
+  private List<String> lacking(KitSummary kit) {
+    List<String> lacking = new ArrayList<>();
+    seen.nodes().keySet().stream()
+        .filter(node -> kit.nodes().stream().noneMatch(one -> one.name().equals(node)))
+        .forEach(node -> lacking.add("the node " + node));
+    for (Storage storage : seen.storages().values().stream().filter(Storage::enabled).toList()) {
+      KitSummary.KeptStorage kept = kit.storage(storage.id());
+      if (kept == null) {
+        lacking.add("the storage " + storage.id());
+      } else if (!kit.root()
+          && !kept.password()
+          && (storage.fields().containsKey("username")
+              || storage.fields().containsKey("monhost"))) {
+        lacking.add("the password of " + storage.id());
+      }
+    }
+    return lacking;
+  }
+}

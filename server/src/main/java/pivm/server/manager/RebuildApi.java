@@ -1,0 +1,60 @@
+package pivm.server.manager;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.forecast.RebuildForecasts;
+import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.rails.rebuild.RebuildForecast;
+import pivm.engine.report.RebuildReport;
+import pivm.proxmox.ProxmoxException;
+import pivm.server.manager.cache.ClusterCache;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.Overview.Fact;
+import pivm.server.service.RebuildView;
+
+/** Predicts what would come back after the loss of the cluster. No page waits long for that. */
+record RebuildApi(ClusterCache cache, ClusterCache.View view) {
+  private static final String DETAILS = "rebuild";
+  private static final String SUMMARY = "rebuild summary";
+
+  /** Returns null if the user may not see it. */
+  @Nullable RebuildView details(AccessRights rights) {
+    if (!new Visibility(rights).seesRebuildForecast()) {
+      return null;
+    }
+    try {
+      RebuildForecast forecast =
+          cache.shortly(DETAILS, ClusterCache.SLOWLY, reading(RebuildForecasts.Depth.DETAILS));
+      return forecast == null
+          ? new RebuildView(
+              null,
+              view.dates().now(),
+              "PIVM is still reading the backups. Reload this page in a moment.")
+          : new RebuildView(RebuildReport.of(forecast), forecast.at(), "");
+    } catch (ProxmoxException | AccessRefused unread) {
+      return new RebuildView(null, view.dates().now(), "Not known: " + unread.getMessage());
+    }
+  }
+
+  /** Returns the last forecast, or null before the first one, and renews it in the background. */
+  @Nullable RebuildForecast known() {
+    return OutageApi.isCostly(view)
+        ? null
+        : cache.getAndRefresh(
+            SUMMARY, ClusterCache.SLOWLY, reading(RebuildForecasts.Depth.SUMMARY));
+  }
+
+  /** Returns the overview's line, once it is known. */
+  List<Fact> facts(AccessRights rights) {
+    RebuildForecast forecast = new Visibility(rights).seesRebuildForecast() ? known() : null;
+    return forecast == null || forecast.guests().isEmpty()
+        ? List.of()
+        : List.of(
+            new Fact("If the cluster is lost", RebuildReport.result(forecast), "/outages#rebuild"));
+  }
+
+  private ClusterCache.Reading<RebuildForecast> reading(RebuildForecasts.Depth depth) {
+    return manager -> new RebuildForecasts(manager, depth).of(view.planned().inventory(), null);
+  }
+}

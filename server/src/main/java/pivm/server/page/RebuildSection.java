@@ -1,0 +1,57 @@
+package pivm.server.page;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.rails.rebuild.RebuildForecast;
+import pivm.engine.report.RebuildReport;
+import pivm.server.service.RebuildView;
+
+/** The part of the outages page about the loss of the whole cluster. */
+final class RebuildSection {
+  static Html of(@Nullable RebuildView view) {
+    if (view == null) {
+      return Html.all(List.of());
+    }
+    RebuildReport report = view.report();
+    if (report == null) {
+      return Html.of(
+          "<section id=\"rebuild\"><h2>If the cluster is lost</h2><p class=\"soft\">{}</p></section>",
+          view.excuse());
+    }
+    return Html.of(
+        """
+        <section id="rebuild"><h2>{}</h2><p class="soft">As read {}. For a single node: <code>pivm rebuild --dry-run --lost NODE</code></p>
+        <ul class="list outcomes">{}<li><strong>Time</strong><div>{}</div></li>
+        <li><strong>Your steps</strong><ol>{}</ol></li></ul></section>
+        """,
+        report.headline(),
+        MomentText.past(view.seen()),
+        Html.all(report.sections().stream().map(RebuildSection::section).toList()),
+        report.time(),
+        Html.all(report.steps().stream().map(RebuildSection::step).toList()));
+  }
+
+  private static Html section(RebuildReport.Section section) {
+    return Html.of(
+        "<li><strong>{} {}</strong><div>{}</div></li>",
+        Html.when(section.alarming(), Icons.icon("no", "stir")),
+        section.title(),
+        Html.all(
+            section.rows().stream()
+                .map(row ->
+                    Html.of("<p>{}<small class=\"soft\">{}</small></p>", row.subject(), row.text()))
+                .toList()));
+  }
+
+  private static Html step(RebuildForecast.ManualStep step) {
+    return Html.of(
+        "<li>{}{}</li>",
+        step.text(),
+        Html.all(
+            step.commands().stream()
+                .map(command -> Html.of("<br><code>{}</code>", command))
+                .toList()));
+  }
+
+  private RebuildSection() {}
+}
