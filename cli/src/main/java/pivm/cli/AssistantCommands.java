@@ -64,7 +64,8 @@ final class AssistantCommands {
    * These take away safeguards or bypass the rails, and have no plan that a person could approve.
    */
   private static final Set<String> FOR_PEOPLE =
-      Set.of("uninstall", "guest console", "guest forget", "network confirm", "approve");
+      Set.of(
+          "uninstall", "kit renew", "guest console", "guest forget", "network confirm", "approve");
 
   private AssistantCommands() {}
 

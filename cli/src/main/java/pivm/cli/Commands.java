@@ -22,6 +22,7 @@ import pivm.cli.install.SetupCommand;
 import pivm.cli.install.TokenIssueCommand;
 import pivm.cli.install.UninstallCommand;
 import pivm.cli.install.VersionCommand;
+import pivm.cli.kit.KitCommands;
 import pivm.cli.manifests.ManifestCommands;
 import pivm.cli.nodes.ImageCommands;
 import pivm.cli.nodes.InspectionCommands;
@@ -59,6 +60,7 @@ final class Commands {
         new CommandCatalogue.Section(
             "Power cuts",
             () -> both(PowerCommands.entries(), List.of(RebuildCommand.entry(followed)))),
+        new CommandCatalogue.Section("Recovery kit", KitCommands::entries),
         new CommandCatalogue.Section("Manifests", () -> ManifestCommands.entries(followed)),
         new CommandCatalogue.Section("Git", GitopsCommands::entries),
         new CommandCatalogue.Section("AI assistants", Commands::assistants),

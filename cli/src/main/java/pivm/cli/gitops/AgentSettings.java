@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.engine.model.settings.GitKeys;
+import pivm.engine.model.settings.KitKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
@@ -41,6 +42,7 @@ final class AgentSettings {
           SettingKeys.NETWORK_MANIFEST,
           SettingKeys.LXC_MANIFEST,
           SettingKeys.HOST_MANIFEST,
+          KitKeys.TO,
           SettingKeys.INSTALL_DIR,
           SettingKeys.REPO_URL,
           SettingKeys.STATE_DIR);

@@ -94,7 +94,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
   /**
    * The local settings may point to another node of the same cluster, or to a different cluster.
    */
-  private static @Nullable ManagedCluster own(CommandCall call) {
+  public static @Nullable ManagedCluster own(CommandCall call) {
     var clusters = new ManagedClusters(call.workspace());
     String here = call.settings().text(SettingKeys.ENDPOINT);
     if (here == null && clusters.selected().size() > 1 && NodeAccess.here() != null) {

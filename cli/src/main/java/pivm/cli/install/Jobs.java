@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandCatalogue;
+import pivm.cli.kit.KitCommands;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -17,6 +18,9 @@ import pivm.engine.install.ScheduledJob.Confinement;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kit.KitDestination;
+import pivm.engine.kit.KitFolder;
+import pivm.engine.model.settings.KitKeys;
 import pivm.engine.model.settings.RehearsalKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
@@ -47,11 +51,34 @@ public final class Jobs {
    * @throws PivmException if a schedule is invalid
    */
   public static List<ScheduledJob> of(CommandCall call, InstallLayout layout) throws IOException {
-    return new Jobs(call.settings(), layout.at(layout.install()), call.shell().shipped()).all();
+    var jobs = in(call, layout);
+    List<ScheduledJob> all = jobs.all();
+    List<KitDestination> destinations = KitCommands.allDestinations(call);
+    // Without a destination, the job would fail every hour.
+    if (!destinations.isEmpty()) {
+      all.add(jobs.kit(destinations));
+    }
+    return all;
+  }
+
+  static Jobs in(CommandCall call, InstallLayout layout) {
+    return new Jobs(call.settings(), layout.at(layout.install()), call.shell().shipped());
+  }
+
+  private ScheduledJob kit(List<KitDestination> destinations) {
+    return new ScheduledJob(
+        set(UnitKeys.KIT),
+        "renews the recovery kit",
+        List.of("kit", "renew", "--quiet"),
+        set(KitKeys.SCHEDULE),
+        "5min",
+        false,
+        Confinement.COPIER,
+        destinations.stream().filter(KitFolder.class::isInstance).map(Object::toString).toList());
   }
 
   /**
-   * Returns all jobs.
+   * Returns all jobs except the kit's, which also depends on the git agent's settings.
    *
    * @throws PivmException if a schedule is invalid
    */

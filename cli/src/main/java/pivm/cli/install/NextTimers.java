@@ -41,7 +41,7 @@ public record NextTimers(Instant now, List<NextRun> next, @Nullable String wrong
     InstallLayout layout = Machine.unchecked(call).layout();
     try {
       return of(
-          Jobs.of(call, layout).stream().filter(job -> TimerPart.isOn(layout, job)).toList(),
+          Jobs.in(call, layout).all().stream().filter(job -> TimerPart.isOn(layout, job)).toList(),
           now,
           ZoneId.systemDefault());
     } catch (PivmException wrong) {

@@ -3,6 +3,7 @@ package pivm.engine.install;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Generates the systemd units for jobs, and the logrotate configuration for the jobs' log file. */
@@ -171,6 +172,7 @@ public final class UnitFiles {
     return switch (job.confinement()) {
       case READER -> "SuccessExitStatus=2\nTimeoutStartSec=10min\n";
       case GUESTS -> "SuccessExitStatus=5\n";
+      case COPIER -> "TimeoutStartSec=50min\n";
       case PACKAGES -> "";
     };
   }
@@ -202,6 +204,23 @@ public final class UnitFiles {
                   "ProtectControlGroups=yes",
                   "PrivateTmp=yes",
                   "PrivateDevices=yes",
+                  "RestrictNamespaces=yes",
+                  "SystemCallFilter=@system-service",
+                  COMMON);
+          case COPIER ->
+              List.of(
+                  "# Runs as root, because only root can read the cluster's secrets.",
+                  "CapabilityBoundingSet=CAP_DAC_OVERRIDE",
+                  "NoNewPrivileges=yes",
+                  "ProtectSystem=strict",
+                  "ProtectHome=read-only",
+                  "ReadWritePaths=-/etc/pve "
+                      + layout.install()
+                      + job.writable().stream()
+                          .map(path -> " \"-" + path + "\"")
+                          .collect(Collectors.joining()),
+                  "ProtectControlGroups=yes",
+                  "PrivateTmp=yes",
                   "RestrictNamespaces=yes",
                   "SystemCallFilter=@system-service",
                   COMMON);

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.NameList;
 import pivm.engine.secret.ClusterKey;
@@ -37,8 +38,7 @@ public final class KitDraft {
   private static final int MOST_HISTORY = 16 << 20;
   private static final int MOST_MANIFESTS = 32 << 20;
   private static final int MOST_FILE = 8 << 20;
-  private static final Pattern SECRET_FILE =
-      Pattern.compile("\"secret\"\\s*:\\s*\"file:([^\"\\\\]+)\"");
+  private static final Pattern SECRET = Pattern.compile("\"secret\"\\s*:\\s*\"([^\"\\\\]+)\"");
 
   private final KitFiles files = new KitFiles();
   private final SortedSet<String> lacks = new TreeSet<>();
@@ -106,10 +106,10 @@ public final class KitDraft {
    * Adds the manifest folder as it is.
    *
    * @param state PIVM's state folder, which is left out if it is inside
-   * @return the secret files outside the folder that the manifests name
+   * @return the secrets outside the folder that the manifests name
    */
-  public List<Path> manifests(Path folder, Path state) throws IOException {
-    List<Path> secrets = new ArrayList<>();
+  public List<SecretReference> manifests(Path folder, Path state) throws IOException {
+    List<SecretReference> secrets = new ArrayList<>();
     List<String> large = new ArrayList<>();
     long room = MOST_MANIFESTS;
     for (Path file : ManifestWalk.smallestFirst(folder, state)) {
@@ -121,12 +121,14 @@ public final class KitDraft {
       }
       room -= size;
       add(KitFiles.MANIFESTS + name, file);
-      if (name.endsWith(".json")) {
-        SECRET_FILE
-            .matcher(files.text(KitFiles.MANIFESTS + name))
+      if (name.endsWith(".json") && !name.matches("variables\\.json|(schemas/|\\.).*")) {
+        SECRET
+            .matcher(files.text(KitFiles.MANIFESTS + name).replaceAll("(?m)^[ \t]*//.*", ""))
             .results()
-            .map(found -> folder.resolve(found.group(1)).normalize())
-            .filter(named -> !named.startsWith(folder))
+            .flatMap(found -> Stream.ofNullable(SecretReference.parse(found.group(1))))
+            .filter(named ->
+                named.source() != SecretReference.Source.FILE
+                    || !folder.resolve(named.locator()).normalize().startsWith(folder))
             .forEach(secrets::add);
       }
     }
@@ -146,6 +148,15 @@ public final class KitDraft {
   /** Adds a file that settings or manifests name, by its absolute path. */
   public void namedFile(Path file) {
     add(KitFiles.MACHINE + file.toAbsolutePath().normalize().toString().substring(1), file);
+  }
+
+  /** Adds a secret's file, or notes that the secret is kept elsewhere. */
+  public void secret(SecretReference reference, Path base) {
+    if (reference.source() == SecretReference.Source.FILE) {
+      namedFile(base.resolve(reference.locator()));
+    } else if (!reference.isEncrypted()) {
+      lacks("the secret " + reference + ": only files and encrypted secrets are kept");
+    }
   }
 
   private void add(String name, Path file) {

@@ -22,10 +22,16 @@ public record KitRecord(KitSummary summary, List<Copy> copies, @Nullable Instant
    * A kit at a destination.
    *
    * @param digest identifies its contents
+   * @param checksum identifies the encrypted file
    * @param risk why it would be lost with the cluster; null if PIVM knows no reason
    */
   public record Copy(
-      String destination, String file, Instant written, String digest, @Nullable String risk) {
+      String destination,
+      String file,
+      Instant written,
+      String digest,
+      String checksum,
+      @Nullable String risk) {
     public String path() {
       return destination
           + (destination.endsWith("/") || destination.endsWith(":") ? "" : "/")

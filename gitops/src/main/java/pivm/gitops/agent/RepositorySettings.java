@@ -84,7 +84,11 @@ public record RepositorySettings(
 
   /** Opens its local copy. */
   public RepositoryMirror mirror() throws GitException, InterruptedException {
-    return RepositoryMirror.open(state.resolve("mirror.git"), address, access);
+    return RepositoryMirror.open(mirrorFolder(), address, access);
+  }
+
+  public Path mirrorFolder() {
+    return state.resolve("mirror.git");
   }
 
   /** Returns the log that records who requested each of PIVM's proposals. */

@@ -53,6 +53,7 @@ final class NodeScripts {
         case "pivm-network" -> network(cluster, node, verb, terminal);
         case "pivm-firewall" -> firewall(cluster, verb, terminal);
         case "pivm-try-upgrade" -> upgrade(cluster, verb, terminal);
+        case "pivm-kit" -> new PrivateFiles(cluster).run(node, verb, terminal);
         case "pivm-bridge" -> bridge(cluster, node, verb, terminal);
         case "pivm-snippet" -> snippet(cluster, node, verb, terminal);
         default -> unknown(terminal);

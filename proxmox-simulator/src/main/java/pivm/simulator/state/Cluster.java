@@ -22,6 +22,7 @@ public final class Cluster {
   /** The time from when a guest starts until it reads its cloud-init drive. */
   private static final Duration BOOT = Duration.ofSeconds(10);
 
+  private final Map<String, String> privateFiles = new TreeMap<>();
   private final String name;
   private final CertificateAuthority authority;
   private final long createdSeconds;
@@ -436,5 +437,13 @@ public final class Cluster {
   @Override
   public String toString() {
     return name + " with " + nodes.keySet() + " at " + time.now();
+  }
+
+  /**
+   * The files below {@code /etc/pve} that only their text stands for, such as {@code
+   * priv/storage/pbs.enc}.
+   */
+  public Map<String, String> privateFiles() {
+    return privateFiles;
   }
 }

@@ -2,6 +2,7 @@ package pivm.simulator.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -48,6 +49,14 @@ public final class SecondFactors {
     } else {
       passkeys.add(answer);
     }
+  }
+
+  /** Returns the valid answers. */
+  public List<String> answers() {
+    List<String> all = new ArrayList<>(codes);
+    keys.stream().filter(Objects::nonNull).forEach(all::add);
+    all.addAll(passkeys);
+    return all;
   }
 
   public boolean isEmpty() {

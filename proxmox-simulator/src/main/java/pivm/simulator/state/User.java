@@ -68,6 +68,10 @@ public final class User {
     password = text;
   }
 
+  public @Nullable String password() {
+    return password;
+  }
+
   boolean hasPassword(String text) {
     return password != null && password.equals(text);
   }

@@ -42,8 +42,16 @@ public final class UnitKeys {
           "pivm-scheduled",
           "units that start scheduled plans");
 
+  public static final SettingKey KIT =
+      new SettingKey(
+          "setup",
+          "SVC_KIT",
+          new SettingType.Unit(),
+          "pivm-kit",
+          "units that renew the recovery kit");
+
   static final List<SettingKey> ALL =
-      List.of(DRIFT, IAC, ISO, HOST_UP, LXC_UP, VM_UP, REHEARSE, SCHEDULED);
+      List.of(DRIFT, IAC, ISO, HOST_UP, LXC_UP, VM_UP, REHEARSE, SCHEDULED, KIT);
 
   private UnitKeys() {}
 }

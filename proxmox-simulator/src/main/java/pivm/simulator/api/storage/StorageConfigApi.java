@@ -168,6 +168,9 @@ final class StorageConfigApi {
       String file = key.equals("autogen") ? generatedKey(call) : key;
       kept.put(KEY, fingerprint(prefix, file));
       answer.put("config", Doc.of(KEY, file));
+      call.cluster()
+          .privateFiles()
+          .put("priv/storage/" + call.need("storage") + ".enc", file + "\n");
     }
     return kept;
   }

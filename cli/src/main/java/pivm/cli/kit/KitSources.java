@@ -1,0 +1,139 @@
+package pivm.cli.kit;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.CommandCall;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kit.Kit;
+import pivm.engine.kit.KitDraft;
+import pivm.engine.kit.KitSummary;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.identity.IdentityCheck;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.settings.GitKeys;
+import pivm.engine.model.settings.SettingKey;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.SettingType;
+import pivm.engine.model.settings.Settings;
+import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Workspace;
+import pivm.gitops.agent.AgentState;
+import pivm.gitops.agent.FollowedManifests;
+import pivm.gitops.agent.RepositorySettings;
+import pivm.gitops.cluster.ManagedCluster;
+import pivm.gitops.git.RepositoryBundle;
+
+/**
+ * Gathers a kit from the cluster, the manifests and this machine's settings.
+ *
+ * @param followed the cluster as the git agent knows it; null if the agent doesn't
+ */
+record KitSources(ClusterManager manager, @Nullable ManagedCluster followed) {
+  private static final Set<SettingKey> PATHS =
+      Set.of(GitKeys.KEY, GitKeys.HOSTS, GitKeys.SIGNERS, GitKeys.KEYRING, GitKeys.PUSH_KEY);
+
+  Kit gather() throws IOException, InterruptedException {
+    IdentityCheck identity = manager.identityCheck();
+    requireEstablished(identity);
+    var draft = new KitDraft(manager.context().store(), manager.answers().holds().values());
+    if (followed != null) {
+      agentFiles(draft, followed);
+    }
+    if (followed != null && AgentState.of(manager.context().store()).applied() != null) {
+      appliedCommit(draft, followed.settings());
+    } else {
+      manifestFolder(draft);
+    }
+    namedFiles(draft, manager.workspace());
+    return draft.finish(
+        manager.connection().proxmox(),
+        manager.connection().shell(),
+        identity.fingerprint(),
+        CommandCall.version(),
+        manager.context().time().now());
+  }
+
+  private static void requireEstablished(IdentityCheck identity) {
+    List<String> lines = new ArrayList<>(identity.problem());
+    if (!lines.isEmpty()) {
+      lines.set(0, "No kit was written: " + lines.getFirst());
+      throw new PivmException(ExitCode.BLOCKED, lines, null);
+    }
+  }
+
+  private void manifestFolder(KitDraft draft) throws IOException, InterruptedException {
+    Workspace workspace = manager.workspace();
+    Path folder = workspace.manifests();
+    if (workspace.borrowsSources() || !Files.isDirectory(folder)) {
+      draft.unread("the manifests: run pivm kit in their folder");
+      return;
+    }
+    // In a clone, the new file would be in the way of the next pull.
+    if (!RepositoryBundle.ofFolder(draft, folder)
+        && followed == null
+        && manager.identityCheck().record()) {
+      workspace.remark(
+          "cluster/identity.json now names this cluster, so that a new one is recognized.");
+    }
+    draft
+        .manifests(folder, StateFolder.of(workspace))
+        .forEach(secret -> draft.secret(secret, folder));
+  }
+
+  private void appliedCommit(KitDraft draft, Workspace settings)
+      throws IOException, InterruptedException {
+    RepositorySettings repository = RepositorySettings.of(settings);
+    FollowedManifests.CommitWorkspace applied =
+        FollowedManifests.applied(settings, manager.context().store());
+    // A commit doesn't choose which files of this machine are read; gitops.secrets does.
+    draft.manifests(applied.folder(), StateFolder.of(settings));
+    String url =
+        RepositoryBundle.withoutLogin(String.valueOf(settings.settings().text(GitKeys.URL)));
+    RepositoryBundle.ofMirror(
+        draft,
+        repository.mirrorFolder(),
+        new KitSummary.Repository(
+            url, repository.branch(), applied.commit().id(), repository.below(), true, List.of()));
+  }
+
+  private static void agentFiles(KitDraft draft, ManagedCluster cluster) {
+    Path state = StateFolder.of(cluster.settings());
+    draft.agentFile(state, cluster.file());
+    Stream.of("key", "key.pub", "known_hosts")
+        .map(state.resolve("gitops")::resolve)
+        .filter(Files::exists)
+        .forEach(file -> draft.agentFile(state, file));
+    namedFiles(draft, cluster.settings());
+  }
+
+  private static void namedFiles(KitDraft draft, Workspace workspace) {
+    for (Settings.Value value : workspace.settings().all()) {
+      String text = value.text();
+      // The new cluster has another token.
+      if (text == null || value.key().equals(SettingKeys.TOKEN)) {
+        continue;
+      }
+      if (PATHS.contains(value.key())) {
+        draft.namedFile(workspace.directory().resolve(text));
+      } else if (value.key().equals(GitKeys.SECRETS)) {
+        Stream.of(text.split("[,\\s]+")).forEach(one -> secret(draft, workspace, one));
+      } else if (value.key().value() instanceof SettingType.Secret) {
+        secret(draft, workspace, text);
+      }
+    }
+  }
+
+  private static void secret(KitDraft draft, Workspace workspace, String text) {
+    SecretReference reference = SecretReference.parse(text);
+    if (reference != null) {
+      draft.secret(reference, workspace.directory());
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package pivm.cli.kit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kit.Kit;
+import pivm.engine.kit.KitLocation;
+import pivm.engine.kit.KitRecord;
+import pivm.engine.kit.KitSummary;
+import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.store.Store;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.Json;
+
+/** {@code pivm kit verify}: proves that the person's offline key opens a kit. */
+final class KitVerifyCommand implements Command {
+  @Override
+  public void declare(CommandOptions options) {
+    OfflineKeyOption.declare(
+        options
+            .parameters(
+                "KIT",
+                0,
+                1,
+                "a kit or a folder of kits, also as USER@HOST:PATH; default: the last one written")
+            .connection());
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    List<String> named = call.parsed().parameters();
+    KitLocation location =
+        KitLocation.find(
+            named.isEmpty()
+                ? KitCommands.last(call, "Name one: pivm kit verify FILE")
+                    .copies()
+                    .getFirst()
+                    .path()
+                : named.getFirst(),
+            call.shell().directory());
+    Kit kit = location.open(OfflineKeyOption.read(call));
+    if (call.output().json()) {
+      call.output().json(KitText.json(kit).with("file", Json.of(location.file())));
+    } else {
+      call.output().line("Your key opens " + location.file() + ", and it is intact.");
+      call.output()
+          .line(
+              "Cluster "
+                  + kit.summary().name()
+                  + ", written "
+                  + call.output().dates().moment(kit.summary().written())
+                  + ".");
+      KitText.contents(kit).forEach(call.output()::line);
+    }
+    remember(call, kit.summary());
+    return ExitCode.DONE;
+  }
+
+  /** This needs no cluster, and does nothing on a machine that doesn't manage it. */
+  private static void remember(CommandCall call, KitSummary opened) {
+    try {
+      Store store = ClusterConnection.remembered(call.workspace(), opened.cluster());
+      KitRecord last = KitRecord.read(store);
+      if (last != null) {
+        KitRecord.verified(store, opened, TimeSource.system().now());
+        if (!last.summary().recipient().equals(opened.recipient())) {
+          call.printReason(
+              "warning: the newest kit needs another key, " + last.summary().recipient() + ".");
+        }
+      }
+    } catch (PivmException | UncheckedIOException failed) {
+      call.printProgress("warning: the check isn't recorded: " + failed.getMessage());
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The commands of the recovery kit. */
+@NullMarked
+package pivm.cli.kit;
+
+import org.jspecify.annotations.NullMarked;

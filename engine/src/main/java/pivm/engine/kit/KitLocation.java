@@ -1,0 +1,78 @@
+package pivm.engine.kit;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.secret.AgeKey;
+import pivm.engine.workspace.SafeFile;
+
+/** A kit's file, here or on a server. */
+public record KitLocation(KitDestination destination, String file) {
+  /**
+   * Finds the kit that a person names: a file, or the newest of the most complete kits in a folder.
+   *
+   * @throws PivmException if there is none, or the folder has kits of several clusters
+   */
+  public static KitLocation find(String text, Path base) throws InterruptedException {
+    Path local = base.resolve(text);
+    if (Files.isRegularFile(local)) {
+      return new KitLocation(
+          new KitFolder(local.resolveSibling("")), String.valueOf(local.getFileName()));
+    }
+    KitDestination named = KitDestination.parse(text, base);
+    if (named instanceof KitServer && text.endsWith(".age")) {
+      int start = Math.max(text.lastIndexOf('/'), text.lastIndexOf(':')) + 1;
+      return new KitLocation(
+          KitDestination.parse(text.substring(0, start), base), text.substring(start));
+    }
+    if (named instanceof KitFolder && !Files.exists(local)) {
+      throw new PivmException(
+          ExitCode.FAILED, text + " doesn't exist. Name a kit, or a folder of kits.");
+    }
+    try {
+      return newest(named);
+    } catch (IOException failed) {
+      throw unreadable(text, failed);
+    }
+  }
+
+  private static KitLocation newest(KitDestination folder)
+      throws IOException, InterruptedException {
+    var best = new TreeMap<String, String>();
+    // The grades sort from complete to partial to token.
+    KitName.newestFirst(folder.list()).stream()
+        .sorted(Comparator.comparing(KitName::grade))
+        .forEach(name -> best.putIfAbsent(name.cluster(), name.file()));
+    if (best.size() != 1) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          best.isEmpty()
+              ? "There is no kit in " + folder + "."
+              : folder
+                  + " has kits of several clusters. Name one: "
+                  + String.join(", ", best.values()));
+    }
+    return new KitLocation(folder, best.values().iterator().next());
+  }
+
+  /**
+   * @throws PivmException if no key fits, or the kit is damaged or too new
+   */
+  public Kit open(List<AgeKey> keys) throws InterruptedException {
+    try {
+      return Kit.open(file, destination.read(file), keys);
+    } catch (IOException failed) {
+      throw unreadable(file + " in " + destination, failed);
+    }
+  }
+
+  private static PivmException unreadable(String name, IOException why) {
+    return new PivmException(
+        ExitCode.FAILED, List.of(name + " can't be read: " + SafeFile.why(why)), why);
+  }
+}
