@@ -60,6 +60,27 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <!-- The tests of other modules start PostgreSQL too. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>pivm/engine/store/postgres/Test*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <!-- A build without tests has no test jar to depend on. -->
     <profile>

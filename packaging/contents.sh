@@ -43,7 +43,7 @@ add_runtime() {
   # The mail library would add java.desktop, for attached pictures.
   mapfile -t jars < <(find "$1/lib" -maxdepth 1 -name '*.jar' ! -name 'angus-*' ! -name 'jakarta.*' | sort)
   modules=$("$jdk/bin/jdeps" --multi-release 25 --ignore-missing-deps --print-module-deps \
-    "${jars[@]}" 2>/dev/null | tail -n 1),java.logging,java.naming,java.management,java.security.jgss,java.xml
+    "${jars[@]}" 2>/dev/null | tail -n 1),java.logging,java.naming,java.management,java.security.jgss,java.sql,java.xml
   # Stripping native libraries as well takes objcopy, of the package binutils.
   command -v objcopy >/dev/null && bare=--strip-debug || bare=--strip-java-debug-attributes
   "$jdk/bin/jlink" --add-modules "$modules,jdk.crypto.ec,jdk.unsupported" "$bare" \

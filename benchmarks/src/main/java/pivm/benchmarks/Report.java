@@ -78,6 +78,7 @@ public final class Report {
         applying();
         patching();
       }
+      case "store" -> new StoreReport(work, rounds).measure();
       case "images" -> fetching();
       case "page" -> page.large();
       case "idle" -> page.idle();

@@ -19,6 +19,7 @@ import pivm.cli.install.ConfigCommand;
 import pivm.cli.install.DoctorCommand;
 import pivm.cli.install.NotifyCommand;
 import pivm.cli.install.SetupCommand;
+import pivm.cli.install.StoreCopyCommand;
 import pivm.cli.install.TokenIssueCommand;
 import pivm.cli.install.UninstallCommand;
 import pivm.cli.install.VersionCommand;
@@ -64,7 +65,8 @@ final class Commands {
         new CommandCatalogue.Section("Manifests", () -> ManifestCommands.entries(followed)),
         new CommandCatalogue.Section("Git", GitopsCommands::entries),
         new CommandCatalogue.Section("AI assistants", Commands::assistants),
-        new CommandCatalogue.Section("Installation and testing", Commands::checking));
+        new CommandCatalogue.Section(
+            "Installation and testing", () -> both(checking(), List.of(StoreCopyCommand.entry()))));
   }
 
   private static List<CommandEntry> both(List<CommandEntry> some, List<CommandEntry> more) {

@@ -19,7 +19,10 @@ import pivm.engine.notice.NoticeSender;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
+import pivm.engine.store.StoreUnavailable;
+import pivm.engine.store.postgres.Database;
 import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Stores;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
@@ -53,7 +56,9 @@ public final class DoctorCommand implements Command {
               call.workspace(),
               channel -> report.fine("notices", channel + " is set up; to try it: pivm notify"))
           .forEach(problem -> report.bad("notices", problem));
-      cluster(call);
+      if (database(call)) {
+        cluster(call);
+      }
       if (!call.parsed().has(InstalledServices.HERE)) {
         new DoctorShutdown(call, report).check();
         new DoctorTimers(call, report).check();
@@ -73,6 +78,21 @@ public final class DoctorCommand implements Command {
       report.fine("manifests", CountedNouns.of(guests, "guest") + " declared");
     } catch (PivmException wrong) {
       report.bad("manifests", wrong.lines().getFirst(), wrong.exit());
+    }
+  }
+
+  /** Returns false if the records are in a database that can't be used. */
+  private boolean database(CommandCall call) {
+    try {
+      Database database = Stores.database(call.workspace());
+      if (database != null) {
+        database.requireWritable();
+        report.fine("database", database.address() + " accepts the login and the key");
+      }
+      return true;
+    } catch (PivmException | StoreUnavailable unusable) {
+      report.bad("database", String.valueOf(unusable.getMessage()).replace('\n', ' '));
+      return false;
     }
   }
 

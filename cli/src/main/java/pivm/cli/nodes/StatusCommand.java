@@ -93,7 +93,7 @@ public final class StatusCommand implements Command {
               ? null
               : CommitWork.open(manager);
       store = manager.context().store();
-      last = new History(store).runs().stream().findFirst().orElse(null);
+      last = new History(store).before(null).findFirst().orElse(null);
       waiting = new ArrayList<>(manager.unfinished());
       waiting.addAll(new ScheduledPlans(store).lines(call.workspace()));
       waiting.addAll(new ScheduledPlans(store).unsuccessful(planned.request().now()));

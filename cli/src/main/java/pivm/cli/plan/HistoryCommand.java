@@ -3,7 +3,9 @@ package pivm.cli.plan;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -34,6 +36,8 @@ public final class HistoryCommand implements Command {
             "RUN|GUEST", 0, 1, "a run (the last characters of its id are enough) or a guest")
         .value("--by --actor", "WHO", "only runs by this person, timer or assistant")
         .value("--since", "TIME", "only runs since this time: 24h, 7d, or a day such as 2026-12-17")
+        .value("--limit", "N", "only the latest N runs")
+        .value("--before", "RUN", "only runs before this one: the next page")
         .allClusters()
         .connection();
   }
@@ -49,26 +53,33 @@ public final class HistoryCommand implements Command {
       show(call, run);
       return end;
     }
-    List<Run> all = runs(histories);
-    List<Run> runs = asked(call, all);
     String guest = named.isEmpty() ? null : named.getFirst();
-    if (guest != null) {
-      runs = runs.stream().filter(one -> !changes(one, guest).isEmpty()).toList();
-      if (runs.isEmpty()) {
-        throw new PivmException(
-            ExitCode.FAILED,
-            List.of(
-                "There is no run " + guest + ", and no run changed a guest with that name.",
-                "To list them all: pivm history"),
-            null);
-      }
+    int limit = call.parsed().number("--limit", Integer.MAX_VALUE, 1, Integer.MAX_VALUE);
+    List<Run> found =
+        asked(call, runs(call, histories))
+            .filter(one -> guest == null || !changes(one, guest).isEmpty())
+            .limit(limit + 1L)
+            .toList();
+    List<Run> runs = found.stream().limit(limit).toList();
+    boolean paged = call.parsed().has("--before");
+    if (guest != null && runs.isEmpty() && !paged) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "There is no run " + guest + ", and no run changed a guest with that name.",
+              "To list them all: pivm history"),
+          null);
     }
     if (call.format() != CommandCall.Format.TABLE) {
       call.output().table(table(runs));
     } else if (runs.isEmpty()) {
-      call.output().line("PIVM has not changed anything yet.");
+      call.output()
+          .line(paged ? "There are no earlier runs." : "PIVM has not changed anything yet.");
     } else {
-      call.output().table(forPeople(call, all, runs, guest));
+      call.output().table(forPeople(call, histories, runs, guest));
+      if (found.size() > limit) {
+        call.printProgress("For earlier runs, use: --before " + runs.getLast().id());
+      }
     }
     return end;
   }
@@ -80,27 +91,31 @@ public final class HistoryCommand implements Command {
   }
 
   /** The newest first. */
-  private static List<Run> runs(List<History> histories) {
+  private static Stream<Run> runs(CommandCall call, List<History> histories) {
+    String before = call.parsed().text("--before");
+    Run last = before == null ? null : run(histories, before);
+    if (before != null && last == null) {
+      throw call.parsed()
+          .usage("--before " + before + " doesn't identify a run. To list them: pivm history");
+    }
     return histories.size() == 1
-        ? histories.getFirst().runs()
+        ? histories.getFirst().before(last == null ? null : last.id())
         : histories.stream()
             .flatMap(one -> one.runs().stream())
-            .sorted(Comparator.comparing(Run::id).reversed())
-            .toList();
+            .filter(one -> last == null || one.id().compareTo(last.id()) < 0)
+            .sorted(Comparator.comparing(Run::id).reversed());
   }
 
-  private static List<Run> asked(CommandCall call, List<Run> runs) {
+  private static Stream<Run> asked(CommandCall call, Stream<Run> runs) {
     String actorFilter = call.parsed().text("--by");
     String since = call.parsed().text("--since");
     Instant from =
         since == null ? Instant.MIN : call.parsed().moment("--since", since, call.output().dates());
-    return runs.stream()
-        .filter(run -> {
-          JournalRecord.RunStarted start = run.started();
-          return (actorFilter == null || (start != null && by(start).contains(actorFilter)))
-              && (since == null || (start != null && !start.at().isBefore(from)));
-        })
-        .toList();
+    return runs.filter(run -> {
+      JournalRecord.RunStarted start = run.started();
+      return (actorFilter == null || (start != null && by(start).contains(actorFilter)))
+          && (since == null || (start != null && !start.at().isBefore(from)));
+    });
   }
 
   /** Describes all changes that a run made, or only its changes to one guest. */
@@ -114,7 +129,11 @@ public final class HistoryCommand implements Command {
   }
 
   private static TextTable forPeople(
-      CommandCall call, List<Run> all, List<Run> runs, @Nullable String guest) {
+      CommandCall call, List<History> histories, List<Run> runs, @Nullable String guest) {
+    Map<String, List<String>> alike =
+        histories.stream()
+            .flatMap(one -> one.names().stream())
+            .collect(Collectors.groupingBy(HistoryCommand::shortest));
     TextTable.Builder table =
         TextTable.of("Run", "When", "By", "Result").noWrap("Run", "When").spare("By");
     for (Run run : runs) {
@@ -122,7 +141,7 @@ public final class HistoryCommand implements Command {
       List<ChangeSummary> changes = changes(run, guest);
       String description = CompletedWork.of(run, changes);
       table.row(
-          shortId(run, all),
+          shortId(run, alike.getOrDefault(shortest(run.id()), List.of())),
           start == null ? "" : call.output().dates().moment(start.at()),
           start == null ? "" : by(start),
           outcome(run, changes) + (description.isEmpty() ? "" : ": " + description));
@@ -130,12 +149,16 @@ public final class HistoryCommand implements Command {
     return table.build();
   }
 
+  private static String shortest(String id) {
+    return id.substring(Math.max(0, id.length() - SHORTEST_ID));
+  }
+
   /** Shortens an id as much as possible while keeping it unique. */
-  private static String shortId(Run run, List<Run> runs) {
+  private static String shortId(Run run, List<String> alike) {
     String id = run.id();
     for (int length = SHORTEST_ID; length < id.length(); length++) {
       String end = id.substring(id.length() - length);
-      if (runs.stream().filter(one -> one.id().endsWith(end)).count() == 1) {
+      if (alike.stream().filter(one -> one.endsWith(end)).count() == 1) {
         return end;
       }
     }

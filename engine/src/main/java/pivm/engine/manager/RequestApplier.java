@@ -252,11 +252,11 @@ record RequestApplier(
   private Decided decided(Request request, ApplyClient client, Turn turn, PlanApprovals answers)
       throws InterruptedException {
     Store store = parts.context().store();
-    List<String> runs = store.journals();
+    String runs = store.journalsVersion();
     // A plan that is made during another run would show that run's half-done work.
     if (store.holder() != null || isUnsettled(store)) {
       settled(turn, client);
-      runs = store.journals();
+      runs = store.journalsVersion();
       declared.forget();
     }
     PreparedPlan prepared = planned(request, answers);
@@ -276,14 +276,14 @@ record RequestApplier(
         return new Decided(prepared, decision, login);
       }
       turn.take();
-      boolean overtaken = !store.journals().equals(runs);
+      boolean overtaken = !store.journalsVersion().equals(runs);
       if (overtaken) {
         settled(turn, client);
       }
       if (!turn.lockCluster() && !overtaken && !aged) {
         return new Decided(prepared, decision, login);
       }
-      runs = store.journals();
+      runs = store.journalsVersion();
       declared.forget();
       PreparedPlan again = planned(request, answers);
       PlanDecision.Run renewed = run.renewed(prepared.planned(), again.planned());

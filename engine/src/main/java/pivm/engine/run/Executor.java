@@ -77,6 +77,10 @@ public final class Executor {
     private final BlockingQueue<FinishedStep> ended = new LinkedBlockingQueue<>();
     private int failures;
     private boolean openEnds;
+    private @Nullable String obstacle;
+
+    /** True if the journal has been asked for an obstacle to the next step. */
+    private boolean checked;
 
     /** A finished step, or the exception that ended its thread. */
     private record FinishedStep(
@@ -178,9 +182,10 @@ public final class Executor {
      */
     private void startAll() {
       while (true) {
+        checked = false;
         Step step =
             schedule.next(next ->
-                !mustEnd()
+                (!mustEnd() && mayRecord())
                     || RestartSteps.ends(next)
                     || (!context.stop().stopping() && next.has(WorkDescription.Trait.PART)));
         if (step == null) {
@@ -206,6 +211,18 @@ public final class Executor {
       } catch (Throwable broken) {
         return new FinishedStep(step, null, broken);
       }
+    }
+
+    /** Stops the run if the other managers wouldn't learn of its next step. */
+    private boolean mayRecord() {
+      if (!checked) {
+        checked = true;
+        obstacle = context.journal().obstacle();
+        if (obstacle != null) {
+          context.stop().ask();
+        }
+      }
+      return obstacle == null;
     }
 
     private boolean mustEnd() {
@@ -281,7 +298,7 @@ public final class Executor {
     private RunResult finish(Instant began) {
       String why =
           context.stop().stopping()
-              ? "the run was stopped"
+              ? "the run was stopped" + (obstacle == null ? "" : ": " + obstacle)
               : "more than "
                   + CountedNouns.of(
                       context.policy().maxFailures(), "step has failed", "steps have failed");

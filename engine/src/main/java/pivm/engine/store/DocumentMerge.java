@@ -4,12 +4,12 @@ import java.util.LinkedHashSet;
 import pivm.proxmox.json.Json;
 
 /** Merges two versions of a document without losing data from either. */
-final class DocumentMerge {
+public final class DocumentMerge {
 
   /**
    * @param first takes precedence where the values conflict
    */
-  static Json of(Json first, Json second) {
+  public static Json of(Json first, Json second) {
     if (first instanceof Json.Obj one && second instanceof Json.Obj other) {
       Json.Builder both = one.toBuilder();
       other.members().forEach((name, value) -> both.put(name, of(one.get(name), value)));

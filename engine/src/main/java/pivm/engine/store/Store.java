@@ -49,6 +49,11 @@ public interface Store {
         .toList();
   }
 
+  /** Returns a value that changes whenever a journal is added. */
+  default String journalsVersion() {
+    return String.join(" ", journals());
+  }
+
   /** Returns the journals whose runs may not have ended, oldest first. */
   default List<String> openJournals() {
     return journals();
@@ -70,6 +75,14 @@ public interface Store {
 
   /** Opens a journal to append to it, and creates it if necessary. */
   Lines append(String journal);
+
+  /**
+   * Like {@link #append}, for a run that goes on even if the shared part of the store can't be
+   * written.
+   */
+  default Lines appendUrgently(String journal) {
+    return local().append(journal);
+  }
 
   /**
    * Acquires the lock that allows only one run at a time. The lock is released when it is closed,

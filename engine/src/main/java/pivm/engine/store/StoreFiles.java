@@ -77,6 +77,20 @@ public record StoreFiles(FileStore own, @Nullable Path pmxcfs) {
     }
   }
 
+  /**
+   * Omits the cluster file system if another node has copied its records to the database already.
+   */
+  public StoreFiles withoutMoved() {
+    return MovedNote.in(parts().getLast()) == null ? this : new StoreFiles(own, null);
+  }
+
+  /** Returns the runs that another node has begun and not ended. */
+  public List<String> runsOfOtherNodes() {
+    return parts().getLast().journals().stream()
+        .filter(run -> !Files.exists(own.runFile(run)))
+        .toList();
+  }
+
   /** True if all of these files have been replaced by that database. */
   public boolean movedTo(String database) {
     return parts().stream()

@@ -59,7 +59,7 @@ public final class UrgentStore implements Store {
 
   @Override
   public Lines append(String journal) {
-    return store.local().append(journal);
+    return store.appendUrgently(journal);
   }
 
   @Override
@@ -68,7 +68,7 @@ public final class UrgentStore implements Store {
       Held held = store.lock(purpose);
       locked = true;
       return held;
-    } catch (Busy another) {
+    } catch (Busy | StoreUnavailable another) {
       return () -> {};
     }
   }
@@ -81,5 +81,20 @@ public final class UrgentStore implements Store {
   @Override
   public Path downloads() {
     return store.downloads();
+  }
+
+  @Override
+  public Store local() {
+    return store.local();
+  }
+
+  @Override
+  public List<String> journalPage(@Nullable String before, int limit) {
+    return store.journalPage(before, limit);
+  }
+
+  @Override
+  public List<String> openJournals() {
+    return store.openJournals();
   }
 }

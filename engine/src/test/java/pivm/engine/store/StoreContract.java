@@ -101,4 +101,12 @@ abstract class StoreContract {
     assertThat(open().holder()).isNull();
     open().lock("apply").close();
   }
+
+  @Test
+  void journalsAreListedInPages() {
+    List.of("1-a", "2-b", "3-c").forEach(name -> open().append(name).close());
+    assertThat(open().journalPage(null, 2)).containsExactly("3-c", "2-b");
+    assertThat(open().journalPage("2-b", 2)).containsExactly("1-a");
+    assertThat(open().journalsEndingWith("b")).containsExactly("2-b");
+  }
 }

@@ -240,7 +240,7 @@ public record UnfinishedRuns(Store store) {
    */
   public @Nullable Begun latest(Instant now) {
     var history = new History(store);
-    List<String> names = history.names();
+    List<String> names = history.names(1);
     for (Begun begun : all().reversed()) {
       Run run = run(begun);
       JournalRecord.RunEnded end = run == null ? null : run.ended();

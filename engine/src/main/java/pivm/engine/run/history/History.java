@@ -3,11 +3,16 @@ package pivm.engine.run.history;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Spliterators;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.store.Store;
@@ -21,6 +26,7 @@ public final class History {
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private static final int LATEST = 5;
+  private static final int FIRST_PAGE = 50;
 
   private final Store store;
 
@@ -44,7 +50,7 @@ public final class History {
    * @param plan the id of the plan
    */
   public String newRun(Instant start, String plan) {
-    boolean known = store.journals().stream().anyMatch(name -> name.endsWith(plan));
+    boolean known = !store.journalsEndingWith(plan).isEmpty();
     return runName(start, known ? TextDigest.of(plan + start, plan.length() / 2) : plan);
   }
 
@@ -55,17 +61,32 @@ public final class History {
 
   /** Returns all runs, newest first. */
   public List<Run> runs() {
-    return newestFirst().stream().map(this::read).toList();
+    return before(null).toList();
   }
 
   /** Returns all runs, newest first. Each run's journal is only read when it is needed. */
   public Iterable<Run> latestFirst() {
-    return () -> newestFirst().stream().map(this::read).iterator();
+    return () -> before(null).iterator();
+  }
+
+  /**
+   * Returns the runs before one, newest first. Names and journals are only read when they are
+   * needed.
+   *
+   * @param run a full name; null to begin with the latest run
+   */
+  public Stream<Run> before(@Nullable String run) {
+    return StreamSupport.stream(new NamePages(run), false).map(this::read);
+  }
+
+  /** Returns the names of the latest runs, newest first. */
+  public List<String> names(int limit) {
+    return store.journalPage(null, limit);
   }
 
   /** Returns the names of all runs, newest first. */
   public List<String> names() {
-    return newestFirst();
+    return names(Integer.MAX_VALUE);
   }
 
   /** Returns the run with exactly that name. */
@@ -78,18 +99,13 @@ public final class History {
    * read when it is needed.
    */
   public Iterable<Run> runsAffecting(int vmid) {
-    return () ->
-        newestFirst().stream()
-            .filter(name -> store.journal(name).contains("\"" + vmid + "/"))
-            .map(this::read)
-            .iterator();
+    return () -> store.journalsMentioning(vmid).map(this::read).iterator();
   }
 
   /** Finds a run by its name or an unambiguous suffix. */
   public Optional<Run> run(String id) {
-    List<String> names = store.journals();
-    List<String> matches = names.stream().filter(name -> name.endsWith(id)).toList();
-    if (names.contains(id)) {
+    List<String> matches = store.journalsEndingWith(id);
+    if (matches.contains(id)) {
       return Optional.of(read(id));
     }
     return matches.size() == 1 ? Optional.of(read(matches.getFirst())) : Optional.empty();
@@ -100,7 +116,7 @@ public final class History {
    * running.
    */
   public List<Run> unfinished() {
-    return store.journals().stream().flatMap(this::ifUnfinished).toList();
+    return store.openJournals().stream().flatMap(this::ifUnfinished).toList();
   }
 
   /** Every plan asks this, so a journal whose last line ends the run isn't parsed any further. */
@@ -118,8 +134,7 @@ public final class History {
    * checked, because each run finishes what earlier runs left open.
    */
   public List<String> openRestarts() {
-    return newestFirst().stream()
-        .limit(LATEST)
+    return names(LATEST).stream()
         .flatMap(this::ifUnfinished)
         .flatMap(run -> run.openRestarts().stream())
         .map(one ->
@@ -129,26 +144,30 @@ public final class History {
         .toList();
   }
 
-  /**
-   * A run's name contains its start time, accurate to one second. For runs that started in the same
-   * second, the journals determine the order.
-   */
-  private List<String> newestFirst() {
-    return store.journals().stream()
-        .sorted((one, other) -> {
-          int order = second(other).compareTo(second(one));
-          return order != 0 ? order : began(other).compareTo(began(one));
-        })
-        .toList();
-  }
+  /** Each page is larger than the last, because a folder has to be listed for every page. */
+  private final class NamePages extends Spliterators.AbstractSpliterator<String> {
+    private final Deque<String> page = new ArrayDeque<>();
+    private @Nullable String last;
+    private int nextSize = FIRST_PAGE;
 
-  private static String second(String name) {
-    return name.substring(0, Math.max(0, name.indexOf('-')));
-  }
+    NamePages(@Nullable String before) {
+      super(Long.MAX_VALUE, ORDERED);
+      last = before;
+    }
 
-  private Instant began(String name) {
-    JournalRecord.RunStarted start = read(name).started();
-    return start == null ? Instant.EPOCH : start.at();
+    @Override
+    public boolean tryAdvance(Consumer<? super String> reader) {
+      if (page.isEmpty() && nextSize > 0) {
+        page.addAll(store.journalPage(last, nextSize));
+        nextSize = page.size() < nextSize ? 0 : nextSize * 4;
+      }
+      if (page.isEmpty()) {
+        return false;
+      }
+      last = page.removeFirst();
+      reader.accept(last);
+      return true;
+    }
   }
 
   private Run read(String name) {

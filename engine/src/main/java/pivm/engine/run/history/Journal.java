@@ -1,5 +1,7 @@
 package pivm.engine.run.history;
 
+import org.jspecify.annotations.Nullable;
+
 /** The log of a run's intended actions and their results. Thread-safe. */
 @FunctionalInterface
 public interface Journal {
@@ -11,4 +13,12 @@ public interface Journal {
    *     then
    */
   void write(JournalRecord journalRecord);
+
+  /**
+   * Returns why no further step may start, such as a database that is away; null if steps may
+   * start.
+   */
+  default @Nullable String obstacle() {
+    return null;
+  }
 }

@@ -1,5 +1,6 @@
 package pivm.engine.run.history;
 
+import org.jspecify.annotations.Nullable;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.JsonText;
 
@@ -14,6 +15,11 @@ public final class RunJournal implements Journal, AutoCloseable {
   @Override
   public void write(JournalRecord journalRecord) {
     lines.write(line(journalRecord), mustLast(journalRecord));
+  }
+
+  @Override
+  public @Nullable String obstacle() {
+    return lines.obstacle();
   }
 
   static String line(JournalRecord journalRecord) {

@@ -77,6 +77,11 @@ public final class Database implements AutoCloseable {
     return repeatable(sql -> sql.texts("select name from pivm_stores order by name"));
   }
 
+  /** Checks the login, the key and the schema, and that the database isn't read-only. */
+  public void requireWritable() {
+    repeatable(sql -> sql.update("delete from pivm_stores where false"));
+  }
+
   /** Identifies the data, whatever address it has. */
   String id() {
     return id.isEmpty() ? repeatable(_ -> id) : id;

@@ -111,10 +111,21 @@ record JournalRows(StoreKey key, String store) {
           tags,
           id);
     }
-    if (lines.stream().anyMatch(JournalLines::endsRun)) {
-      sql.update("update pivm_journals set ended = true where id = ?", id);
+    // Lines that arrive after another manager has settled the run open it again.
+    if (added > 0) {
+      boolean ended = JournalLines.endsRun(lines.getLast());
+      sql.update(
+          "update pivm_journals set ended = ? where id = ? and ended <> ?", ended, id, ended);
     }
     return added;
+  }
+
+  /** Replaces all lines of a journal, which keeps its place in the history. */
+  int replace(Sql sql, String name, List<String> lines) throws SQLException {
+    for (long id : id(sql, name, " for update")) {
+      sql.update("delete from pivm_lines where journal = ?", id);
+    }
+    return add(sql, name, 0, 0, lines);
   }
 
   private long tag(String vmid) {

@@ -37,9 +37,10 @@ record Outbox(Path folder, Receiver receiver) {
   }
 
   /**
-   * @param obstacle tells why no further step may start, even if all lines are delivered
+   * @param obstacle tells why no further step may start, even if all lines are delivered; null if
+   *     the run must never be held up
    */
-  Store.Lines append(String journal, Supplier<@Nullable String> obstacle) {
+  Store.Lines append(String journal, @Nullable Supplier<@Nullable String> obstacle) {
     try {
       return new KeptLines(journal, obstacle);
     } catch (IOException unwritable) {
@@ -106,14 +107,14 @@ record Outbox(Path folder, Receiver receiver) {
   private final class KeptLines implements Store.Lines {
     private final long writer = UUID.randomUUID().getLeastSignificantBits();
     private final String journal;
-    private final Supplier<@Nullable String> obstacle;
+    private final @Nullable Supplier<@Nullable String> obstacle;
     private final Path path;
     private final FileLines file;
     private final List<String> waiting = new ArrayList<>();
     private int delivered;
     private @Nullable String failure;
 
-    KeptLines(String journal, Supplier<@Nullable String> obstacle) throws IOException {
+    KeptLines(String journal, @Nullable Supplier<@Nullable String> obstacle) throws IOException {
       this.journal = journal;
       this.obstacle = obstacle;
       path = folder.resolve(journal + "@" + writer + "@" + ProcessHandle.current().pid());
@@ -146,6 +147,9 @@ record Outbox(Path folder, Receiver receiver) {
 
     @Override
     public synchronized @Nullable String obstacle() {
+      if (obstacle == null) {
+        return null;
+      }
       send();
       return failure != null ? failure : obstacle.get();
     }

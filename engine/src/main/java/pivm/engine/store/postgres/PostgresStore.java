@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.store.DocumentMerge;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 import pivm.engine.store.StoreFiles;
@@ -90,14 +91,19 @@ public final class PostgresStore implements Store {
     outbox.deliver();
   }
 
+  /** Includes what an urgent run could only write to this machine. The next change stores it. */
   @Override
   public Json read(String document) {
-    return reading(sql -> documents.read(sql, document));
+    return DocumentMerge.of(reading(sql -> documents.read(sql, document)), local().read(document));
   }
 
   @Override
   public void change(String document, UnaryOperator<Json> change) {
-    writing(documents.change(document, change));
+    Json own = local().read(document);
+    writing(documents.change(document, all -> change.apply(DocumentMerge.of(all, own))));
+    if (!own.isNull()) {
+      local().change(document, _ -> Json.Null.NULL);
+    }
   }
 
   @Override
@@ -108,6 +114,11 @@ public final class PostgresStore implements Store {
   @Override
   public List<String> journalPage(@Nullable String before, int limit) {
     return history(sql -> journals.page(sql, before, limit));
+  }
+
+  @Override
+  public String journalsVersion() {
+    return String.join(" ", journalPage(null, 1));
   }
 
   @Override
@@ -140,6 +151,11 @@ public final class PostgresStore implements Store {
     deliver();
     writing(sql -> journals.add(sql, journal, 0, 0, List.of()));
     return outbox.append(journal, () -> lease == null ? null : lease.obstacle());
+  }
+
+  @Override
+  public Lines appendUrgently(String journal) {
+    return outbox.append(journal, null);
   }
 
   @Override

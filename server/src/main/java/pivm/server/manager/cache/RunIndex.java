@@ -47,7 +47,8 @@ public record RunIndex(List<Entry> entries) {
     before.entries().stream().filter(Entry::over).forEach(one -> known.put(one.run().id(), one));
     var history = new History(store);
     List<Entry> past = new ArrayList<>();
-    for (String name : history.names()) {
+    // Damaged journals are skipped, so more names are read than are shown.
+    for (String name : history.names(2 * MOST)) {
       Entry one = known.get(name);
       Entry read = one == null ? entry(history.named(name), 0) : one;
       if (read != null) {

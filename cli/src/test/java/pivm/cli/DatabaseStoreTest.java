@@ -1,0 +1,85 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import pivm.engine.store.postgres.TestDatabase;
+import pivm.simulator.fault.Fault;
+import pivm.simulator.fault.Faults;
+
+class DatabaseStoreTest extends CollectionsFixture {
+  private final TestDatabase database = new TestDatabase();
+  private final Map<String, String> settings = new HashMap<>();
+
+  @AfterEach
+  void close() {
+    database.close();
+  }
+
+  @Override
+  InProcess here() {
+    var all = new HashMap<>(super.here().environment());
+    all.putAll(settings);
+    return InProcess.in(folder).with(all);
+  }
+
+  private void memory(int size) throws IOException {
+    guests(existing(101, "'memory': " + size) + "," + existing(102, "'memory': " + size));
+  }
+
+  @Test
+  void theHistoryMovesToTheDatabaseAndBack() throws IOException {
+    memory(600);
+    applied(here().run("apply", "--yes"));
+    settings.putAll(database.environment());
+    assertThat(pivm("store", "copy", "--to", "database", "--dry-run"))
+        .contains("Nothing was copied");
+    assertThat(pivm("plan")).contains("pivm store copy --to database");
+    assertThat(pivm("store", "copy", "--to", "database")).contains("The records are in 127.0.0.1");
+    memory(700);
+    applied(here().run("apply", "--yes"));
+    String page = pivm("history", "--limit", "1");
+    assertThat(page).contains("700").doesNotContain("512 ");
+    assertThat(pivm("history", "--before", page.replaceFirst(".*--before ", "").strip()))
+        .contains("600")
+        .doesNotContain("700 MiB");
+    assertThat(pivm("doctor")).contains("accepts the login");
+    String history = pivm("history", "--json");
+    settings.clear();
+    assertThat(pivm("apply", "--yes")).contains("Set store.url");
+    settings.putAll(database.environment());
+    assertThat(pivm("store", "copy", "--to", "files")).contains("Remove store.url");
+    settings.clear();
+    assertThat(pivm("history", "--json")).isEqualTo(history);
+  }
+
+  @Test
+  void aMissingKeyIsNotAnEmptyHistory() {
+    settings.putAll(database.environment());
+    settings.remove("PIVM_STORE_KEY");
+    assertThat(pivm("history")).contains("store.key isn't set");
+    assertThat(pivm("plan")).contains("store.key isn't set");
+  }
+
+  @Test
+  void aRunEndsAfterItsStepWhenTheDatabaseGoesAway() throws IOException {
+    settings.putAll(database.environment());
+    memory(600);
+    Faults.in(simulation.cluster())
+        .atWrite(3, new Fault.ConcurrentChange("the database fails", _ -> database.away(true)));
+    String output = pivm("apply", "--yes", "--parallel", "1");
+    System.out.println(output);
+    assertThat(output).contains("can't be reached");
+    assertThat(pivm("apply", "--yes")).contains("can't be reached");
+    database.away(false);
+    assertThat(pivm("history", "--json")).contains("interrupted");
+    assertThat(pivm("plan")).contains("db-102").doesNotContain("db-101");
+    settings.put("PIVM_SETUP_STATE_DIR", folder.resolve("other manager").toString());
+    applied(here().run("apply", "--yes"));
+    assertThat(database.dump()).doesNotContain("cluster-locks");
+  }
+}

@@ -1,0 +1,78 @@
+package pivm.engine.store.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import pivm.engine.model.settings.DatabaseAddress;
+import pivm.engine.store.Store;
+
+class DatabaseFaultsTest extends ManagersFixture {
+  @Test
+  void aBrokenCommitHasOneEffect() throws IOException {
+    try (var relay = new CommitCutter(test.server().port())) {
+      Store store =
+          new PostgresStore(test.open(test.address(relay.port()), TestDatabase.KEY), files("a"));
+      try (Store.Lines lines = store.append("run")) {
+        relay.lose(CommitCutter.Loss.ANSWER, () -> addHold(store("b"), "b"));
+        addHold(store, "a");
+        for (var loss : List.of(CommitCutter.Loss.REQUEST, CommitCutter.Loss.ANSWER)) {
+          relay.lose(loss, () -> {});
+          addHold(store, "c");
+          assertThat(relay.hasCut()).isTrue();
+          relay.lose(loss, () -> {});
+          lines.write("line", true);
+          assertThat(relay.hasCut()).isTrue();
+        }
+      }
+    }
+    assertThat(store("b").read("consents")).isEqualTo(text("abcc"));
+    assertThat(store("b").journal("run")).isEqualTo("line\nline\n");
+  }
+
+  @Test
+  void aPausedManagerLosesItsRowLockAndOverwritesNothing() {
+    Store other = new PostgresStore(test.open(), files("b"));
+    assertThatThrownBy(() ->
+            store("a")
+                .change(
+                    "consents",
+                    _ -> {
+                      addHold(other, "b");
+                      return text("a");
+                    }))
+        .hasMessageContaining("wasn't stored");
+    assertThat(other.read("consents")).isEqualTo(text("b"));
+  }
+
+  @Test
+  void noLineIsLostWhenTheServerCrashes() {
+    try (var server = new TestServer();
+        var own = new TestDatabase(server)) {
+      Store store = new PostgresStore(own.open(), files("a"));
+      try (var _ = store.lock("apply");
+          Store.Lines lines = store.append("run")) {
+        lines.write("one", true);
+        server.stop();
+        lines.write("two", true);
+        lines.write("three", false);
+        assertThat(lines.obstacle()).contains("can't be reached");
+      }
+      assertThatThrownBy(() -> store.lock("apply")).hasMessageContaining("can't be reached");
+      String both =
+          test.url(test.server().port()).replace("@", "@127.0.0.1:" + server.port() + ",");
+      assertThat(
+              test.open(
+                      DatabaseAddress.parse(both).withPassword(TestServer.PASSWORD),
+                      TestDatabase.KEY)
+                  .id())
+          .isEqualTo(database.id());
+      server.start();
+      store.lock("apply").close();
+      assertThat(new PostgresStore(own.open(), files("b")).journal("run"))
+          .isEqualTo("one\ntwo\nthree\n");
+    }
+  }
+}
