@@ -72,12 +72,16 @@ class DatabaseStoreTest extends CollectionsFixture {
     Faults.in(simulation.cluster())
         .atWrite(3, new Fault.ConcurrentChange("the database fails", _ -> database.away(true)));
     String output = pivm("apply", "--yes", "--parallel", "1");
-    System.out.println(output);
-    assertThat(output).contains("can't be reached");
+
+    assertThat(output)
+        .contains("can't be reached", "✓ 101/snapshot", "db-102 not started")
+        .doesNotContain("as asked");
     assertThat(pivm("apply", "--yes")).contains("can't be reached");
     database.away(false);
     assertThat(pivm("history", "--json")).contains("interrupted");
-    assertThat(pivm("plan")).contains("db-102").doesNotContain("db-101");
+    assertThat(pivm("plan")).contains("2 guests to change");
+    applied(here().run("resume", "--yes"));
+    memory(700);
     settings.put("PIVM_SETUP_STATE_DIR", folder.resolve("other manager").toString());
     applied(here().run("apply", "--yes"));
     assertThat(database.dump()).doesNotContain("cluster-locks");

@@ -206,7 +206,10 @@ public final class RunProgress {
     String took = SpelledNumbers.took(end.took());
     List<String> sentences = new ArrayList<>();
     if (end.result().interrupted()) {
-      sentences.add("Stopped as asked.");
+      sentences.add(
+          end.result().lostStore()
+              ? "Stopped early. To finish: pivm resume."
+              : "Stopped as asked.");
     }
     if (counted.size() == 1 && done.size() == 1) {
       sentences.add(done.getFirst().sentence(took));

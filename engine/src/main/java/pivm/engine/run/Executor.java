@@ -219,6 +219,7 @@ public final class Executor {
         checked = true;
         obstacle = context.journal().obstacle();
         if (obstacle != null) {
+          recorder.remark(null, obstacle);
           context.stop().ask();
         }
       }
@@ -298,7 +299,7 @@ public final class Executor {
     private RunResult finish(Instant began) {
       String why =
           context.stop().stopping()
-              ? "the run was stopped" + (obstacle == null ? "" : ": " + obstacle)
+              ? (obstacle == null ? "the run was stopped" : RunResult.NOT_RECORDED)
               : "more than "
                   + CountedNouns.of(
                       context.policy().maxFailures(), "step has failed", "steps have failed");

@@ -35,4 +35,12 @@ public record RunResult(
     }
     return count(StepStatus.FAILED) + count(StepStatus.UNSETTLED) > 0 ? "failed" : "partly";
   }
+
+  /** The message of the steps that were cancelled because the shared store couldn't record them. */
+  public static final String NOT_RECORDED = "this manager has lost the database or its lease";
+
+  /** True if the run stopped by itself, with {@link #NOT_RECORDED}. */
+  public boolean lostStore() {
+    return steps().stream().anyMatch(step -> step.message().equals(NOT_RECORDED));
+  }
 }
