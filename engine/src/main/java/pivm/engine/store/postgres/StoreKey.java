@@ -22,8 +22,8 @@ final class StoreKey {
   private final Cipher cipher;
 
   StoreKey(String secret) {
-    values = new SecretKeySpec(mac(bytes(secret), "pivm store values"), "AES");
-    tags = mac(bytes(secret), "pivm store tags");
+    values = new SecretKeySpec(mac(bytes(secret), "pivm-store-values"), "AES");
+    tags = mac(bytes(secret), "pivm-store-tags");
     try {
       cipher = Cipher.getInstance("AES/GCM/NoPadding");
     } catch (GeneralSecurityException missing) {
