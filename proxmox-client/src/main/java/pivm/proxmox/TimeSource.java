@@ -22,4 +22,9 @@ public interface TimeSource {
   static TimeSource system() {
     return SystemTime.INSTANCE;
   }
+
+  /** Shifts {@link #system} for the whole process, so that several machines agree on the time. */
+  static void correctSystem(Duration by) {
+    SystemTime.CORRECTION_MILLIS.set(by.toMillis());
+  }
 }

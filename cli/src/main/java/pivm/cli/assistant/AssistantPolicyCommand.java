@@ -1,6 +1,5 @@
 package pivm.cli.assistant;
 
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
@@ -16,6 +15,7 @@ import pivm.engine.manager.assistant.AssistantLimits;
 import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
 import pivm.engine.store.Store;
+import pivm.proxmox.TimeSource;
 
 /**
  * {@code pivm assistant allow}, {@code stop} and {@code resume}: control the permissions of AI
@@ -77,7 +77,7 @@ public final class AssistantPolicyCommand implements Command {
     }
     if (verb == Verb.RESUME) {
       Actors.needPerson(call, "let assistants resume");
-      AssistantGate.resume(ReadOnlyStore.of(call).store(), Instant.now())
+      AssistantGate.resume(ReadOnlyStore.of(call).store(), TimeSource.system().now())
           .forEach(plan ->
               call.output()
                   .line(

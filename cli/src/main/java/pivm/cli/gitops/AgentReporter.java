@@ -4,12 +4,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.run.progress.RunEventListener;
+import pivm.engine.store.StoreUnavailable;
 import pivm.gitops.agent.GitAgents;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
+import pivm.gitops.fleet.Fleet;
 import pivm.gitops.proposal.PlanComments;
 import pivm.proxmox.TimeSource;
 
@@ -29,19 +33,31 @@ record AgentReporter(
    *
    * @param listener receives their status
    */
-  static GitAgents agents(CommandCall call, GitAgents.Listener listener) {
+  static GitAgents agents(CommandCall call, @Nullable Fleet fleet, GitAgents.Listener listener) {
     var clusters = new ManagedClusters(call.workspace());
     var comments = new PlanComments(clusters::all, CommandCall.version(), TimeSource.system());
-    var retries = new Retries(clusters);
+    var retries = new Retries(clusters, name -> fleet == null || fleet.has(name));
     return new GitAgents(
         clusters::selected,
         listener,
         () -> {
           retries.retryIfDue();
-          comments.checkPullRequests();
+          if (fleet == null || fleet.isFirst()) {
+            comments.checkPullRequests();
+          }
         },
         CommandCall.version(),
         call.parsed().has("--now"));
+  }
+
+  /** Runs the agents until they are stopped. */
+  static void run(CommandCall call, GitAgents agents, @Nullable Fleet fleet, String page)
+      throws InterruptedException {
+    if (fleet == null) {
+      agents.run();
+    } else {
+      agents.run(fleet, new ManagedClusters(call.workspace()), page);
+    }
   }
 
   /**
@@ -52,9 +68,11 @@ record AgentReporter(
     private static final Duration PAUSE = Duration.ofMinutes(2);
 
     private final ManagedClusters clusters;
+    private final Predicate<String> own;
     private Instant next = Instant.EPOCH;
 
-    Retries(ManagedClusters clusters) {
+    Retries(ManagedClusters clusters, Predicate<String> own) {
+      this.own = own;
       this.clusters = clusters;
     }
 
@@ -68,8 +86,12 @@ record AgentReporter(
           .start(() -> {
             try {
               for (ManagedCluster cluster : clusters.selected()) {
-                StatusNotices.again(cluster.settings());
+                if (own.test(cluster.name())) {
+                  StatusNotices.again(cluster.settings());
+                }
               }
+            } catch (StoreUnavailable away) {
+              // They stay stored for the next attempt.
             } catch (InterruptedException interrupted) {
               Thread.currentThread().interrupt();
             }

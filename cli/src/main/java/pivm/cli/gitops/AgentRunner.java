@@ -3,11 +3,14 @@ package pivm.cli.gitops;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.progress.RunEventListener;
+import pivm.engine.workspace.PageAddress;
 import pivm.gitops.agent.GitAgents;
 import pivm.gitops.cluster.ManagedCluster;
+import pivm.gitops.fleet.Fleet;
 
 /** Runs the git agents in the background while another command runs. */
 public final class AgentRunner {
@@ -15,14 +18,14 @@ public final class AgentRunner {
   private final Thread thread;
   private final AtomicBoolean ending = new AtomicBoolean();
 
-  private AgentRunner(GitAgents agents) {
+  private AgentRunner(CommandCall call, @Nullable Fleet fleet, GitAgents agents) {
     this.agents = agents;
     this.thread =
         Thread.ofPlatform()
             .name("agents")
             .start(() -> {
               try {
-                agents.run();
+                AgentReporter.run(call, agents, fleet, PageAddress.of(call.workspace()));
               } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
               }
@@ -37,11 +40,15 @@ public final class AgentRunner {
    */
   public static AgentRunner start(
       CommandCall call,
+      @Nullable Fleet fleet,
       Function<ManagedCluster, RunEventListener> runListeners,
       Consumer<ManagedCluster> reported) {
     return new AgentRunner(
+        call,
+        fleet,
         AgentReporter.agents(
             call,
+            fleet,
             new AgentReporter(
                 (one, status) -> {
                   reported.accept(one);
@@ -55,13 +62,18 @@ public final class AgentRunner {
    * stop request would make the runs abandon their tasks.
    */
   public void end() {
-    if (!ending.getAndSet(true)) {
-      agents.end();
-    }
+    stop();
     try {
       thread.join();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Like {@link #end}, without waiting. */
+  public void stop() {
+    if (!ending.getAndSet(true)) {
+      agents.end();
     }
   }
 }

@@ -17,6 +17,7 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.model.settings.StoreKeys;
 import pivm.engine.model.settings.VariablesFile;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.text.ManifestFormatter;
@@ -45,7 +46,10 @@ final class AgentSettings {
           KitKeys.TO,
           SettingKeys.INSTALL_DIR,
           SettingKeys.REPO_URL,
-          SettingKeys.STATE_DIR);
+          SettingKeys.STATE_DIR,
+          StoreKeys.URL,
+          StoreKeys.PASSWORD,
+          StoreKeys.KEY);
 
   /** Settings that also apply to other clusters that follow the same repository. */
   private static final Set<SettingKey> OF_REPOSITORY =
@@ -96,6 +100,7 @@ final class AgentSettings {
   /** Replaces the agent's settings with the contents of a draft file. */
   void take(Path draft) throws IOException {
     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    clusters.share(name);
   }
 
   private Path draft() {
@@ -164,17 +169,11 @@ final class AgentSettings {
   }
 
   private Json json(SettingKey key, String text) throws IOException {
-    return switch (key.value()) {
-      case SettingType.Whole _ -> Json.of(Long.parseLong(text));
-      case SettingType.Flag _ -> Json.of(text.equals("true") || text.equals("1"));
-      case SettingType.Secret secret ->
-          Json.object().put("secret", reference(key, secret, text)).build();
-      default ->
-          Json.of(
-              key.equals(SettingKeys.PMXCFS)
-                  ? call.shell().directory().resolve(text).toString()
-                  : text);
-    };
+    if (key.value() instanceof SettingType.Secret secret) {
+      return key.json(reference(key, secret, text));
+    }
+    return key.json(
+        key.equals(SettingKeys.PMXCFS) ? call.shell().directory().resolve(text).toString() : text);
   }
 
   /** If the token is only in the shell's environment, it is saved to a file for the agent. */

@@ -34,6 +34,15 @@ public final class GitopsCommands {
                 + " /etc/pve/local/pve-ssl.key",
             "run on a node, and accept connections from other machines"),
         CommandEntry.of(
+            "managers",
+            "list the managers that share a database, and their clusters",
+            "With store.url, every pivm serve and pivm gitops run is a manager. They share the clusters evenly, and take over those of one that fails.",
+            ManagersCommand::new,
+            "pivm managers",
+            "exits with 0 if every cluster has a manager",
+            "pivm managers --cluster berlin",
+            "who has this cluster?"),
+        CommandEntry.of(
             "gitops status",
             "show applied and waiting commits",
             "",

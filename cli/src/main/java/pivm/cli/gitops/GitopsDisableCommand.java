@@ -1,7 +1,6 @@
 package pivm.cli.gitops;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.TreeSet;
@@ -28,6 +27,7 @@ import pivm.engine.store.Store;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.cluster.ManagedCluster;
+import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm gitops disable}: stops applying commits. */
@@ -64,7 +64,7 @@ public final class GitopsDisableCommand implements Command {
     keepManualChanges(call, cluster, manager.context().store());
     manager.follow(null);
     AgentState.forget(manager.context().store());
-    Files.deleteIfExists(cluster.file());
+    new ManagedClusters(call.workspace()).remove(cluster);
     call.output().line(cluster.sentence("Commits are no longer applied."));
     if (installed != null) {
       call.output().line(installed);

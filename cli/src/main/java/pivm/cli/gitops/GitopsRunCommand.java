@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.EventLines;
 import pivm.cli.serve.CommandSocket;
 import pivm.cli.terminal.Actors;
@@ -19,6 +20,7 @@ import pivm.gitops.agent.GitAgents;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
+import pivm.gitops.fleet.Fleet;
 
 /** {@code pivm gitops run}: runs the git agent until it is stopped. */
 public final class GitopsRunCommand implements Command {
@@ -37,6 +39,12 @@ public final class GitopsRunCommand implements Command {
     if (call.parsed().has("--now")) {
       Actors.needPerson(call, "apply commits outside the maintenance window");
     }
+    try (Fleet fleet = Fleet.open(call.workspace())) {
+      return run(call, call.parsed().has("--once") ? null : fleet);
+    }
+  }
+
+  private static ExitCode run(CommandCall call, @Nullable Fleet fleet) throws InterruptedException {
     new ManagedClusters(call.workspace()).some();
     RunEventListener events =
         call.quiet() ? RunEventListener.none() : new EventLines(call.shell().err());
@@ -47,6 +55,7 @@ public final class GitopsRunCommand implements Command {
     GitAgents agents =
         AgentReporter.agents(
             call,
+            fleet,
             new AgentReporter(
                 (cluster, status) -> {
                   Runnable line = () -> printStatus(call, cluster, status);
@@ -69,7 +78,7 @@ public final class GitopsRunCommand implements Command {
         return ExitCode.of(ends.stream().map(ClusterSelection::exit).toList());
       }
       try (var _ = CommandSocket.open(call)) {
-        agents.run();
+        AgentReporter.run(call, agents, fleet, "");
       }
       return ExitCode.DONE;
     } finally {

@@ -328,7 +328,7 @@ final class NewGuest {
     Duration reservationTime = git == null ? ReservedVmids.USUAL_TIME : ReservedVmids.MERGING;
     int vmid =
         new ReservedVmids(manager.context().store())
-            .take(floor, taken, Instant.now(), reservationTime);
+            .take(floor, taken, TimeSource.system().now(), reservationTime);
     NextIdCommand.noteRange(call, vmid, NextIdCommand.lowest(manager.connection()));
     return vmid;
   }
@@ -390,12 +390,12 @@ final class NewGuest {
         }
         return made;
       }
-      Instant began = Instant.now();
+      Instant began = TimeSource.system().now();
       ExitCode exit = new ApplyFlow(call, manager, request).silentOnSuccess().apply();
       if (exit == ExitCode.DONE) {
         String address = address(manager, vmid);
         boolean open = guest == null || NewGuestNotes.login(guest) == null;
-        printResult(vmid, address, open, Duration.between(began, Instant.now()));
+        printResult(vmid, address, open, Duration.between(began, TimeSource.system().now()));
       }
       return exit;
     }
@@ -426,12 +426,12 @@ final class NewGuest {
   private static @Nullable String address(ClusterManager manager, int vmid)
       throws InterruptedException {
     var reader = new AddressReader(manager.connection().proxmox());
-    Instant end = Instant.now().plus(TIMEOUT);
+    Instant end = TimeSource.system().now().plus(TIMEOUT);
     while (true) {
       ObservedGuest guest = seen(manager).guest(vmid);
       List<String> addresses =
           guest == null ? List.of() : reader.read(List.of(guest)).getOrDefault(vmid, List.of());
-      if (!addresses.isEmpty() || guest == null || Instant.now().isAfter(end)) {
+      if (!addresses.isEmpty() || guest == null || TimeSource.system().now().isAfter(end)) {
         return addresses.isEmpty() ? null : addresses.getFirst();
       }
       TimeSource.system().sleep(Duration.ofSeconds(2));

@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.TreeSet;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
@@ -19,6 +18,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
@@ -59,7 +59,7 @@ public final class NextIdCommand implements Command {
             .take(
                 call.settings().integer(SettingKeys.FIRST_VMID),
                 taken,
-                Instant.now(),
+                TimeSource.system().now(),
                 ReservedVmids.USUAL_TIME);
     noteRange(call, id, lowest);
     if (call.output().json()) {

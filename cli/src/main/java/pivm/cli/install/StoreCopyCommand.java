@@ -1,5 +1,6 @@
 package pivm.cli.install;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +18,7 @@ import pivm.engine.store.Store;
 import pivm.engine.store.postgres.Database;
 import pivm.engine.store.postgres.StoreCopy;
 import pivm.engine.workspace.Stores;
+import pivm.gitops.agent.AgentFiles;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm store copy}: moves all records into the database, or back into files. */
@@ -45,7 +47,7 @@ public final class StoreCopyCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) {
+  public ExitCode run(CommandCall call) throws IOException {
     StoreCopy.Side to = side(call, "--to");
     StoreCopy.Side preferred = call.parsed().has("--prefer") ? side(call, "--prefer") : null;
     Database database = Stores.database(call.workspace());
@@ -62,7 +64,14 @@ public final class StoreCopyCommand implements Command {
       Actors.needPerson(call, "do this");
     }
     List<StoreCopy.Differences> due = copies.stream().map(StoreCopy::check).toList();
-    show(call, copies, dry ? due : copy(copies), dry);
+    List<StoreCopy.Differences> copied = dry ? due : copy(copies);
+    if (!dry) {
+      switch (to) {
+        case DATABASE -> new AgentFiles(call.workspace()).toDatabase();
+        case FILES -> new AgentFiles(call.workspace()).toFiles();
+      }
+    }
+    show(call, copies, copied, dry);
     if (!call.output().json()) {
       call.output()
           .line(

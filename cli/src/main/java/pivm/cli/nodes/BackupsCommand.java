@@ -1,6 +1,5 @@
 package pivm.cli.nodes;
 
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
@@ -26,6 +25,7 @@ import pivm.engine.report.BackupText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
@@ -52,7 +52,7 @@ public final class BackupsCommand implements Command {
               connection,
               connection.store(call.workspace(), connection.cluster()),
               seen,
-              Instant.now());
+              TimeSource.system().now());
     }
     CommandOutput output = call.output();
     if (output.json()) {

@@ -1,6 +1,5 @@
 package pivm.cli.nodes;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +34,7 @@ import pivm.engine.report.RebuildJson;
 import pivm.engine.report.RebuildReport;
 import pivm.engine.report.TextTable;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
@@ -88,13 +88,13 @@ public final class HealthCommand implements Command {
       }
       health = of(call, seen, new ConditionReader(connection.proxmox()).read(seen));
       Workspace manifests = followed.actingWorkspace(call);
-      promises = PromiseReport.read(manifests, connection, seen, Instant.now());
+      promises = PromiseReport.read(manifests, connection, seen, TimeSource.system().now());
       backups =
           BackupCoverage.read(
               connection,
               connection.store(call.workspace(), connection.cluster()),
               seen,
-              Instant.now());
+              TimeSource.system().now());
       if (configured != null) {
         try (ClusterManager manager = ClusterManager.open(manifests, call.caller())) {
           rebuild =
@@ -122,7 +122,8 @@ public final class HealthCommand implements Command {
 
   /** Evaluates the cluster's health against the configured limits. */
   public static ClusterHealth of(CommandCall call, Inventory seen, NodeConditions conditions) {
-    return ClusterHealth.of(seen, call.settings().healthLimits(), conditions, Instant.now());
+    return ClusterHealth.of(
+        seen, call.settings().healthLimits(), conditions, TimeSource.system().now());
   }
 
   private static void show(

@@ -2,7 +2,6 @@ package pivm.cli.nodes;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.DisplayUnits;
@@ -13,6 +12,7 @@ import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.store.Store;
 import pivm.engine.workers.image.LastSourceCheck;
 import pivm.engine.workspace.ManifestFile;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
@@ -53,7 +53,7 @@ record ImageSummary(int declared, boolean wrong, @Nullable LastSourceCheck lastC
   }
 
   private static Duration age(LastSourceCheck lastCheck) {
-    Duration age = Duration.between(lastCheck.at(), Instant.now());
+    Duration age = Duration.between(lastCheck.at(), TimeSource.system().now());
     return age.isNegative() ? Duration.ZERO : age;
   }
 

@@ -9,6 +9,7 @@ import pivm.engine.manager.UpdateParts;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
@@ -51,7 +52,7 @@ final class LastUpdates {
 
   /** Returns the results of the commands that have been run on this machine. */
   static List<Line> of(CommandCall call, Store store) {
-    Instant now = Instant.now();
+    Instant now = TimeSource.system().now();
     Json.Arr containers =
         UpdateParts.containers(call.workspace(), store, NodeShell.none()).last(null, now);
     Json.Arr hosts = UpdateParts.hosts(store, NodeShell.none(), null).last(null, now);

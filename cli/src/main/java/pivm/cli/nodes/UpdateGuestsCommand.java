@@ -125,7 +125,7 @@ public final class UpdateGuestsCommand implements Command {
     Json.Arr last =
         UpdateParts.containers(
                 call.workspace(), readOnlyStore.store(), pivm.proxmox.command.NodeShell.none())
-            .last(type, null, Instant.now());
+            .last(type, null, TimeSource.system().now());
     if (call.output().json()) {
       call.output().json(last);
       return readOnlyStore.end();

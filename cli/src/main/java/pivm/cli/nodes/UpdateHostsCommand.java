@@ -84,7 +84,8 @@ public final class UpdateHostsCommand implements Command {
   private static ExitCode last(CommandCall call) {
     ReadOnlyStore readOnlyStore = ReadOnlyStore.of(call);
     Json.Arr last =
-        UpdateParts.hosts(readOnlyStore.store(), NodeShell.none(), null).last(null, Instant.now());
+        UpdateParts.hosts(readOnlyStore.store(), NodeShell.none(), null)
+            .last(null, TimeSource.system().now());
     if (call.output().json()) {
       call.output().json(last);
     } else if (last.elements().isEmpty()) {

@@ -34,6 +34,7 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 
 /** {@code pivm approve ID}: approves a plan that an assistant or a timer will apply. */
@@ -90,8 +91,10 @@ public final class ApproveCommand implements Command {
                   + " in your own shell."),
           null);
     }
+    Workspace manifests = manifests(call, id);
     PlanRecord storedPlan;
-    try (ClusterManager manager = call.manager()) {
+    try (ClusterManager manager =
+        manifests == null ? call.manager() : ClusterManager.open(manifests, call.caller())) {
       var records = new PlanRecords(manager.context().store());
       storedPlan = find(records, id);
       if (storedPlan.actor() instanceof Actor.Assistant) {
@@ -107,7 +110,9 @@ public final class ApproveCommand implements Command {
     }
     // Computes the plan again so that the user sees what would be done now.
     try (ClusterManager manager =
-        ClusterManager.open(storedPlan.workspace(call.workspace()), call.caller())) {
+        ClusterManager.open(
+            manifests == null ? storedPlan.workspace(call.workspace()) : manifests,
+            call.caller())) {
       PreparedPlan prepared = manager.plan(Objects.requireNonNull(storedPlan.order().request()));
       // Access changes at once, so it must follow the current commit, under the agent's limits.
       Workspace commit =
@@ -120,6 +125,21 @@ public final class ApproveCommand implements Command {
       try (ClusterManager current = ClusterManager.open(commit, call.caller())) {
         return answer(call, current, storedPlan, current.plan(prepared.request()));
       }
+    }
+  }
+
+  /**
+   * Returns the applied commit if another manager has made the plan from its checkout; otherwise
+   * null.
+   */
+  private @Nullable Workspace manifests(CommandCall call, String id) throws InterruptedException {
+    if (!Stores.usesDatabase(call.workspace())) {
+      return null;
+    }
+    try (ClusterManager manager = call.manager()) {
+      return find(new PlanRecords(manager.context().store()), id).isOfOtherManager(call.workspace())
+          ? followed.appliedWorkspace(call)
+          : null;
     }
   }
 
@@ -213,7 +233,7 @@ public final class ApproveCommand implements Command {
     }
   }
 
-  private static ExitCode withdraw(CommandCall call, String id) throws InterruptedException {
+  private ExitCode withdraw(CommandCall call, String id) throws InterruptedException {
     try (ClusterManager manager = call.manager()) {
 
       var records = new PlanRecords(manager.context().store());
@@ -256,7 +276,7 @@ public final class ApproveCommand implements Command {
   }
 
   /** Returns the steps of a command's or a commit's plan, whose answers have ids of their own. */
-  private static Set<String> steps(CommandCall call, @Nullable PlanRecord plan)
+  private Set<String> steps(CommandCall call, @Nullable PlanRecord plan)
       throws InterruptedException {
     Request request =
         plan == null || plan.ofAssistant() || plan.state() != PlanRecord.State.OPEN
@@ -266,7 +286,10 @@ public final class ApproveCommand implements Command {
       return Set.of();
     }
     try (ClusterManager manager =
-        ClusterManager.open(plan.workspace(call.workspace()), call.caller())) {
+        ClusterManager.open(
+            Objects.requireNonNullElse(
+                manifests(call, plan.id()), plan.workspace(call.workspace())),
+            call.caller())) {
       return manager.plan(request).planned().plan().steps().stream()
           .map(Step::id)
           .collect(Collectors.toSet());

@@ -64,7 +64,7 @@ final class AssistantApproval {
               + storedPlan.id()
               + " can no longer be approved: it has been applied or has changed.");
     }
-    Workspace workspace = storedPlan.workspace(call.workspace());
+    Workspace workspace = storedPlan.workspace(manager.workspace());
     var prompt = new Prompt(call);
     if (storedPlan.isScheduled()) {
       return schedule(call, prompt, workspace, storedPlan);

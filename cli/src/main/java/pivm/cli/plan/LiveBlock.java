@@ -1,7 +1,6 @@
 package pivm.cli.plan;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.cli.terminal.CleanStream;
@@ -12,6 +11,7 @@ import pivm.engine.progress.RunProgress.Status;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.run.progress.RunEvent;
+import pivm.proxmox.TimeSource;
 
 /**
  * Shows progress on a terminal as a block of at most six lines, which is redrawn in place and
@@ -66,7 +66,7 @@ final class LiveBlock implements RunProgressView {
   }
 
   private void redraw() {
-    List<String> lines = open ? lines(run.at(Instant.now())) : List.of();
+    List<String> lines = open ? lines(run.at(TimeSource.system().now())) : List.of();
     var text = new StringBuilder();
     if (drawn > 0) {
       text.append("\u001b[").append(drawn).append("A\u001b[J");
@@ -119,7 +119,7 @@ final class LiveBlock implements RunProgressView {
           String percent = one.percent() == null ? "" : one.percent() + " %";
           String rest =
               one.amount().isEmpty()
-                  ? SpelledNumbers.passed(Duration.between(one.since(), Instant.now()))
+                  ? SpelledNumbers.passed(Duration.between(one.since(), TimeSource.system().now()))
                   : one.amount();
           String line =
               "  "

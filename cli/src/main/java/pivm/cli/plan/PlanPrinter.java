@@ -34,6 +34,7 @@ import pivm.engine.report.plan.PlanJson;
 import pivm.engine.report.plan.PlanMarkdown;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanText;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.config.GuestConfig;
 
 /** Shows judged plans. */
@@ -140,7 +141,7 @@ public final class PlanPrinter {
   }
 
   public static String preflight(Preflight check) {
-    List<String> lines = PreflightText.lines(check, Instant.now());
+    List<String> lines = PreflightText.lines(check, TimeSource.system().now());
     return String.join("\n", lines) + "\n";
   }
 

@@ -15,6 +15,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.workspace.PageAddress;
+import pivm.gitops.fleet.Fleet;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.ClusterApi;
 import pivm.server.manager.ClusterApis;
@@ -45,7 +46,13 @@ public final class ServeCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     Actors.needPerson(call, "serve a web page that lets users make changes to the cluster");
-    var served = new ServedClusters(call);
+    try (Fleet fleet = Fleet.open(call.workspace())) {
+      return run(call, new ServedClusters(call, fleet));
+    }
+  }
+
+  private static ExitCode run(CommandCall call, ServedClusters served)
+      throws IOException, InterruptedException {
     Map<String, ClusterApis.Components> clusters = served.places();
     if (clusters.isEmpty()) {
       throw new PivmException(
@@ -123,6 +130,7 @@ public final class ServeCommand implements Command {
     AgentRunner agents =
         AgentRunner.start(
             served.call(),
+            served.fleet(),
             cluster ->
                 event -> {
                   ClusterApi api = apis.api(cluster.name());
@@ -140,6 +148,7 @@ public final class ServeCommand implements Command {
         .addShutdownHook(
             Thread.ofPlatform()
                 .unstarted(() -> {
+                  agents.stop();
                   pages.close();
                   apis.close();
                   agents.end();

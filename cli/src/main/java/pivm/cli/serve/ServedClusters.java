@@ -19,17 +19,19 @@ import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.WakeUpSignal;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
+import pivm.gitops.fleet.Fleet;
 import pivm.gitops.proposal.GitProposals;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.ClusterApis;
+import pivm.server.manager.SharedCluster;
 import pivm.server.manager.assistant.AssistantApi;
 
 /**
  * The clusters that the web page shows: all clusters that this machine's git agent manages, plus
  * the cluster configured in the local settings.
  */
-record ServedClusters(CommandCall call) {
+record ServedClusters(CommandCall call, @Nullable Fleet fleet) {
 
   /**
    * Returns the clusters by name. If the locally configured cluster doesn't follow a repository,
@@ -62,14 +64,21 @@ record ServedClusters(CommandCall call) {
     return places;
   }
 
-  private static ClusterApis.Components place(ManagedCluster cluster) {
+  private ClusterApis.Components place(ManagedCluster cluster) {
     Workspace settings = cluster.settings();
     return place(
-        basis(cluster),
-        settings,
-        () -> FollowedManifests.shown(settings, cluster.store()),
-        () -> wakeAgent(settings),
-        new GitProposals(settings, CommandCall.version(), TimeSource.system()));
+            basis(cluster),
+            settings,
+            () -> FollowedManifests.shown(settings, cluster.store()),
+            () -> {
+              if (fleet == null || fleet.has(cluster.name())) {
+                wakeAgent(settings);
+              } else {
+                fleet.wake(cluster.name());
+              }
+            },
+            new GitProposals(settings, CommandCall.version(), TimeSource.system()))
+        .sharedAs(fleet == null ? null : new SharedCluster(fleet, cluster));
   }
 
   private static String basis(@Nullable ManagedCluster cluster) {

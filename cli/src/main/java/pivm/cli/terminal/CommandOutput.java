@@ -1,6 +1,5 @@
 package pivm.cli.terminal;
 
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -10,6 +9,7 @@ import pivm.engine.report.OutputMedium;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.WrappedText;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -63,7 +63,7 @@ public final class CommandOutput {
 
   /** Formats times in the user's time zone. */
   public DateText dates() {
-    return new DateText(ZoneId::systemDefault, Instant.now(), !shell.terminal().out());
+    return new DateText(ZoneId::systemDefault, TimeSource.system().now(), !shell.terminal().out());
   }
 
   /** Writes a table in the requested format. */

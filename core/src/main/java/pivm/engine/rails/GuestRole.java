@@ -20,7 +20,9 @@ public record GuestRole(@Nullable VitalService vital, SortedSet<String> servers)
     /** PIVM runs in this guest. */
     PIVM,
     /** The guest hosts the repository that the cluster follows. */
-    GIT
+    GIT,
+    /** The guest hosts the database that the managers share. */
+    DATABASE
   }
 
   public GuestRole {

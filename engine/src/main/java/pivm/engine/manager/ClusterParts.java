@@ -1,6 +1,5 @@
 package pivm.engine.manager;
 
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.HashMap;
@@ -75,6 +74,7 @@ import pivm.engine.workers.reattach.ReattachWorker;
 import pivm.engine.workers.replication.ReplicationWorker;
 import pivm.engine.workers.sdn.SdnWorker;
 import pivm.engine.workspace.SetupScripts;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
@@ -114,7 +114,8 @@ final class ClusterParts {
             connection.proxmox(),
             ContainerShell.over(shell),
             TimeSource.system(),
-            new GuestRoles(workspace.settings().text(GitKeys.URL), machine));
+            new GuestRoles(
+                workspace.settings().text(GitKeys.URL), Stores.hosts(workspace), machine));
     this.images = new ImageParts(workspace, connection, caller.version(), store, shell);
     this.networks = NetworkParts.of(workspace, connection, store);
     this.network = networks.worker(caller.confirmation());
@@ -253,7 +254,7 @@ final class ClusterParts {
   private static RailPolicy policy(Settings settings) {
     RailPolicy policy = settings.railPolicy();
     try {
-      MaintenanceTime.at(policy.maintenanceWindow(), Instant.now(), ZoneOffset.UTC);
+      MaintenanceTime.at(policy.maintenanceWindow(), TimeSource.system().now(), ZoneOffset.UTC);
       return policy;
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(

@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -32,6 +31,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.https.HttpsProxmox;
 
@@ -91,7 +91,7 @@ public record NetworkParts(
         networks,
         store,
         endpoints(),
-        (node, inventory) -> hosts.read(node, inventory, Instant.now()));
+        (node, inventory) -> hosts.read(node, inventory, TimeSource.system().now()));
   }
 
   /** The addresses of the endpoints. */

@@ -18,15 +18,21 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.settings.NotificationKeys;
+import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.store.Document;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.files.ClusterFilesystem;
+import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.json.Json;
 
 /**
@@ -66,19 +72,19 @@ public final class NoticeSender {
           .withFlat(Notice.class, Refusal.class)
           .with(optional(Notice.class, "event"), optional(Refusal.class, "refused"));
 
-  private final Store store;
+  private final Document memory;
   private final Supplier<String> cluster;
   private final Set<String> events;
   private final List<NoticeChannel> channels;
   private final Consumer<String> trouble;
 
   NoticeSender(
-      Store store,
+      Document memory,
       Supplier<String> cluster,
       Set<String> events,
       List<NoticeChannel> channels,
       Consumer<String> trouble) {
-    this.store = store;
+    this.memory = memory;
     this.cluster = cluster;
     this.events = Set.copyOf(events);
     this.channels = List.copyOf(channels);
@@ -97,7 +103,7 @@ public final class NoticeSender {
     String events = Objects.requireNonNull(settings.text(NotificationKeys.EVENTS));
     String one = workspace.option(Workspace.CLUSTER);
     return new NoticeSender(
-        noticeStore(workspace),
+        memory(workspace),
         one == null ? cluster : () -> one,
         Set.copyOf(List.of(events.strip().split("[,\\s]+"))),
         channels.usable(),
@@ -219,7 +225,7 @@ public final class NoticeSender {
     var refused = new TreeMap<String, List<Refusal>>();
     var failures = new TreeMap<String, String>();
     List<Entry> waiting = new ArrayList<>();
-    for (Entry entry : entries(noticeStore(workspace).read(DOCUMENT))) {
+    for (Entry entry : entries(memory(workspace).read())) {
       if (entry.waits() != null && entry.refusal() == null) {
         waiting.add(entry);
         if (entry.failure() != null) {
@@ -249,11 +255,39 @@ public final class NoticeSender {
     return sentences;
   }
 
-  private static Store noticeStore(Workspace workspace) {
+  private static Document memory(Workspace workspace) {
+    return Stores.usesDatabase(workspace)
+        ? sharedMemory(workspace, Stores.installation(workspace))
+        : localMemory(workspace);
+  }
+
+  /** Returns the record of sent and waiting notifications that managers share. */
+  public static Document sharedMemory(Workspace workspace, Store installation) {
+    // Machines without a name for their cluster may each manage another one.
+    String one =
+        Objects.requireNonNullElse(
+            workspace.option(Workspace.CLUSTER), "at-" + TextDigest.of(place(workspace), 8));
+    return new Document(installation, DOCUMENT + "/" + one);
+  }
+
+  private static String place(Workspace workspace) {
+    String endpoint = workspace.settings().text(SettingKeys.ENDPOINT);
+    String files = workspace.settings().text(SettingKeys.PMXCFS);
+    CertificateFingerprint own =
+        endpoint != null && files == null
+            ? null
+            : new ClusterFilesystem(
+                    workspace.directory().resolve(Objects.requireNonNullElse(files, "/etc/pve")))
+                .authority();
+    return own == null ? String.valueOf(endpoint) : own.text();
+  }
+
+  /** Returns the record that is used without a database. */
+  public static Document localMemory(Workspace workspace) {
     String one = workspace.option(Workspace.CLUSTER);
     Path directory = StateFolder.of(workspace).resolve("notices");
     // Each cluster has its own record of sent notifications.
-    return new FileStore(one == null ? directory : directory.resolve(one));
+    return new Document(new FileStore(one == null ? directory : directory.resolve(one)), DOCUMENT);
   }
 
   /** Retries the notifications that could not be sent earlier. */
@@ -290,7 +324,7 @@ public final class NoticeSender {
 
   private void sendWaiting(Instant now) throws InterruptedException {
     Set<NoticeChannel> away = new HashSet<>();
-    for (Entry entry : entries(store.read(DOCUMENT))) {
+    for (Entry entry : entries(memory.read())) {
       Notice notice = entry.waits();
       NoticeChannel channel =
           channels.stream()
@@ -357,13 +391,11 @@ public final class NoticeSender {
   }
 
   private void change(Consumer<List<Entry>> change) {
-    store.change(
-        DOCUMENT,
-        before -> {
-          List<Entry> entries = entries(before);
-          change.accept(entries);
-          return CODEC.json(entries);
-        });
+    memory.change(before -> {
+      List<Entry> entries = entries(before);
+      change.accept(entries);
+      return CODEC.json(entries);
+    });
   }
 
   private static List<Entry> entries(Json document) {

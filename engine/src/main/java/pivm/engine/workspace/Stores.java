@@ -3,6 +3,7 @@ package pivm.engine.workspace;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -39,6 +40,16 @@ public final class Stores {
           List.of("store.url is invalid; " + wrong.getMessage() + "."),
           wrong);
     }
+  }
+
+  /** Returns the names or addresses of the database's servers; none if files are used. */
+  public static List<String> hosts(Workspace workspace) {
+    DatabaseAddress address = address(workspace);
+    return address == null
+        ? List.of()
+        : address.servers().stream()
+            .map(one -> one.host().replaceAll("[\\[\\]]", "").toLowerCase(Locale.ROOT))
+            .toList();
   }
 
   /** Returns the database without connecting to it; null if files are used. */
@@ -91,6 +102,7 @@ public final class Stores {
   public static Store open(Workspace workspace, StoreFiles files, Store inFiles) {
     Database database = database(workspace);
     if (database != null) {
+      database.compareClocks();
       return new PostgresStore(database, files);
     }
     files.requireCurrent();

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.store.Document;
 import pivm.engine.store.FileStore;
 import pivm.engine.workspace.Workspace;
 
@@ -41,7 +42,7 @@ class NoticeSenderTest {
 
   private NoticeSender notices(NoticeChannel... channels) {
     return new NoticeSender(
-        new FileStore(folder.resolve("notices")),
+        new Document(new FileStore(folder.resolve("notices")), "notices"),
         () -> "pve-1",
         Set.of("failed"),
         List.of(channels),

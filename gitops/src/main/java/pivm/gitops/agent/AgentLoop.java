@@ -93,6 +93,10 @@ public final class AgentLoop {
     Duration interval = repository.interval();
     var hint = new WakeUpSignal(repository);
     while (!shutdown.asked()) {
+      if (!shutdown.isResponsible()) {
+        shutdown.pause(REST);
+        continue;
+      }
       FileTime before = hint.given();
       boolean away = mine(turn) && isAway(check(shutdown, false));
       failures = away ? Math.min(failures + 1, MOST_DOUBLINGS) : 0;
@@ -153,6 +157,9 @@ public final class AgentLoop {
     SyncStatus now;
     boolean entered = limiter.enter();
     try {
+      if (!shutdown.beginCheck()) {
+        return SyncStatus.of(SyncStatus.State.WAITS, "The agent was stopped.", time.now());
+      }
       GitAgent known = agent;
       if (known == null) {
         known = agents.get();
@@ -169,7 +176,8 @@ public final class AgentLoop {
         limiter.leave();
       }
     }
-    SyncStatus same = once(now);
+    SyncStatus same = shutdown.isResponsible() ? once(now) : now;
+    shutdown.endCheck();
     if (!shutdown.asked()) {
       runAfterCheck();
     }

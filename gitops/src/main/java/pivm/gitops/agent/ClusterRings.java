@@ -82,8 +82,9 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
     List<ManagedCluster> before = new ArrayList<>();
     for (String name : setting.strip().split("[,\\s]+")) {
       before.add(
-          clusters.all().stream()
-              .filter(one -> one.name().equals(name))
+          clusters.names().stream()
+              .filter(name::equals)
+              .map(clusters::find)
               .findFirst()
               .orElseThrow(() -> gone(settings, name)));
     }

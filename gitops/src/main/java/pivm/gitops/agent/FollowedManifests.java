@@ -12,6 +12,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
@@ -80,6 +81,11 @@ public final class FollowedManifests {
     try {
       RepositoryMirror mirror = repository.mirror();
       Commit commit = mirror.find(applied);
+      if (commit == null && Stores.usesDatabase(settings)) {
+        // Another manager has applied it.
+        mirror.fetch(repository.branch());
+        commit = mirror.find(applied);
+      }
       if (commit == null) {
         throw new GitException(
             GitException.Kind.MISSING, "the local copy of the repository no longer contains it");

@@ -90,6 +90,11 @@ public final class GitAgent {
     } catch (Outdated startOver) {
       return check(shutdown, asked);
     }
+    if (!shutdown.isResponsible()) {
+      // The cluster's next manager may be further already, and treats this check like one that was
+      // killed.
+      return after.status();
+    }
     if (!after.equals(before)) {
       after.keep(store, before);
     }

@@ -16,6 +16,8 @@ import pivm.engine.PivmException;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.gitops.agent.AgentLoop.AfterCheck;
 import pivm.gitops.cluster.ManagedCluster;
+import pivm.gitops.cluster.ManagedClusters;
+import pivm.gitops.fleet.Fleet;
 import pivm.proxmox.TimeSource;
 
 /**
@@ -123,6 +125,15 @@ public final class GitAgents {
     }
   }
 
+  /**
+   * Like {@link #run()}, but only for this manager's share of the clusters.
+   *
+   * @param page the address of this manager's page; empty for none
+   */
+  public void run(Fleet fleet, ManagedClusters all, String page) throws InterruptedException {
+    new SharedAgents(fleet, fleet.join(version, page), all, this::start).run(shutdown);
+  }
+
   /** Asks all agents to stop. Can be called from any thread and from signal handlers. */
   public void end() {
     shutdown.ask();
@@ -176,25 +187,25 @@ public final class GitAgents {
 
   private void begin(ManagedCluster cluster) {
     var own = new ShutdownSignal();
+    begun(cluster, own, start(cluster, own));
+  }
+
+  private @Nullable Thread start(ManagedCluster cluster, ShutdownSignal own) {
     AgentLoop loop;
     try {
       loop = loop(cluster);
     } catch (PivmException wrong) {
-      begun(cluster, own, null);
       wrong(cluster, wrong);
-      return;
+      return null;
     }
-    Thread thread =
-        Thread.ofPlatform()
-            .name("agent-" + cluster.name())
-            .unstarted(() -> {
-              try {
-                loop.run(own);
-              } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-              }
-            });
-    begun(cluster, own, thread);
-    thread.start();
+    return Thread.ofPlatform()
+        .name("agent-" + cluster.name())
+        .start(() -> {
+          try {
+            loop.run(own);
+          } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+          }
+        });
   }
 }

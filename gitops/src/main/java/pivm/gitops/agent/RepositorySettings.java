@@ -14,7 +14,10 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.secret.SecretSource;
 import pivm.engine.secret.SecretUnavailable;
+import pivm.engine.store.Document;
+import pivm.engine.store.Store;
 import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.git.AllowedSigners;
@@ -31,6 +34,7 @@ import pivm.gitops.git.RepositoryMirror;
  * @param below the folder in the repository that contains the manifests; empty for the top level
  * @param interval the time between two checks
  * @param state the folder for the local copy of the repository
+ * @param shared the store that several managers share; null without a database
  */
 public record RepositorySettings(
     RepositoryAddress address,
@@ -39,7 +43,8 @@ public record RepositorySettings(
     String below,
     AllowedSigners signers,
     Duration interval,
-    Path state) {
+    Path state,
+    @Nullable Store shared) {
   private static final int DIGITS = 6;
 
   /**
@@ -79,7 +84,8 @@ public record RepositorySettings(
         below.replaceAll("^(\\.?/)+|^\\.$|/+$", ""),
         new AllowedSigners(path(settings, GitKeys.SIGNERS), path(settings, GitKeys.KEYRING)),
         settings.duration(GitKeys.INTERVAL),
-        ManagedClusters.folder(workspace).resolve(TextDigest.of(url, DIGITS)));
+        ManagedClusters.folder(workspace).resolve(TextDigest.of(url, DIGITS)),
+        Stores.usesDatabase(workspace) ? Stores.installation(workspace) : null);
   }
 
   /** Opens its local copy. */
@@ -93,7 +99,16 @@ public record RepositorySettings(
 
   /** Returns the log that records who requested each of PIVM's proposals. */
   public ProposedCommits proposed() {
-    return new ProposedCommits(state.resolve("proposed"));
+    return proposedIn(shared);
+  }
+
+  /**
+   * @param store null for this machine's file
+   */
+  public ProposedCommits proposedIn(@Nullable Store store) {
+    return new ProposedCommits(
+        state.resolve("proposed"),
+        store == null ? null : new Document(store, "proposed/" + state.getFileName()));
   }
 
   CommitManifests manifests(RepositoryMirror mirror) {

@@ -2,6 +2,7 @@ package pivm.gitops.agent;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.run.follow.StopSignal;
 
@@ -11,7 +12,23 @@ import pivm.engine.run.follow.StopSignal;
  */
 public final class ShutdownSignal {
   private boolean asked;
+  private boolean checking;
   private @Nullable StopSignal run;
+
+  private final BooleanSupplier responsible;
+
+  public ShutdownSignal() {
+    this(() -> true);
+  }
+
+  ShutdownSignal(BooleanSupplier responsible) {
+    this.responsible = responsible;
+  }
+
+  /** False if another manager may have taken the cluster over. */
+  boolean isResponsible() {
+    return responsible.getAsBoolean();
+  }
 
   /** Asks the agent to stop. Can be called from any thread and from signal handlers. */
   public synchronized void ask() {
@@ -43,6 +60,31 @@ public final class ShutdownSignal {
     long end = System.nanoTime() + duration.toNanos();
     for (long left = duration.toNanos(); left > 0 && !asked; left = end - System.nanoTime()) {
       TimeUnit.NANOSECONDS.timedWait(this, left);
+    }
+  }
+
+  /** Marks the start of a check; returns false if the agent has been asked to stop. */
+  synchronized boolean beginCheck() {
+    checking = !asked;
+    return checking;
+  }
+
+  synchronized void endCheck() {
+    checking = false;
+  }
+
+  /** Stops an agent that is between two checks; returns false if it is at work. */
+  synchronized boolean askIfIdle() {
+    if (!checking) {
+      ask();
+    }
+    return !checking;
+  }
+
+  /** Unlike a second {@link #ask}, this never makes a run abandon its tasks. */
+  synchronized void askOnce() {
+    if (!asked) {
+      ask();
     }
   }
 }

@@ -1,6 +1,8 @@
 package pivm.gitops.agent;
 
 import java.util.List;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
@@ -40,6 +42,9 @@ final class UnattendedClient implements ApplyClient {
 
   @Override
   public void hasTurn() throws InterruptedException {
+    if (!ending.isResponsible()) {
+      throw new PivmException(ExitCode.FAILED, "This manager no longer has the cluster.");
+    }
     lastCheck.run(waited);
   }
 

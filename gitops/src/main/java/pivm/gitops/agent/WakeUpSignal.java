@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.TimeSource;
 
 /**
  * Wakes the agent, whichever process on this machine it runs in. The signal carries no data, so
@@ -28,7 +28,7 @@ public final class WakeUpSignal {
 
   public void give() throws IOException {
     if (Files.exists(file)) {
-      Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
+      Files.setLastModifiedTime(file, FileTime.from(TimeSource.system().now()));
     } else {
       OwnerOnly.replace(file, "");
     }

@@ -11,6 +11,7 @@ import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -21,6 +22,8 @@ import pivm.engine.workspace.Workspace;
  * @param settings the cluster's settings, which no repository can change
  */
 public record ManagedCluster(String name, boolean alone, Workspace settings) {
+
+  static final String IDENTITY = "identity";
 
   /** Returns its settings file. */
   public Path file() {
@@ -82,15 +85,19 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
     if (identity.equals(identity())) {
       return;
     }
+    String note = endpoint() + "\n" + identity + "\n";
+    if (Stores.usesDatabase(settings)) {
+      new SharedClusters(settings, Stores.installation(settings)).identify(name, note);
+    }
     try {
-      OwnerOnly.replace(note(), endpoint() + "\n" + identity + "\n");
+      OwnerOnly.replace(note(), note);
     } catch (IOException unwritable) {
       throw new UncheckedIOException(note() + " can't be written", unwritable);
     }
   }
 
   private Path note() {
-    return settings.directory().resolve("identity");
+    return settings.directory().resolve(IDENTITY);
   }
 
   private String endpoint() {

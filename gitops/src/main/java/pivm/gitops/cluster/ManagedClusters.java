@@ -16,9 +16,11 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.StoreKeys;
 import pivm.engine.model.settings.VariablesFile;
 import pivm.engine.workspace.PageAddress;
 import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -30,13 +32,14 @@ public final class ManagedClusters {
   /** The placeholder name of the unnamed cluster. */
   public static final String FIRST = "default";
 
-  private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,30}");
+  static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,30}");
 
   /** The sections that can only be changed in a cluster's own settings. */
   private static final Set<String> OWN = Set.of("proxmox", "gitops");
 
   private final Workspace workspace;
   private final Path state;
+  private volatile boolean fetched;
 
   /**
    * @throws PivmException if other users could write to the state folder
@@ -56,7 +59,7 @@ public final class ManagedClusters {
     return folder(StateFolder.of(settings), name == null ? FIRST : name);
   }
 
-  private static Path folder(Path state, String name) {
+  static Path folder(Path state, String name) {
     Path all = state.resolve("gitops");
     return name.equals(FIRST) ? all : all.resolve("clusters").resolve(name);
   }
@@ -67,9 +70,49 @@ public final class ManagedClusters {
     return names.stream().map(name -> cluster(name, names.size() == 1)).toList();
   }
 
-  private List<String> names() {
+  /** Returns the clusters' names, the unnamed one first. */
+  public List<String> names() {
+    fetch();
+    return names(state);
+  }
+
+  /** Without the database, this machine's copies still tell how to reach the clusters. */
+  private void fetch() {
+    if (!fetched && Stores.usesDatabase(workspace) && !SharedClusters.isWatched(state)) {
+      try {
+        shared().fetch();
+      } catch (UncheckedIOException away) {
+        if (names(state).isEmpty()) {
+          throw away;
+        }
+      }
+    }
+    fetched = true;
+  }
+
+  private SharedClusters shared() {
+    return new SharedClusters(workspace, Stores.installation(workspace));
+  }
+
+  /** Passes a cluster's new settings on to the other managers, if there are any. */
+  public void share(String name) {
+    if (Stores.usesDatabase(workspace)) {
+      shared().share(name);
+    }
+  }
+
+  /** Removes a cluster's settings, for all managers. */
+  public void remove(ManagedCluster cluster) throws IOException {
+    if (Stores.usesDatabase(workspace)
+        || Files.exists(cluster.file().resolveSibling(LocalSettings.MARK))) {
+      shared().remove(cluster.name());
+    }
+    Files.deleteIfExists(cluster.file());
+  }
+
+  static List<String> names(Path state) {
     var names = new ArrayList<String>();
-    if (exists(FIRST)) {
+    if (exists(state, FIRST)) {
       names.add(FIRST);
     }
     Path others = folder(state, "x").resolveSibling("");
@@ -77,7 +120,7 @@ public final class ManagedClusters {
       try (Stream<Path> folders = Files.list(others)) {
         folders
             .map(folder -> String.valueOf(folder.getFileName()))
-            .filter(name -> NAME.matcher(name).matches() && exists(name))
+            .filter(name -> NAME.matcher(name).matches() && exists(state, name))
             .sorted()
             .forEach(names::add);
       } catch (IOException unreadable) {
@@ -87,7 +130,7 @@ public final class ManagedClusters {
     return names;
   }
 
-  private boolean exists(String name) {
+  private static boolean exists(Path state, String name) {
     return Files.isRegularFile(file(folder(state, name)));
   }
 
@@ -120,6 +163,7 @@ public final class ManagedClusters {
               name + " is not a valid cluster name: use lower-case letters, digits and hyphens."),
           null);
     }
+    fetch();
     return file(folder(state, name));
   }
 
@@ -152,6 +196,12 @@ public final class ManagedClusters {
       }
     }
     around.put(SettingKeys.STATE_DIR.variable(), state.toString());
+    for (SettingKey key : StoreKeys.ALL) {
+      String value = workspace.settings().text(key);
+      if (value != null) {
+        around.put(key.variable(), value);
+      }
+    }
     return around;
   }
 
@@ -222,9 +272,10 @@ public final class ManagedClusters {
    * @throws PivmException if there is no cluster with that name
    */
   public ManagedCluster find(String name) {
-    List<ManagedCluster> all = all();
+    List<String> all = names();
     return all.stream()
-        .filter(one -> one.name().equals(name))
+        .filter(name::equals)
+        .map(one -> cluster(one, all.size() == 1))
         .findFirst()
         .orElseThrow(() ->
             new PivmException(
@@ -233,7 +284,7 @@ public final class ManagedClusters {
                     "This machine doesn't manage a cluster named "
                         + name
                         + " that follows a repository.",
-                    all.isEmpty() ? "No cluster does." : "There are: " + names(all)),
+                    all.isEmpty() ? "No cluster does." : "There are: " + String.join(", ", all)),
                 null));
   }
 
@@ -275,7 +326,7 @@ public final class ManagedClusters {
     String server = PageAddress.of(workspace);
     String cluster = workspace.option(Workspace.CLUSTER);
     boolean several =
-        !server.isEmpty() && cluster != null && new ManagedClusters(workspace).all().size() > 1;
+        !server.isEmpty() && cluster != null && new ManagedClusters(workspace).names().size() > 1;
     return several ? server + "/clusters/" + cluster : server;
   }
 }

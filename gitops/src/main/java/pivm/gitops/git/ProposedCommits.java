@@ -8,19 +8,25 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.PrintableText;
+import pivm.engine.store.Document;
 import pivm.engine.store.OwnerOnly;
+import pivm.engine.store.StoreUnavailable;
+import pivm.proxmox.json.Json;
 
 /**
- * Records who requested the commits that PIVM has proposed from this machine. The commit message
- * can't be trusted for this, because anyone with push access can write one.
+ * Records who requested the commits that PIVM has proposed. The commit message can't be trusted for
+ * this, because anyone with push access can write one.
  *
  * @param file has a line for each commit: its id, the id of its patch, and the user
+ * @param shared takes the file's place if several managers share a database
  */
-public record ProposedCommits(Path file) {
+public record ProposedCommits(Path file, @Nullable Document shared) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int MOST = 1_000;
   private static final int MOST_COMMITS = 100;
@@ -39,18 +45,43 @@ public record ProposedCommits(Path file) {
     String requester = PrintableText.line(by);
     try {
       Set<String> patches = patches(mirror, List.of("-1", commit.id()));
-      synchronized (TURN) {
-        List<String> lines = new ArrayList<>(lines());
-        patches.forEach(patch -> lines.add(commit.id() + " " + patch + " " + requester));
-        List<String> newest = lines.subList(Math.max(0, lines.size() - MOST), lines.size());
-        OwnerOnly.replace(file, String.join("\n", newest) + "\n");
-      }
-    } catch (GitException | IOException unwritable) {
+      add(patches.stream().map(patch -> commit.id() + " " + patch + " " + requester).toList());
+    } catch (GitException | IOException | StoreUnavailable unwritable) {
       // The proposal is valid even without this record.
     }
   }
 
+  private void add(List<String> lines) throws IOException {
+    if (shared != null) {
+      shared.change(before -> Json.of(String.join("\n", newest(linesOf(before), lines))));
+      return;
+    }
+    synchronized (TURN) {
+      OwnerOnly.replace(file, String.join("\n", newest(lines(), lines)) + "\n");
+    }
+  }
+
+  private static List<String> linesOf(Json document) {
+    return Objects.requireNonNullElse(document.asText(), "").lines().toList();
+  }
+
+  private static List<String> newest(List<String> old, List<String> added) {
+    List<String> all = Stream.concat(old.stream(), added.stream()).distinct().toList();
+    return all.subList(Math.max(0, all.size() - MOST), all.size());
+  }
+
+  /** Adds these records to another log. */
+  public void copyTo(ProposedCommits other) throws IOException {
+    List<String> lines = lines();
+    if (!lines.isEmpty()) {
+      other.add(lines);
+    }
+  }
+
   private List<String> lines() throws IOException {
+    if (shared != null) {
+      return linesOf(shared.read());
+    }
     return Files.isRegularFile(file) ? Files.readAllLines(file, StandardCharsets.UTF_8) : List.of();
   }
 
@@ -61,7 +92,7 @@ public record ProposedCommits(Path file) {
           .filter(line -> line.matches())
           .map(line -> new ProposedPatch(line.group(1), line.group(2), line.group(3)))
           .toList();
-    } catch (IOException unreadable) {
+    } catch (IOException | StoreUnavailable unreadable) {
       return List.of();
     }
   }

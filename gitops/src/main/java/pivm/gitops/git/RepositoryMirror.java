@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class RepositoryMirror {
       Pattern.compile("cannot lock ref|incorrect old value|reference already exists");
 
   private static final int FETCHES = 5;
+  private static final Map<Path, Object> OPENING = new ConcurrentHashMap<>();
 
   private static final byte[] NOTHING = new byte[0];
   static final String FORM = "--format=%H%x00%an%x00%ct%x00%s";
@@ -61,8 +63,11 @@ public final class RepositoryMirror {
       throws GitException, InterruptedException {
     var mirror =
         new RepositoryMirror(folder, address, new GitCommand(folder, access.environment(address)));
-    if (!Files.isRegularFile(folder.resolve("HEAD"))) {
-      mirror.begin();
+    // Git writes HEAD before the rest, and fails if two threads create the same copy.
+    synchronized (OPENING.computeIfAbsent(folder, _ -> new Object())) {
+      if (!Files.isRegularFile(folder.resolve("HEAD"))) {
+        mirror.begin();
+      }
     }
     return mirror;
   }

@@ -3,6 +3,7 @@ package pivm.server.manager;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import pivm.engine.notice.NoticeSender;
 import pivm.engine.report.StorageContent;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
+import pivm.engine.store.StoreUnavailable;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
@@ -25,6 +27,7 @@ import pivm.server.manager.assistant.Assistants;
 import pivm.server.manager.cache.BackgroundReadings;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
+import pivm.server.manager.cache.LastKnownStore;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PlanApi;
 import pivm.server.manager.plan.PlanFilter;
@@ -49,6 +52,7 @@ import pivm.server.service.LoggedInUser;
 import pivm.server.service.LoginOptions;
 import pivm.server.service.LoginResult;
 import pivm.server.service.MaintenanceService;
+import pivm.server.service.ManagersView;
 import pivm.server.service.NetworksView;
 import pivm.server.service.NodeService;
 import pivm.server.service.OutagesView;
@@ -63,6 +67,7 @@ import pivm.server.service.RunService;
 import pivm.server.service.SearchQuery;
 import pivm.server.service.SearchResult;
 import pivm.server.service.ServiceUnavailable;
+import pivm.server.service.SessionService;
 import pivm.server.service.StorageView;
 import pivm.server.service.UpdatesView;
 import pivm.server.socket.ErrorFilter;
@@ -77,6 +82,9 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   private final ChangeCounter changes = new ChangeCounter();
   private final OtherClusters neighbours;
   private final UserLookup visitors;
+  private final @Nullable SharedCluster shared;
+  private final SessionApi sessions;
+  private volatile @Nullable Instant databaseAway;
   private final ClusterCache cache;
   private final RunTracker tracker;
   private final ClusterIndex index;
@@ -100,7 +108,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
    */
   public ClusterApi(
       ManagerFactory managers, List<Endpoint> nodes, String version, TimeSource time) {
-    this(managers, nodes, version, time, OtherClusters.NONE);
+    this(managers, nodes, version, time, OtherClusters.NONE, null, null);
   }
 
   /**
@@ -111,13 +119,23 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
       List<Endpoint> nodes,
       String version,
       TimeSource time,
-      OtherClusters neighbours) {
+      OtherClusters neighbours,
+      @Nullable SharedCluster shared,
+      ClusterCache.@Nullable Sharing sharing) {
+    this.shared = shared;
     this.version = version;
     this.loginPlace = nodes.stream().map(Endpoint::address).toList().toString();
     this.neighbours = neighbours;
     this.tracker = new RunTracker(changes, time);
-    this.cache = new ClusterCache(managers, time, changes);
-    this.visitors = new UserLookup(nodes, time, neighbours, managers, cache);
+    this.cache = new ClusterCache(managers, time, changes, sharing);
+    this.visitors =
+        new UserLookup(
+            nodes,
+            time,
+            neighbours,
+            shared == null ? managers : shared.connections(version),
+            cache);
+    this.sessions = new SessionApi(shared, visitors, loginPlace, time);
     this.index = new ClusterIndex(cache, new BackgroundReadings(cache, time, changes), tracker);
     this.proposals = new ProposalApi(visitors, cache, index);
     this.starter = new RunStarter(managers, cache, tracker, proposals, visitors);
@@ -136,6 +154,9 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   /** Errors from planning and from Proxmox may be about any guest. */
   @Override
   public RuntimeException filtered(RuntimeException error, List<?> arguments) {
+    if (error instanceof StoreUnavailable) {
+      return LastKnownStore.unavailable();
+    }
     PivmException cause =
         error instanceof PivmException own
             ? own
@@ -233,8 +254,10 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
 
   /** Starts reading the cluster, so that the first user doesn't have to wait. */
   public void begin() {
-    cache.begin();
-    timer.begin();
+    if (cache.isAtHand()) {
+      cache.begin();
+    }
+    timer.begin(() -> shared == null || shared.isOwn());
   }
 
   @Override
@@ -281,7 +304,25 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
 
   @Override
   public ClusterSummary summary(LoggedInUser visitor) {
-    return new ClusterStatusApi(cache, index).summary(visitors.rights(visitor));
+    AccessRights rights = visitors.rights(visitor);
+    return shared == null || isAtHand()
+        ? new ClusterStatusApi(cache, index).summary(rights)
+        : shared.summary(rights);
+  }
+
+  @Override
+  public @Nullable ManagersView managers(LoggedInUser visitor) {
+    return shared == null ? null : shared.managers(visitors.rights(visitor));
+  }
+
+  @Override
+  public boolean isAtHand() {
+    return cache.isAtHand();
+  }
+
+  @Override
+  public SessionService sessions() {
+    return sessions;
   }
 
   @Override
@@ -486,6 +527,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
 
   @Override
   public HistoryView history(LoggedInUser visitor, HistorySearch search) {
+    cache.requireDatabase();
     return history.history(index.guests(), index.runs(), visitors.rights(visitor), search);
   }
 
@@ -493,6 +535,11 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   public long changed(long seen, boolean watched) {
     if (watched) {
       cache.keepUp();
+    }
+    Instant away = cache.databaseAway();
+    if (!Objects.equals(away, databaseAway)) {
+      databaseAway = away;
+      changes.note();
     }
     return changes.after(seen);
   }

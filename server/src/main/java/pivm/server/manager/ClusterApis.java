@@ -10,10 +10,15 @@ import org.jspecify.annotations.Nullable;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Endpoint;
+import pivm.server.manager.cache.CacheLimit;
+import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.ClusterService;
 
 /** Holds the API of each cluster that the manager is responsible for. */
 public final class ClusterApis implements AutoCloseable {
+  private static final int MOST_IN_MEMORY = 20;
+
+  private final CacheLimit limit;
   private final String version;
   private final TimeSource time;
   private final Map<String, ClusterApi> apis = new TreeMap<>();
@@ -34,9 +39,35 @@ public final class ClusterApis implements AutoCloseable {
       List<Endpoint> nodes,
       Set<String> realms,
       Runnable look,
-      @Nullable Proposals proposals) {}
+      @Nullable Proposals proposals,
+      @Nullable SharedCluster shared) {
+    public Components(
+        String basis,
+        ManagerFactory managers,
+        List<Endpoint> nodes,
+        Set<String> realms,
+        Runnable look,
+        @Nullable Proposals proposals) {
+      this(basis, managers, nodes, realms, look, proposals, null);
+    }
+
+    /**
+     * @param cluster null if there are no other managers
+     */
+    public Components sharedAs(@Nullable SharedCluster cluster) {
+      return new Components(basis, managers, nodes, realms, look, proposals, cluster);
+    }
+  }
 
   public ClusterApis(String version, TimeSource time) {
+    this(version, time, MOST_IN_MEMORY);
+  }
+
+  /**
+   * @param mostInMemory the limit for the observations of clusters that managers share
+   */
+  public ClusterApis(String version, TimeSource time, int mostInMemory) {
+    this.limit = new CacheLimit(mostInMemory);
     this.version = version;
     this.time = time;
   }
@@ -66,7 +97,16 @@ public final class ClusterApis implements AutoCloseable {
 
   private ClusterApi begin(String name, Components components) {
     var around = new OtherClusters(name, components.realms(), this::api);
-    var api = new ClusterApi(components.managers(), components.nodes(), version, time, around);
+    SharedCluster shared = components.shared();
+    var api =
+        new ClusterApi(
+            components.managers(),
+            components.nodes(),
+            version,
+            time,
+            around,
+            shared,
+            shared == null ? null : new ClusterCache.Sharing(shared.fleet(), limit));
     api.onPush(components.look());
     if (components.proposals() != null) {
       api.proposeBy(components.proposals());

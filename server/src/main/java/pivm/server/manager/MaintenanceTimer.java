@@ -2,6 +2,7 @@ package pivm.server.manager;
 
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
@@ -51,7 +52,10 @@ final class MaintenanceTimer implements AutoCloseable {
     return known;
   }
 
-  void begin() {
+  /**
+   * @param responsible false while another manager has the cluster
+   */
+  void begin(BooleanSupplier responsible) {
     thread =
         Thread.ofVirtual()
             .name("scheduled maintenance")
@@ -59,7 +63,9 @@ final class MaintenanceTimer implements AutoCloseable {
               try {
                 while (true) {
                   Thread.sleep(TICK);
-                  tick();
+                  if (responsible.getAsBoolean()) {
+                    tick();
+                  }
                 }
               } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();

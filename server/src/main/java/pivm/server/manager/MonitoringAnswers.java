@@ -1,7 +1,6 @@
 package pivm.server.manager;
 
 import java.time.Duration;
-import java.time.Instant;
 import pivm.engine.manager.connection.CountedProxmox;
 import pivm.engine.manager.query.ClusterMetrics;
 import pivm.engine.model.backup.BackupStatus;
@@ -10,6 +9,7 @@ import pivm.engine.report.MetricsText;
 import pivm.gitops.agent.AgentState;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TimeSource;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.AccessRefused;
 
@@ -62,7 +62,10 @@ record MonitoringAnswers(ClusterCache cache, UserLookup visitors, String cluster
     if (git.seen() != null) {
       boolean behind = !git.seen().equals(git.carriedOut());
       metrics.behind(behind);
-      metrics.lag(behind ? Duration.between(git.status().since(), Instant.now()) : Duration.ZERO);
+      metrics.lag(
+          behind
+              ? Duration.between(git.status().since(), TimeSource.system().now())
+              : Duration.ZERO);
     }
     metrics.calls(CountedProxmox.calls(view.place()));
     return metrics.text();

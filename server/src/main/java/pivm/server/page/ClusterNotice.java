@@ -35,9 +35,15 @@ final class ClusterNotice {
                 worst)),
         past == null
             ? Html.NONE
-            : Html.of(
-                "<p class=\"as-of\" role=\"status\">As of {}. Refreshing.</p>",
-                MomentText.past(past.seen())));
+            : past.databaseAway() != null
+                ? ManagerList.outage(
+                    past.databaseAway(),
+                    "This is the state as of "
+                        + MomentText.past(past.seen())
+                        + ", and history may be missing.")
+                : Html.of(
+                    "<p class=\"as-of\" role=\"status\">As of {}. Refreshing.</p>",
+                    MomentText.past(past.seen())));
   }
 
   private ClusterNotice() {}

@@ -27,12 +27,14 @@ public final class ClusterSearchPage {
    * @param found the results of each cluster that answered
    * @param silent clusters that didn't answer in time
    * @param closed clusters that the user isn't logged in to
+   * @param unread the number of clusters that this manager doesn't hold in memory
    */
   public static Html of(
       String words,
       SortedMap<String, ClusterResult> found,
       List<String> silent,
-      List<String> closed) {
+      List<String> closed,
+      int unread) {
     List<Hit> hits = new ArrayList<>();
     List<Html> links = new ArrayList<>();
     List<String> notes = new ArrayList<>();
@@ -69,6 +71,12 @@ public final class ClusterSearchPage {
     if (!silent.isEmpty()) {
       notes.add(
           "These clusters didn’t respond and weren’t searched: " + String.join(", ", silent) + ".");
+    }
+    if (unread > 0) {
+      notes.add(
+          "Not searched: "
+              + NumberText.of(unread, "cluster")
+              + " that nobody has opened here recently. To search all: pivm guest list WORD --all-clusters.");
     }
     if (!closed.isEmpty()) {
       notes.add(

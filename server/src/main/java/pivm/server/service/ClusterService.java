@@ -57,6 +57,17 @@ public interface ClusterService {
   /** Returns the last known status of the cluster without waiting for a new observation. */
   ClusterSummary summary(LoggedInUser visitor);
 
+  /** Returns null unless several managers can share the cluster. */
+  @Nullable ManagersView managers(LoggedInUser visitor);
+
+  /**
+   * False if this manager has so many clusters that it only reads this one when its pages are
+   * opened.
+   */
+  boolean isAtHand();
+
+  SessionService sessions();
+
   /** Predicts what happens if any one node fails or the power is cut. */
   OutagesView outages(LoggedInUser visitor);
 

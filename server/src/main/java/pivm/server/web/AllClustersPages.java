@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -18,10 +20,12 @@ import org.eclipse.jetty.server.Request;
 import pivm.server.page.ClusterSearchPage;
 import pivm.server.page.ClustersPage;
 import pivm.server.page.Html;
+import pivm.server.page.ManagerList;
 import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterSummary;
 import pivm.server.service.ClusterSummary.Group;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.ManagersView;
 import pivm.server.service.PastMoment;
 import pivm.server.service.SearchQuery;
 
@@ -36,6 +40,12 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
   private static final long TIMEOUT_SECONDS = 3;
 
   /**
+   * Each query may open connections. With more clusters than this, a missing answer may only be
+   * waiting for its turn.
+   */
+  private static final int AT_ONCE = 32;
+
+  /**
    * The clusters' responses to one query.
    *
    * @param closed clusters that the user isn't logged in to
@@ -47,24 +57,39 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
     if (query.fields().containsKey("q")) {
       return search(new SearchQuery(query.text("q"), null, 1));
     }
-    Replies<ClusterSummary> replies = askEach(pages -> Optional.of(pages.summary(request)));
+    var managers = new ConcurrentHashMap<PageRoutes, ManagersView>();
+    Replies<ClusterSummary> replies =
+        askEach(pages -> Optional.of(pages.summary(request, view -> managers.put(pages, view))));
+    var byName = new TreeMap<String, ManagersView>();
+    names.forEach(name -> byName.computeIfAbsent(name, _ -> managers.get(routes.apply(name))));
     SortedMap<String, ClusterSummary> all = new TreeMap<>(replies.given());
     replies
         .silent()
-        .forEach(
-            name -> all.put(name, ClusterSummary.unseen(Group.UNREACHABLE, "It isn't responding")));
+        .forEach(name ->
+            all.put(
+                name,
+                names.size() > AT_ONCE
+                    ? ClusterSummary.unseen(Group.NOT_KNOWN, "No answer yet")
+                    : ClusterSummary.unseen(Group.UNREACHABLE, "It isn't responding")));
 
-    return ClustersPage.of(all, query.text("only"), now);
+    return ManagerList.around(ClustersPage.of(all, query.text("only"), now), byName);
   }
 
   private Html search(SearchQuery search) {
+    List<String> atHand = names.stream().filter(name -> routes.apply(name).isAtHand()).toList();
+    return new AllClustersPages(atHand, routes, request)
+        .search(search, names.size() - atHand.size());
+  }
+
+  private Html search(SearchQuery search, int unread) {
     Replies<ClusterSearchPage.ClusterResult> found =
         ask((service, user) -> {
           PastMoment past = service.banner(user).asOf();
           return new ClusterSearchPage.ClusterResult(
               service.find(user, search), past != null && past.away() != null);
         });
-    return ClusterSearchPage.of(search.words(), found.given(), found.silent(), found.closed());
+    return ClusterSearchPage.of(
+        search.words(), found.given(), found.silent(), found.closed(), unread);
   }
 
   private <T> Replies<T> ask(BiFunction<ClusterService, LoggedInUser, T> question) {
@@ -73,8 +98,19 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
 
   private <T> Replies<T> askEach(Function<PageRoutes, Optional<T>> question) {
     Map<String, Future<Optional<T>>> asked = new TreeMap<>();
+    var turns = new Semaphore(AT_ONCE, true);
     for (String name : names) {
-      var task = new FutureTask<>(() -> question.apply(routes.apply(name)));
+      var task =
+          new FutureTask<>(() -> {
+            if (!turns.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+              throw new TimeoutException();
+            }
+            try {
+              return question.apply(routes.apply(name));
+            } finally {
+              turns.release();
+            }
+          });
       Thread.ofVirtual().start(task);
       asked.put(name, task);
     }

@@ -113,6 +113,10 @@ final class LoginHandler {
   @Nullable Session own(Request request) {
     // Automatic updates of a page don't extend the session.
     boolean byItself = request.getHeaders().contains("X-By-Itself");
+    String sent = cookie(request, name(request));
+    if (sent != null) {
+      sessions.lookUp(sent, !byItself);
+    }
     String id = sessionId(request);
     return byItself ? sessions.peek(id) : sessions.find(id);
   }

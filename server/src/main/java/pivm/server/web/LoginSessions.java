@@ -10,16 +10,22 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
+import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.SessionService;
 
 /**
- * The sessions of logged-in users. Tickets are only kept in memory, and are renewed while they are
- * in use.
+ * The sessions of logged-in users. Tickets are only kept in memory, or in the database of several
+ * managers, and are renewed while they are in use.
  */
 final class LoginSessions {
   private static final Duration IDLE = Duration.ofHours(2);
   private static final Duration RENEW = Duration.ofHours(1);
+
+  /** The longest time until a logout on another manager takes effect here. */
+  private static final Duration TRUSTED = Duration.ofSeconds(5);
+
   private static final int MOST = 10_000;
 
   /** The limit applies to each user, so that one user can't displace the sessions of others. */
@@ -28,6 +34,12 @@ final class LoginSessions {
   private static final int BYTES = 32;
 
   private final Map<String, Session> all = new ConcurrentHashMap<>();
+
+  /**
+   * The sessions that other managers know too, each with the time at which it was last looked up.
+   */
+  private final Map<String, Instant> shared = new ConcurrentHashMap<>();
+
   private final SecureRandom random = new SecureRandom();
   private final ClusterService service;
   private final TimeSource time;
@@ -69,7 +81,44 @@ final class LoginSessions {
     }
     var session = new Session(secret(), visitor, secret(), now, now, service.loginPlace());
     all.put(session.id(), session);
+    shared.keySet().retainAll(all.keySet());
+    share(session);
     return session;
+  }
+
+  private void share(Session session) {
+    if (service.sessions().keep(session.id(), session.visitor(), session.token())) {
+      shared.put(session.id(), time.now());
+    }
+  }
+
+  /** Learns whether another manager has begun, renewed or ended a session. */
+  void lookUp(String id, boolean used) {
+    Instant now = time.now();
+    Instant asked = shared.get(id);
+    if (asked == null ? all.containsKey(id) : asked.plus(TRUSTED).isAfter(now)) {
+      return;
+    }
+    try {
+      SessionService.SharedSession found = service.sessions().find(id, used);
+      if (found == null) {
+        all.remove(id);
+        shared.remove(id);
+      } else {
+        shared.put(id, now);
+        all.put(
+            id,
+            new Session(
+                id,
+                found.visitor(),
+                found.token(),
+                now.minusSeconds(found.ticketAge()),
+                now,
+                service.loginPlace()));
+      }
+    } catch (AccessRefused | IllegalStateException away) {
+      // What this manager knows stays valid.
+    }
   }
 
   private String secret() {
@@ -95,6 +144,9 @@ final class LoginSessions {
     var after =
         new Session(used.id(), used.visitor(), used.token(), used.since(), now, used.place());
     all.replace(session.id(), after);
+    if (!used.equals(session)) {
+      share(after);
+    }
     return after;
   }
 
@@ -117,6 +169,11 @@ final class LoginSessions {
   }
 
   void end(String id) {
+    // If this fails, the user must not believe that they are logged out.
+    if (shared.containsKey(id)) {
+      service.sessions().end(id);
+      shared.remove(id);
+    }
     all.remove(id);
   }
 }

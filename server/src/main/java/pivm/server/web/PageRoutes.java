@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpStatus;
@@ -27,6 +28,7 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterSummary;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.ManagersView;
 import pivm.server.service.PageHeader;
 import pivm.server.service.ServiceUnavailable;
 import pivm.server.web.LoginSessions.Session;
@@ -285,10 +287,15 @@ final class PageRoutes extends Handler.Abstract {
   }
 
   /** Returns the cluster's status for the sender. Like its readiness, an outage is no secret. */
-  ClusterSummary summary(Request request) {
+  ClusterSummary summary(Request request, Consumer<ManagersView> managers) {
     Instant away = service.awaySince();
     try {
-      return ask(request, ClusterService::summary)
+      return ask(
+              request,
+              (cluster, user) -> {
+                Optional.ofNullable(cluster.managers(user)).ifPresent(managers);
+                return cluster.summary(user);
+              })
           .orElseGet(() ->
               away == null
                   ? ClusterSummary.unseen(ClusterSummary.Group.LOGGED_OUT, "Not logged in")
@@ -296,6 +303,10 @@ final class PageRoutes extends Handler.Abstract {
     } catch (ServiceUnavailable unanswered) {
       return ClusterSummary.unreachable(away);
     }
+  }
+
+  boolean isAtHand() {
+    return service.isAtHand();
   }
 
   LoginHandler loginHandler() {

@@ -3,6 +3,7 @@ package pivm.engine.model.settings;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.json.Json;
 
 /**
  * A setting.
@@ -75,6 +76,16 @@ public record SettingKey(
       case "proxmox.token" -> "PIVM_TOKEN";
       case "proxmox.fingerprint" -> "PIVM_FINGERPRINT";
       default -> null;
+    };
+  }
+
+  /** Returns a valid value as it is written in {@code variables.json}. */
+  public Json json(String text) {
+    return switch (value()) {
+      case SettingType.Whole _ -> Json.of(Long.parseLong(text));
+      case SettingType.Flag _ -> Json.of(text.equals("true") || text.equals("1"));
+      case SettingType.Secret _ -> Json.object().put("secret", text).build();
+      default -> Json.of(text);
     };
   }
 }

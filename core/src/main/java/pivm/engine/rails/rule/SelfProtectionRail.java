@@ -19,8 +19,8 @@ import pivm.engine.rails.RailRule;
 import pivm.engine.rails.Verdict;
 
 /**
- * Prevents restarts of the guests in which PIVM and its git server run, unless a user requests the
- * restart or it is part of an update.
+ * Prevents restarts of the guests in which PIVM, its git server and its database run, unless a user
+ * requests the restart or it is part of an update.
  */
 public final class SelfProtectionRail implements RailRule {
   private static final Set<Kind> INTERRUPTS =
@@ -65,7 +65,11 @@ public final class SelfProtectionRail implements RailRule {
         ? List.of()
         : blocked(
             step,
-            (role == VitalService.PIVM ? "PIVM runs in " : "The git server is ")
+            switch (role) {
+                  case PIVM -> "PIVM runs in ";
+                  case GIT -> "The git server is ";
+                  case DATABASE -> "PIVM's database runs in ";
+                }
                 + before.subject(step)
                 + ", so only a person may interrupt it: "
                 + (actor instanceof Actor.Commit ? "pivm gitops reset " : "pivm apply ")

@@ -266,7 +266,8 @@ public record ClusterConnection(
         : PoolLock.over(proxmox, TimeSource.system(), holder, store);
   }
 
-  private static String machine() {
+  /** Returns this machine's host name. */
+  public static String machine() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
     } catch (IOException notLinux) {

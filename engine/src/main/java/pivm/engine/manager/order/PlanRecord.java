@@ -1,5 +1,6 @@
 package pivm.engine.manager.order;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,11 +10,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -46,6 +50,8 @@ public record PlanRecord(
 
   public static final Path ANYWHERE = Path.of("");
 
+  private static final Pattern CHECKOUT =
+      Pattern.compile(".*/gitops/(clusters/[^/]+/)?[0-9a-f]+/(commits/[^/]+|nothing)");
   private static final Duration VALID = Duration.ofDays(7);
 
   /** The state of a plan. */
@@ -232,7 +238,24 @@ public record PlanRecord(
 
   /** Returns the workspace with the plan's manifests. */
   public Workspace workspace(Workspace current) {
-    return directory.equals(ANYWHERE) ? current : current.at(directory, options);
+    return directory.equals(ANYWHERE) || isOfOtherManager(current)
+        ? current
+        : current.at(directory, options);
+  }
+
+  /**
+   * True if it was made from another manager's checkout of a commit; the applied commit then takes
+   * its place.
+   */
+  public boolean isOfOtherManager(Workspace current) {
+    return Stores.usesDatabase(current)
+        && CHECKOUT.matcher(directory.toString()).matches()
+        && !(directory.startsWith(StateFolder.of(current)) && Files.isDirectory(directory));
+  }
+
+  /** True if only another machine has its manifests. */
+  boolean isElsewhere(Workspace current) {
+    return Stores.usesDatabase(current) && !Files.isDirectory(workspace(current).directory());
   }
 
   public Actor actor() {

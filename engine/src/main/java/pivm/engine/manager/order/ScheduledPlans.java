@@ -97,7 +97,8 @@ public record ScheduledPlans(Store store) {
     return plan.orders().stream()
             .skip(plan.progress().done())
             .filter(order -> !order.startOr(now).isAfter(now))
-            .allMatch(order -> pageRuns(manager.workspace(), order))
+            .allMatch(order ->
+                pageRuns(manager.workspace(), order) && !plan.isElsewhere(manager.workspace()))
         || missed(manager, plan, now) != null;
   }
 

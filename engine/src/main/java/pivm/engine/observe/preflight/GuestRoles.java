@@ -23,10 +23,15 @@ import pivm.proxmox.config.GuestConfig;
  * compares MAC addresses too, because the IP addresses of a guest without an agent may be unknown.
  *
  * @param repository the URL of the repository that the cluster follows; null for none
+ * @param databases the hosts of the managers' database
  */
-public record GuestRoles(@Nullable String repository, LocalNetwork around) {
+public record GuestRoles(@Nullable String repository, List<String> databases, LocalNetwork around) {
   private static final Pattern HOST =
       Pattern.compile("(?:[a-z+]+://)?(?:[^@/]*@)?(\\[[^]]+]|[^:/\\[]+)[:/].*");
+
+  public GuestRoles(@Nullable String repository, LocalNetwork around) {
+    this(repository, List.of(), around);
+  }
 
   /** Network information of the machine on which PIVM runs. */
   public interface LocalNetwork {
@@ -85,8 +90,12 @@ public record GuestRoles(@Nullable String repository, LocalNetwork around) {
     if (isGit) {
       servers.add(git);
     }
-    return new GuestRole(
-        runsPivm(guest) ? VitalService.PIVM : isGit ? VitalService.GIT : null, servers);
+    List<String> database =
+        databases.stream().filter(host -> is(guest, host, dependencies)).toList();
+    servers.addAll(database);
+    VitalService served =
+        !database.isEmpty() ? VitalService.DATABASE : isGit ? VitalService.GIT : null;
+    return new GuestRole(runsPivm(guest) ? VitalService.PIVM : served, servers);
   }
 
   private Set<String> addresses(ObservedGuest guest, Collection<String> known) {

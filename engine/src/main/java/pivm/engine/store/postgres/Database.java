@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.DatabaseAddress;
 import pivm.engine.store.StoreUnavailable;
@@ -32,6 +33,8 @@ public final class Database implements AutoCloseable {
   private final ScopedValue<Sql> current = ScopedValue.newInstance();
   private final DatabaseAddress address;
   private final StoreKey key;
+  private final DatabaseClock clock = new DatabaseClock();
+  private final AtomicBoolean clocksCompared = new AtomicBoolean();
   private @Nullable ConnectionPool pool;
   private volatile String id = "";
   private volatile @Nullable Outage outage;
@@ -65,11 +68,18 @@ public final class Database implements AutoCloseable {
 
   /** Returns the time on the database's clock. */
   public Instant now() {
-    return repeatable(sql ->
-            sql.list(
-                "select clock_timestamp()",
-                row -> row.getObject(1, java.time.OffsetDateTime.class).toInstant()))
-        .getFirst();
+    return repeatable(DatabaseClock::read);
+  }
+
+  /** Lets a new process learn the database's time before it calculates with its own. */
+  public void compareClocks() {
+    if (!clocksCompared.getAndSet(true)) {
+      try {
+        id();
+      } catch (StoreUnavailable away) {
+        // Whatever needs the database reports that.
+      }
+    }
   }
 
   /** Returns the names of the stores that have been written to, sorted. */
@@ -144,6 +154,7 @@ public final class Database implements AutoCloseable {
       }
       sql.update(BEGIN);
       id = Tables.check(sql, key, address);
+      clock.follow(sql);
       T result = ScopedValue.where(current, sql).call(() -> work.run(sql));
       connection.commit();
       return result;

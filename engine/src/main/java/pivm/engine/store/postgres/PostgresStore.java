@@ -3,6 +3,8 @@ package pivm.engine.store.postgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +91,17 @@ public final class PostgresStore implements Store {
   /** Delivers the journal lines that this machine has kept while the database was away. */
   public void deliver() {
     outbox.deliver();
+  }
+
+  /** Reads all documents, by name. */
+  public Map<String, Json> documents() {
+    return reading(sql -> {
+      var all = new TreeMap<String, Json>();
+      for (String name : documents.names(sql)) {
+        all.put(name, documents.read(sql, name));
+      }
+      return all;
+    });
   }
 
   /** Includes what an urgent run could only write to this machine. The next change stores it. */

@@ -1,6 +1,5 @@
 package pivm.engine.workers.image;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +27,7 @@ import pivm.engine.observe.ClusterIdentity;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.Observer;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.TimeSource;
 
 /**
  * Reads the current state that the declared images are compared with. It reads the storages and the
@@ -72,7 +72,8 @@ public final class ImageKind implements KindObserver {
   public ImagePlanner observe(Inventory inventory) throws InterruptedException {
     ImageObservation observation = inspect(inventory);
     var planner = new ImagePlanner(declared, storage, observation);
-    LastSourceCheck.of(Instant.now(), planner.states(new DesiredState(List.of()), inventory))
+    LastSourceCheck.of(
+            TimeSource.system().now(), planner.states(new DesiredState(List.of()), inventory))
         .keep(records.store());
     return planner.placesAtRisk(inventory).isEmpty() ? planner : used(observation, inventory);
   }

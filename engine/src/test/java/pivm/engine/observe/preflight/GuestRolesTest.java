@@ -2,6 +2,7 @@ package pivm.engine.observe.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -71,5 +72,20 @@ class GuestRolesTest {
   @Test
   void theGuestThatPivmRunsInHasThisMachinesCard() {
     assertThat(duty(null, MAC.toLowerCase(Locale.ROOT), MAC).vital()).isEqualTo(VitalService.PIVM);
+  }
+
+  @Test
+  void anyHostOfTheDatabaseIsProtected() {
+    World world =
+        new World()
+            .node("pve-01", 64, 8)
+            .vm(105, "box", "pve-01", true, "net0: virtio=" + MAC + ",bridge=vmbr0");
+    var roles =
+        new GuestRoles(null, List.of("10.0.0.9", "10.0.0.8"), new Known("02:00:00:00:00:01"));
+    assertThat(
+            roles
+                .of(Objects.requireNonNull(world.guests.get(105)), world.inventory(), Set.of())
+                .vital())
+        .isEqualTo(VitalService.DATABASE);
   }
 }

@@ -1,6 +1,5 @@
 package pivm.server.manager.assistant;
 
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.assistant.AssistantGate;
@@ -10,6 +9,7 @@ import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanTopic;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.store.Store;
+import pivm.proxmox.TimeSource;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.Overview;
 import pivm.server.service.Overview.PendingPlan;
@@ -69,7 +69,7 @@ public final class Assistants {
     if (stopped) {
       AssistantPolicy.stop(store, true);
     } else {
-      AssistantGate.resume(store, Instant.now());
+      AssistantGate.resume(store, TimeSource.system().now());
     }
     return new RequestResult(
         true, stopped ? "All assistants are stopped." : "Assistants can continue.");

@@ -103,4 +103,8 @@ public final class BackgroundReadings {
     return (CachedReading<CachedValue<T>>)
         readings.computeIfAbsent(key, _ -> new CachedReading<CachedValue<T>>(time));
   }
+
+  void clear() {
+    readings.clear();
+  }
 }

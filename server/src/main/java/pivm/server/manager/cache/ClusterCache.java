@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.StampedLock;
@@ -29,7 +28,9 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.store.Store;
+import pivm.engine.store.postgres.PostgresStore;
 import pivm.gitops.agent.AgentState;
+import pivm.gitops.fleet.Fleet;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.ManagerFactory;
 import pivm.server.manager.plan.NextChanges;
@@ -88,6 +89,8 @@ public final class ClusterCache {
   private final TimeSource time;
   private final ChangeCounter changes;
   private final ClusterProbe pulse;
+  private final @Nullable Sharing sharing;
+  private volatile Runnable unloaded = () -> {};
   private final StampedLock inProgress = new StampedLock();
   private final Map<Object, CachedReading<?>> readings = new ConcurrentHashMap<>();
 
@@ -131,7 +134,16 @@ public final class ClusterCache {
     T read(ClusterManager manager) throws InterruptedException;
   }
 
+  /** What differs if several managers share the cluster. */
+  public record Sharing(Fleet fleet, CacheLimit limit) {}
+
   public ClusterCache(ManagerFactory managers, TimeSource time, ChangeCounter changes) {
+    this(managers, time, changes, null);
+  }
+
+  public ClusterCache(
+      ManagerFactory managers, TimeSource time, ChangeCounter changes, @Nullable Sharing sharing) {
+    this.sharing = sharing;
     this.managers = managers;
     this.time = time;
     this.changes = changes;
@@ -143,13 +155,14 @@ public final class ClusterCache {
    * comparison runs less often: it takes up at most 5% of the time during which pages are open.
    */
   public View view() {
+    use();
     pulse.feel();
     CachedReading<View> cached = all();
     View seen = cached.value();
     if (seen == null) {
       return cached.soon(REFRESH_TIMEOUT, this::readAll);
     }
-    if (isCurrent(cached, seen, rest(seen))) {
+    if (databaseAway() != null || isCurrent(cached, seen, rest(seen))) {
       return seen;
     }
     if (pulse.away() != null || isCurrent(cached, seen, USABLE)) {
@@ -187,6 +200,9 @@ public final class ClusterCache {
 
   /** Returns the start of the cluster's outage; null if none is known. */
   public @Nullable Instant awaySince() {
+    if (!isAtHand()) {
+      return null;
+    }
     pulse.feel();
     ClusterProbe.ClusterOutage outage = pulse.away();
     return outage == null ? null : outage.since();
@@ -200,17 +216,18 @@ public final class ClusterCache {
     if (seen == null) {
       return null;
     }
-    if (outage == null && isCurrent(cached, seen, USABLE)) {
+    if (outage == null && databaseAway() == null && isCurrent(cached, seen, USABLE)) {
       return null;
     }
     Instant at = seen.dates().now();
     return outage == null
-        ? new PastMoment(at, null, "")
-        : new PastMoment(at, outage.since(), outage.why());
+        ? new PastMoment(at, null, "", databaseAway())
+        : new PastMoment(at, outage.since(), outage.why(), databaseAway());
   }
 
   /** Returns an observation that may be some minutes old, for clients that poll. */
   public View calmly() {
+    use();
     return all().now(SLOWLY, this::readAll);
   }
 
@@ -244,11 +261,16 @@ public final class ClusterCache {
     if (outage != null && !get(key).isFresh(fresh)) {
       throw outage.unavailable();
     }
+    T last = this.<T>get(key).value();
+    if (last != null && databaseAway() != null) {
+      return last;
+    }
     return keep(key, fresh, () -> read(reading));
   }
 
   /** Reads now, without the cache. */
   public <T> T read(Reading<T> reading) throws InterruptedException {
+    requireDatabase();
     long stamp = inProgress.readLockInterruptibly();
     try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
       SimulatedNodes nodes = manager.connection().simulated();
@@ -286,7 +308,7 @@ public final class ClusterCache {
   /** Like {@link #getAndRefresh}, but waits briefly if there is no value yet. */
   public <T> @Nullable T shortly(Object key, Duration fresh, Reading<T> reading) {
     T known = getAndRefresh(key, fresh, reading);
-    return known != null ? known : this.<T>get(key).awaited(AT_ONCE);
+    return known != null || databaseAway() != null ? known : this.<T>get(key).awaited(AT_ONCE);
   }
 
   /** Returns a cached value that rarely changes; only the first caller has to wait. */
@@ -311,6 +333,19 @@ public final class ClusterCache {
 
   /** Reads and plans all declarations, and updates open pages if the result has changed. */
   private View readAll() throws InterruptedException {
+    if (sharing == null || pulse.away() != null) {
+      return compare();
+    }
+    try {
+      return sharing.limit().read(this::compare);
+    } finally {
+      if (!isAtHand()) {
+        unload();
+      }
+    }
+  }
+
+  private View compare() throws InterruptedException {
     CachedReading<View> cached = all();
     View before = cached.value();
     boolean old = !cached.isFresh(USABLE);
@@ -349,6 +384,7 @@ public final class ClusterCache {
   private View planned(Request request, @Nullable View before, @Nullable EarlierObservation earlier)
       throws InterruptedException {
     Instant now = time.now();
+    requireDatabase();
     // The request is reviewed on behalf of the user, just as it will be when it is applied.
     Actor actor = request.equals(ALL) ? new Actor.Timer("page") : new Actor.Human("page");
     // Opening a manager selects the manifests. If the commit were read after that, a view of the
@@ -373,13 +409,14 @@ public final class ClusterCache {
       NextChanges next =
           request.equals(ALL)
               ? NextChanges.of(planned, manager)
-              : new NextChanges(
-                  planned, NextChanges.report(planned), new TreeSet<>(), List.of(), null);
+              : NextChanges.whole(planned, List.of());
       var dates = new DateText(ZoneId.systemDefault(), now, false);
       return new View(
           prepared,
           NextChanges.report(planned),
-          store,
+          sharing != null && store instanceof PostgresStore shared
+              ? new LastKnownStore(shared, () -> databaseAway() != null)
+              : store,
           dates,
           commit,
           manager.connection().place(),
@@ -443,6 +480,9 @@ public final class ClusterCache {
 
   /** Waits briefly for the readings in progress, because they write to the store and the mirror. */
   public void close() {
+    if (sharing != null) {
+      sharing.limit().remove(this);
+    }
     try {
       all().awaited(REFRESH_TIMEOUT);
     } catch (RuntimeException unread) {
@@ -482,5 +522,45 @@ public final class ClusterCache {
   private void outdate() {
     readings.computeIfPresent(ALL, (_, old) -> old.outdated());
     changes.note();
+  }
+
+  /**
+   * Returns the time of the last answer of the managers' database if it is away; otherwise null.
+   */
+  public @Nullable Instant databaseAway() {
+    return sharing == null ? null : sharing.fleet().awaySince();
+  }
+
+  /**
+   * @throws ServiceUnavailable at once if the database is away
+   */
+  public void requireDatabase() {
+    if (databaseAway() != null) {
+      throw LastKnownStore.unavailable();
+    }
+  }
+
+  /** False if reading this cluster would displace another one from memory. */
+  public boolean isAtHand() {
+    return sharing == null || sharing.limit().offer(this);
+  }
+
+  private void use() {
+    if (sharing != null) {
+      sharing.limit().use(this);
+    }
+  }
+
+  /**
+   * @param action drops what was derived from the observation
+   */
+  void onUnload(Runnable action) {
+    unloaded = action;
+  }
+
+  void unload() {
+    readings.clear();
+    declared = null;
+    unloaded.run();
   }
 }

@@ -26,6 +26,14 @@ public final class ClusterIndex {
     this.tracker = tracker;
     this.side = side;
     this.commits = new CommitIndex(side);
+    cache.onUnload(this::unload);
+  }
+
+  private void unload() {
+    guests = null;
+    runs = RunIndex.NONE;
+    names.clear();
+    side.clear();
   }
 
   public BackgroundReadings side() {
@@ -69,6 +77,9 @@ public final class ClusterIndex {
   /** Doesn't wait for a newer observation. */
   public RunIndex runs(ClusterCache.View view) {
     RunIndex known = runs;
+    if (cache.databaseAway() != null) {
+      return known;
+    }
     RunIndex now = cache.keep("runs", ClusterCache.AT_ONCE, () -> RunIndex.of(view.store(), known));
     runs = now;
     return now;

@@ -52,7 +52,7 @@ final class ClusterProbe {
     ServiceUnavailable unavailable() {
       return new ServiceUnavailable(
           "The cluster has been unreachable since "
-              + new DateText(ZoneId.systemDefault(), Instant.now(), false).since(since)
+              + new DateText(ZoneId.systemDefault(), TimeSource.system().now(), false).since(since)
               + ": "
               + why.replaceFirst("\\.$", "")
               + ".");

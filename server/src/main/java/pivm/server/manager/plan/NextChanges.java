@@ -47,11 +47,16 @@ public record NextChanges(
     declines = List.copyOf(declines);
   }
 
+  /** Selects all differences. */
+  public static NextChanges whole(PlanningResult all, List<Answer> declines) {
+    return new NextChanges(all, report(all), new TreeSet<>(), declines, null);
+  }
+
   public static NextChanges of(PlanningResult all, ClusterManager manager)
       throws InterruptedException {
     List<Answer> declines = manager.answers().declines();
     if (AgentState.of(manager.context().store()).applied() == null) {
-      return new NextChanges(all, report(all), new TreeSet<>(), declines, null);
+      return whole(all, declines);
     }
     Plan whole = all.request().plan();
     SortedSet<Integer> manual = guests(whole);

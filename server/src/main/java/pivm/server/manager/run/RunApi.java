@@ -86,7 +86,7 @@ public record RunApi(
    * the user may see none of its steps.
    */
   public @Nullable RunView recent(AccessRights rights) {
-    if (!tracker.isRecent(RECENT)) {
+    if (!tracker.isRecent(RECENT) || cache.databaseAway() != null) {
       return null;
     }
     RunView now = tracker.view(index::name);

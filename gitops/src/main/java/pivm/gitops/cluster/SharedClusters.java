@@ -1,0 +1,181 @@
+package pivm.gitops.cluster;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import pivm.engine.store.OwnerOnly;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.Store;
+import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.json.Json;
+
+/**
+ * The list of clusters in a shared store. Each machine works with a copy in its state folder, since
+ * git and ssh need files, and since the page needs the settings while the database is away.
+ */
+public final class SharedClusters {
+  private static final String DOCUMENT = "cluster-settings";
+
+  /** A file lock doesn't keep apart the threads of one process. */
+  private static final Object TURN = new Object();
+
+  private static final String IDENTITIES = "cluster-identities";
+  private static final Set<Path> WATCHED = ConcurrentHashMap.newKeySet();
+
+  private final Workspace workspace;
+  private final Store store;
+  private final Path state;
+
+  /**
+   * @param store the installation's store
+   */
+  public SharedClusters(Workspace workspace, Store store) {
+    this.workspace = workspace;
+    this.store = store;
+    this.state = StateFolder.of(workspace);
+  }
+
+  @FunctionalInterface
+  private interface Exchange {
+    void with(Map<String, PortableSettings> shared) throws IOException;
+  }
+
+  /** Promises regular exchanges, so that the rest of this process needn't fetch. */
+  public Store.Held watch() {
+    WATCHED.add(state);
+    return () -> WATCHED.remove(state);
+  }
+
+  static boolean isWatched(Path state) {
+    return WATCHED.contains(state);
+  }
+
+  /** Tells the others which cluster answers at an address. That changes when it is rebuilt. */
+  void identify(String name, String note) {
+    store.change(
+        IDENTITIES, before -> before.asObject().without(name).toBuilder().put(name, note).build());
+  }
+
+  /** Brings this machine's copies up to date. */
+  public void fetch() {
+    locked(this::fetch);
+  }
+
+  private void fetch(Map<String, PortableSettings> shared) throws IOException {
+    Json.Obj identities = store.read(IDENTITIES).asObject();
+    for (var one : shared.entrySet()) {
+      LocalSettings local = local(one.getKey());
+      String exchanged = local.exchanged();
+      if (one.getValue().equals(PortableSettings.NONE)) {
+        if (!exchanged.isEmpty()) {
+          local.remove();
+        }
+      } else if (!exchanged.equals(one.getValue().digest())) {
+        keepEdits(local, one.getValue());
+        local.write(one.getValue());
+      }
+      local.identify(identities.text(one.getKey()));
+    }
+  }
+
+  private void keepEdits(LocalSettings local, PortableSettings shared) throws IOException {
+    PortableSettings own = local.read(shared);
+    if (Files.exists(local.file())
+        && (own == null || (!own.equals(shared) && !own.digest().equals(local.exchanged())))) {
+      Path kept = local.file().resolveSibling("variables.replaced.json");
+      OwnerOnly.replace(kept, Files.readString(local.file()));
+      workspace.remark(
+          "warning: "
+              + local.file()
+              + " was replaced by the settings of the other managers. Your version is in "
+              + kept
+              + ".");
+    }
+  }
+
+  /** Fetches the others' changes, and shares those that were made on this machine. */
+  public void exchange() {
+    locked(shared -> {
+      fetch(shared);
+      share(ManagedClusters.names(state), shared);
+    });
+  }
+
+  /** Shares one cluster's settings, in place of those that are stored. */
+  void share(String name) {
+    locked(shared -> share(List.of(name), shared));
+  }
+
+  private void share(List<String> names, Map<String, PortableSettings> shared) throws IOException {
+    var edited = new TreeMap<String, PortableSettings>();
+    for (String name : names) {
+      PortableSettings own = local(name).read(shared.getOrDefault(name, PortableSettings.NONE));
+      if (own != null && !own.values().isEmpty() && !own.equals(shared.get(name))) {
+        edited.put(name, own);
+      }
+    }
+    if (edited.isEmpty()) {
+      return;
+    }
+    var accepted = new TreeMap<String, PortableSettings>();
+    change(now -> {
+      accepted.putAll(edited);
+      accepted.keySet().removeIf(name -> !Objects.equals(now.get(name), shared.get(name)));
+      now.putAll(accepted);
+    });
+    for (var one : accepted.entrySet()) {
+      local(one.getKey()).exchanged(one.getValue());
+    }
+  }
+
+  /** Empty settings stay, so that a manager that was off doesn't bring the cluster back. */
+  void remove(String name) {
+    locked(_ -> {
+      change(now -> now.put(name, PortableSettings.NONE));
+      local(name).remove();
+    });
+  }
+
+  private void change(Consumer<Map<String, PortableSettings>> change) {
+    store.change(
+        DOCUMENT,
+        before -> {
+          Map<String, PortableSettings> all = read(before);
+          change.accept(all);
+          return RecordCodec.COMMON.json(all);
+        });
+  }
+
+  private static Map<String, PortableSettings> read(Json document) {
+    var all = new TreeMap<>(RecordCodec.COMMON.map(PortableSettings.class, document));
+    all.keySet().removeIf(name -> !ManagedClusters.NAME.matcher(name).matches());
+    return all;
+  }
+
+  private LocalSettings local(String name) {
+    return new LocalSettings(
+        ManagedClusters.folder(state, name), state.resolve("gitops"), workspace.environment());
+  }
+
+  private void locked(Exchange exchange) {
+    synchronized (TURN) {
+      try (FileChannel file = OwnerOnly.open(state.resolve("gitops/shared.lock"));
+          var _ = file.lock()) {
+        exchange.with(read(store.read(DOCUMENT)));
+      } catch (IOException unusable) {
+        throw new UncheckedIOException(
+            "the clusters' settings in " + state + " can't be used", unusable);
+      }
+    }
+  }
+}
