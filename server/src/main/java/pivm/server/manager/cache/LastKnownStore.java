@@ -13,7 +13,6 @@ import pivm.engine.store.StoreUnavailable;
 import pivm.engine.store.postgres.PostgresStore;
 import pivm.proxmox.json.Json;
 import pivm.server.service.ServiceUnavailable;
-import pivm.simulator.config.Lines;
 
 /**
  * Lets pages read the documents as they last were while the database is away. It lists no journals
