@@ -6,13 +6,13 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
-import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import pivm.engine.store.StoreUnavailable;
 
 /**
- * Encrypts values with AES-256-GCM. A value can only be decrypted at the place that it was
- * encrypted for.
+ * Encrypts values with ChaCha20-Poly1305, which is faster than AES-GCM without the optimizing
+ * compiler. A value can only be decrypted at the place that it was encrypted for.
  */
 final class StoreKey {
   private static final int NONCE = 12;
@@ -22,10 +22,10 @@ final class StoreKey {
   private final Cipher cipher;
 
   StoreKey(String secret) {
-    values = new SecretKeySpec(mac(bytes(secret), "pivm-store-values"), "AES");
+    values = new SecretKeySpec(mac(bytes(secret), "pivm-store-values"), "ChaCha20");
     tags = mac(bytes(secret), "pivm-store-tags");
     try {
-      cipher = Cipher.getInstance("AES/GCM/NoPadding");
+      cipher = Cipher.getInstance("ChaCha20-Poly1305");
     } catch (GeneralSecurityException missing) {
       throw new IllegalStateException(missing);
     }
@@ -35,7 +35,7 @@ final class StoreKey {
     byte[] nonce = new byte[NONCE];
     RANDOM.nextBytes(nonce);
     try {
-      cipher.init(Cipher.ENCRYPT_MODE, values, new GCMParameterSpec(128, nonce));
+      cipher.init(Cipher.ENCRYPT_MODE, values, new IvParameterSpec(nonce));
       cipher.updateAAD(bytes(place));
       byte[] sealed = cipher.doFinal(bytes(text));
       return ByteBuffer.allocate(NONCE + sealed.length).put(nonce).put(sealed).array();
@@ -46,7 +46,7 @@ final class StoreKey {
 
   synchronized String open(String place, byte[] sealed) {
     try {
-      cipher.init(Cipher.DECRYPT_MODE, values, new GCMParameterSpec(128, sealed, 0, NONCE));
+      cipher.init(Cipher.DECRYPT_MODE, values, new IvParameterSpec(sealed, 0, NONCE));
       cipher.updateAAD(bytes(place));
       return new String(
           cipher.doFinal(sealed, NONCE, sealed.length - NONCE), StandardCharsets.UTF_8);
