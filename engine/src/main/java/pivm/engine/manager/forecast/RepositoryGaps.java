@@ -77,7 +77,8 @@ record RepositoryGaps(ClusterManager manager, Inventory seen) {
       add(
           gaps,
           ClusterCollections.get(change.collection()).kind().noun(),
-          change.entries().stream().map(entry -> entry.text("id", "the cluster's")),
+          change.entries().stream()
+              .map(entry -> entry.text("id", "the cluster's").replace("*", "all nodes")),
           "pivm import --all");
     }
     unread.addAll(found.unread());
