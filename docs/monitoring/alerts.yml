@@ -42,3 +42,8 @@ groups:
         for: 1h
         annotations:
           summary: "Backups are missing, too old or didn't come back: pivm backups"
+      - alert: PivmRebuildBlocked
+        expr: pivm_rebuild_blockers > 0
+        for: 1d
+        annotations:
+          summary: "A lost cluster couldn't be rebuilt: pivm rebuild --dry-run"

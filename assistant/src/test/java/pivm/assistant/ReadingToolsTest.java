@@ -244,4 +244,16 @@ class ReadingToolsTest {
   private static String ask(Place place, String kind, String id) throws InterruptedException {
     return text(place, "show_infrastructure", "{'kind': '" + kind + "', 'id': '" + id + "'}");
   }
+
+  @Test
+  void theStatusLeadsToWhatALossWouldCost() throws Exception {
+    try (var place = new Place(folder, false)) {
+      assertThat(text(place, "cluster_status", "{}"))
+          .contains("If the cluster were lost", "lost:all");
+      assertThat(text(place, "show_infrastructure", "{'kind': 'backups', 'id': 'lost:all'}"))
+          .contains("Would not come back:", "it has no backup");
+      assertThat(text(place, "show_infrastructure", "{'kind': 'backups', 'id': 'lost:pve-2'}"))
+          .contains("If pve-2 were lost");
+    }
+  }
 }

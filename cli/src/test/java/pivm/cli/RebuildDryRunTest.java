@@ -96,7 +96,7 @@ class RebuildDryRunTest extends CollectionsFixture {
     var summary =
         new KitSummary(
             1,
-            Instant.now(),
+            Instant.now().minus(Duration.ofDays(3)),
             "",
             "",
             "",
@@ -110,7 +110,7 @@ class RebuildDryRunTest extends CollectionsFixture {
     var kit =
         new KitRecord(
             summary,
-            List.of(new KitRecord.Copy(destination, "kit", Instant.now(), "", null)),
+            List.of(new KitRecord.Copy(destination, "kit", Instant.now(), "", "", null)),
             null);
     stored(store -> store.change("kit", _ -> RecordCodec.COMMON.write(kit)));
   }
@@ -129,9 +129,11 @@ class RebuildDryRunTest extends CollectionsFixture {
         .contains("2 of 2 guests would come back.", "a backup on nas, 5 d", "an unknown time");
     assertThat(pivm("metrics")).contains("pivm_rebuild_comes_back 2", "pivm_rebuild_blockers 0");
     assertThat(pivm("rebuild", "--dry-run", "--json"))
-        .contains("\"source\": \"backup\"", "\"seconds\": null");
+        .contains("\"source\":\"backup\"", "\"seconds\":null");
     storage("later", "nfs", "server", "10.0.0.6", "export", "/b", "content", "backup");
-    assertThat(dryRun()).contains("it lacks the storage later");
+    guest(
+        Kind.QEMU, 200, "meta: ctime=" + Instant.now().minus(Duration.ofDays(1)).getEpochSecond());
+    assertThat(dryRun()).contains("it lacks the storage later", "the guest 200");
   }
 
   @Test

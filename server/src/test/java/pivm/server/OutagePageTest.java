@@ -100,4 +100,15 @@ class OutagePageTest {
 
     assertThat(root.get("/outages").body()).contains("renamed");
   }
+
+  @Test
+  void onlyThoseWhoSeeEverythingLearnWhatARebuildBringsBack() throws Exception {
+    Visitor root = site.root();
+    site.await(() -> root.get("/outages").body().contains("If the cluster were lost now"));
+    assertThat(root.get("/outages").body()).contains("it has no backup", "pvecm create");
+    site.await(() -> root.get("/").body().contains("/outages#rebuild"));
+    Visitor auditor = site.user("mara", "/", "PVEAuditor");
+    assertThat(auditor.get("/outages").body()).contains("ct100").doesNotContain("rebuild");
+    assertThat(auditor.get("/").body()).doesNotContain("#rebuild");
+  }
 }

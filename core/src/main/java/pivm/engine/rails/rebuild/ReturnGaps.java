@@ -143,14 +143,22 @@ final class ReturnGaps {
   }
 
   private void file(StartNeeds.Item item) {
-    if (!provided.test(item)) {
+    Survival survival = loss.storage(item.storage(), guest.node()).survival();
+    if (survival == Survival.SURVIVES || provided.test(item)) {
+      return;
+    }
+    boolean iso = item.sort() == StartNeeds.Kind.ISO;
+    if (iso && loss.node() == null) {
+      notes.add("starts without " + item.name() + ", as the rebuild empties " + item.key());
+    } else {
       lacks(
-          loss.storage(item.storage(), guest.node()).survival(),
+          survival,
           "it doesn't start without "
               + item.name()
               + " ("
               + item.key()
-              + "), which is in no backup");
+              + "), which you must put back"
+              + (iso ? "" : "; kits have the nodes' local snippets"));
     }
   }
 

@@ -1,30 +1,43 @@
 package pivm.engine.manager.forecast;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kit.KitRecord;
 import pivm.engine.kit.KitSummary;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.observe.CreationTimes;
 import pivm.engine.observe.preflight.GuestRoles;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.rebuild.KitFacts;
 import pivm.engine.rails.rebuild.Surroundings;
+import pivm.engine.report.NameList;
 
 /** Compares the record of the last recovery kit with the cluster. */
 final class KitReading {
+  /** The timer renews the kit every hour. */
+  private static final Duration RENEWAL = Duration.ofHours(2);
+
+  private static final int MOST_NAMES = 5;
+
+  private final PipelineContext context;
   private final Inventory seen;
   private final @Nullable KitRecord last;
   private final boolean onNode;
 
   KitReading(ClusterManager manager, Inventory seen) {
+    this.context = manager.context();
     this.seen = seen;
     this.last = KitRecord.read(manager.context().store());
     this.onNode = manager.connection().node() != null;
@@ -44,7 +57,7 @@ final class KitReading {
     return hosts.size() < copies.size()
         ? Stream.of()
         : Stream.of(
-            new Surroundings.Service("kit", hosts, "keep it elsewhere: pivm kit --to DESTINATION"));
+            new Surroundings.Service("kit", hosts, "keep it elsewhere: pivm kit --to PLACE"));
   }
 
   KitFacts facts() {
@@ -76,12 +89,14 @@ final class KitReading {
                   .findFirst()
                   .map(risk -> " (" + risk + ")")
                   .orElse("")
-              + ": pivm kit --to DESTINATION");
+              + ": pivm kit --to PLACE");
     }
     List<String> lacking = lacking(kit.summary());
     if (!lacking.isEmpty()) {
       problems.add(
-          "it lacks " + SpelledNumbers.list(lacking) + "; renew it as root on a node: pivm kit");
+          "it lacks "
+              + NameList.some(lacking, MOST_NAMES)
+              + "; renew it as root on a node: pivm kit");
     }
     return problems;
   }
@@ -102,6 +117,26 @@ final class KitReading {
         lacking.add("the password of " + storage.id());
       }
     }
+    lacking.addAll(newerGuests(kit.written()));
     return lacking;
+  }
+
+  /**
+   * A kit is only renewed after changes, so its age alone doesn't show that the timer has stopped.
+   */
+  private List<String> newerGuests(Instant written) {
+    Instant due = context.time().now().minus(RENEWAL);
+    if (written.isAfter(due)) {
+      return List.of();
+    }
+    Map<Integer, Instant> since =
+        seen.guests().values().stream()
+            .filter(one -> !one.rehearsalCopy())
+            .collect(Collectors.toMap(ObservedGuest::vmid, _ -> written));
+    return CreationTimes.read(context.proxmox(), seen, since).entrySet().stream()
+        .filter(one -> one.getValue().isAfter(written) && one.getValue().isBefore(due))
+        .map(one -> "the guest " + one.getKey())
+        .sorted()
+        .toList();
   }
 }
