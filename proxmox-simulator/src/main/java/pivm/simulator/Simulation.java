@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.PublishedSchema;
@@ -133,6 +134,24 @@ public final class Simulation implements AutoCloseable {
     var simulation = start(options, shape.builder());
     simulation.cluster.runBackupJobs();
     return simulation;
+  }
+
+  /**
+   * Starts the cluster that replaces this one: newly installed nodes with another CA, and only the
+   * installer's storages.
+   *
+   * @param surviving the storages whose volumes are still there once they are defined again
+   * @throws IOException if the address can't be used
+   */
+  public Simulation reinstalled(Options options, List<String> nodes, Set<String> surviving)
+      throws IOException {
+    return start(
+        options,
+        SimulatedCluster.builder()
+            .name(cluster.with(Cluster::name) + "-new")
+            .nodes(nodes.toArray(String[]::new))
+            .withoutStandardStorages()
+            .with(fresh -> cluster.change(lost -> Reinstallation.layOut(lost, fresh, surviving))));
   }
 
   private static Simulation start(Options options, SimulatedCluster.Builder builder)

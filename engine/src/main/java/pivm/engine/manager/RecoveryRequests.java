@@ -20,6 +20,7 @@ import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.guest.restore.BackupPlanner;
 import pivm.engine.kinds.guest.restore.CopyPlanner;
 import pivm.engine.kinds.guest.restore.FormerTies;
+import pivm.engine.kinds.guest.restore.RebuildPlanner;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.RestorePlanner;
@@ -175,6 +176,21 @@ record RecoveryRequests(
         named,
         answers,
         (inventory, all) -> planning.plan(all, inventory, pipeline.options(), reader));
+  }
+
+  /** A hold keeps a guest as it was, so it doesn't keep the guest from coming back. */
+  PlanningResult rebuild(RebuildPlanner stage, PlanApprovals answers) throws InterruptedException {
+    Pipeline.ReviewInput input = answers.with(stage.vmids());
+    var reader = new ClusterBackups(parts.context().proxmox());
+    // The firewall has its own stage, once the guests that its rules name are back.
+    return pipeline
+        .with(Pipeline.Addition.NONE)
+        .planDirectly(
+            declared.guests(),
+            stage.vmids(),
+            (inventory, all) -> stage.plan(all, inventory, pipeline.options(), reader),
+            new Pipeline.ReviewInput(
+                input.given(), input.approvals(), new TreeMap<>(), input.named()));
   }
 
   PlanningResult backUp(Request.BackUp request, PlanApprovals answers) throws InterruptedException {

@@ -88,6 +88,8 @@ final class RequestPlanner {
           PreparedPlan.of(restore, recovery().restore(restore, answers));
       case Request.Resume resume ->
           PreparedPlan.of(resume, recovery().resume(resume.vmid(), answers));
+      case Request.Rebuild rebuild ->
+          PreparedPlan.of(rebuild, recovery().rebuild(rebuild.stage(), answers));
       case Request.BackUp backUp -> PreparedPlan.of(backUp, recovery().backUp(backUp, answers));
       case Request.Rehearse rehearse ->
           RehearsalPlanning.of(parts, declared, workspace, rehearse.storage()).plan(rehearse);

@@ -4,11 +4,13 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A storage, with the features of its Proxmox plugin. */
@@ -199,6 +201,20 @@ public final class Storage {
             .filter(other -> isZfs() && other.isZfs() && other.poolName().equals(poolName()))
             .findFirst()
             .orElse(null);
+  }
+
+  boolean isAtPlaceOf(Storage other) {
+    return id.equals(other.id)
+        && type.equals(other.type)
+        && path().equals(other.path())
+        && Stream.of("server", "export", "datastore", "pool")
+            .allMatch(name -> Objects.equals(option(name), other.option(name)));
+  }
+
+  void inherit(Storage former) {
+    spaces.putAll(former.spaces);
+    inactiveOn.addAll(former.inactiveOn);
+    mayPrune = former.mayPrune;
   }
 
   private String poolName() {

@@ -18,6 +18,7 @@ public final class Storages {
   private final SimulatedTime time;
   private final Map<String, Storage> storages = new TreeMap<>();
 
+  private final List<Storage> surviving = new ArrayList<>();
   private long snapshotsTaken;
 
   Storages(SimulatedTime time) {
@@ -76,8 +77,20 @@ public final class Storages {
     var storage = new Storage(id, type, options, capacity);
     storages.remove(id);
     storage.joinPool(storages.values());
+    surviving.stream().filter(storage::isAtPlaceOf).findFirst().ifPresent(storage::inherit);
     storages.put(id, storage);
     return storage;
+  }
+
+  /**
+   * Lets a storage of another cluster outlive it: its volumes appear once it is defined here, under
+   * the same ID.
+   */
+  public void survives(Storage former) {
+    surviving.add(former);
+    storages.values().stream()
+        .filter(one -> one.isAtPlaceOf(former))
+        .forEach(one -> one.inherit(former));
   }
 
   public void remove(String id) {

@@ -27,6 +27,7 @@ public sealed interface Work extends Operation
         ObjectOperation,
         PatchOperation,
         ReattachOperation,
+        RebuildOperation,
         RehearsalOperation,
         ReplicationRun,
         PowerOperation,
@@ -107,6 +108,7 @@ public sealed interface Work extends Operation
     words.putAll(ObjectOperation.JOURNAL_WORDS);
     words.putAll(PatchOperation.JOURNAL_WORDS);
     words.putAll(ReattachOperation.JOURNAL_WORDS);
+    words.putAll(RebuildOperation.JOURNAL_WORDS);
     words.putAll(RehearsalOperation.JOURNAL_WORDS);
     words.putAll(ReplicationRun.JOURNAL_WORDS);
     words.putAll(PowerOperation.JOURNAL_WORDS);

@@ -45,6 +45,7 @@ import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.model.operation.ReattachOperation;
+import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.operation.ReplicationRun;
 import pivm.engine.model.operation.SetupHandOver;
@@ -256,6 +257,8 @@ public final class PredictedState {
       case SetupHandOver setup -> filesChanged(setup.storage());
       // See FirewallEffects.
       case FirewallOperation _ -> Set.of();
+      // The configuration isn't part of the plan, and no later step of the plan depends on it.
+      case RebuildOperation _ -> Set.of();
       // The step that opens a drain stands for its parts.
       case DrainOperation _, MaintenanceOperation _ -> Set.of();
       // These act inside guests or nodes, or leave the guests as they found them.

@@ -177,6 +177,7 @@ public record UnfinishedRuns(Store store) {
       case Request.RebootNode reboot ->
           new Request.RebootNode(reboot.node(), reboot.staying(), true);
       case Request.Restore _,
+          Request.Rebuild _,
           Request.Recreate _,
           Request.Resume _,
           Request.Rehearse _,

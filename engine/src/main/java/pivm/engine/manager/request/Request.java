@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.restore.RebuildPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.plan.RequestedFields;
@@ -234,6 +235,9 @@ public sealed interface Request {
 
   /** Finishes the restore or re-creation of a guest that was interrupted or has failed. */
   record Resume(int vmid) implements Request {}
+
+  /** One stage of a rebuild, for the guests of a lost cluster. */
+  record Rebuild(RebuildPlanner stage) implements Request {}
 
   /**
    * Backs up guests now.

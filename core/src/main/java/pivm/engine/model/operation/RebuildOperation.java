@@ -1,0 +1,135 @@
+package pivm.engine.model.operation;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.command.NodeCommand;
+
+/**
+ * The work of a rebuild on guests that the new cluster doesn't have. It only adds, so it can be
+ * repeated.
+ */
+public sealed interface RebuildOperation extends Work {
+  ObjectKind KIND =
+      new ObjectKind("rebuild", "guest", "guest", ObjectKind.CreationVerb.CREATED, false);
+
+  /** The operation names used in journals. They must never change. */
+  Map<String, Class<? extends Record>> JOURNAL_WORDS =
+      Map.of("register-guest", Register.class, "protect-backups", ProtectBackups.class);
+
+  @Override
+  default ObjectKind kind() {
+    return KIND;
+  }
+
+  @Override
+  default @Nullable String permission() {
+    return null;
+  }
+
+  private static WorkDescription described(String running, String done) {
+    return new WorkDescription(
+        running,
+        done,
+        List.of(),
+        null,
+        Set.of(WorkDescription.Trait.WITHOUT_GUEST, WorkDescription.Trait.REPEATABLE));
+  }
+
+  /**
+   * Gives surviving disks their configuration back. The API can't: it unpacks a template onto a
+   * container's disk, and takes no snapshots.
+   *
+   * @param folder has the files on the manager's machine; they may hold secrets, which no journal
+   *     may get
+   */
+  record Register(GuestType type, int vmid, String folder, @Nullable String pool)
+      implements RebuildOperation {
+    /** The configuration's path in the cluster file system. */
+    public String target(String node) {
+      return "nodes/"
+          + node
+          + (type == GuestType.QEMU ? "/qemu-server/" : "/lxc/")
+          + vmid
+          + ".conf";
+    }
+
+    @Override
+    public WorkDescription description() {
+      return described("attaching its surviving disks", "back on its surviving disks");
+    }
+
+    @Override
+    public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+      return List.of(RequiredPrivileges.on("/vms/" + vmid, "create it", "VM.Allocate"));
+    }
+
+    @Override
+    public Subject asSubject() {
+      return Subject.worded(Address.guest(vmid), type.manifestName() + " " + vmid);
+    }
+
+    @Override
+    public boolean needsShell() {
+      return true;
+    }
+
+    @Override
+    public List<String> commands(String node) {
+      return List.of("cp -n " + vmid + ".conf /etc/pve/" + target(node));
+    }
+  }
+
+  /** Keeps backup jobs from pruning the backups of a guest that didn't come back. */
+  record ProtectBackups(GuestType type, int vmid, List<String> volumes)
+      implements RebuildOperation {
+    public ProtectBackups {
+      volumes = List.copyOf(volumes);
+    }
+
+    public List<ApiCall> calls(String node) {
+      return volumes.stream()
+          .map(id ->
+              ApiCall.put(
+                      "/nodes/"
+                          + node
+                          + "/storage/"
+                          + id.substring(0, id.indexOf(':'))
+                          + "/content/"
+                          + id)
+                  .with("protected", true))
+          .toList();
+    }
+
+    @Override
+    public WorkDescription description() {
+      return described("protecting its backups", "backups protected");
+    }
+
+    @Override
+    public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+      return List.of(RequiredPrivileges.on("/vms/" + vmid, "protect its backups", "VM.Backup"));
+    }
+
+    @Override
+    public Subject asSubject() {
+      return Subject.worded(Address.guest(vmid), type.manifestName() + " " + vmid);
+    }
+
+    @Override
+    public boolean needsShell() {
+      return false;
+    }
+
+    @Override
+    public List<String> commands(String node) {
+      return calls(node).stream().map(call -> NodeCommand.of(call).printable()).toList();
+    }
+  }
+}
