@@ -33,7 +33,9 @@ import pivm.cli.nodes.UpdateCommands;
 import pivm.cli.objects.FirewallCommands;
 import pivm.cli.objects.ObjectCommands;
 import pivm.cli.plan.PlanCommands;
+import pivm.cli.plan.ResumeCommand;
 import pivm.cli.rebuild.RebuildCommand;
+import pivm.cli.rebuild.RebuildFlow;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.model.action.Action;
 
@@ -44,7 +46,9 @@ final class Commands {
   static List<CommandCatalogue.Section> sections() {
     var followed = new FollowedRepository();
     return List.of(
-        new CommandCatalogue.Section("Plan and apply", () -> PlanCommands.entries(followed)),
+        new CommandCatalogue.Section(
+            "Plan and apply",
+            () -> PlanCommands.entries(followed, () -> RebuildFlow.before(new ResumeCommand()))),
         new CommandCatalogue.Section("Status and history", InspectionCommands::entries),
         new CommandCatalogue.Section(
             "Guests", () -> withActions(GuestCommands.entries(followed), false)),

@@ -28,8 +28,15 @@ public final class OfflineKeyOption {
   }
 
   public static List<AgeKey> read(CommandCall call) throws IOException {
+    return read(call, call.parsed().text(KEY, "-"));
+  }
+
+  /**
+   * @param file {@code -} to ask for the key, or read it from a pipe
+   */
+  public static List<AgeKey> read(CommandCall call, String file) throws IOException {
     Actors.needPerson(call, "use the offline key");
-    String file = call.parsed().text(KEY, "-");
+
     if (file.matches("(?is).*AGE.?SECRET.?KEY.?1.{30,}")) {
       throw call.parsed()
           .usage(

@@ -1,8 +1,10 @@
 package pivm.cli.plan;
 
 import java.util.List;
+import java.util.function.Supplier;
 import pivm.cli.demo.DemoCommand;
 import pivm.cli.manifests.InitCommand;
+import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandEntry;
 
 /** The commands to plan, apply and undo changes. */
@@ -11,7 +13,7 @@ public final class PlanCommands {
   /**
    * @param followed finds the manifests of a cluster that follows git
    */
-  public static List<CommandEntry> entries(FollowedCluster followed) {
+  public static List<CommandEntry> entries(FollowedCluster followed, Supplier<Command> resume) {
     return List.of(
         CommandEntry.of(
             "demo",
@@ -84,7 +86,7 @@ public final class PlanCommands {
             "resume",
             "finish an interrupted run",
             "Finds out how the run's last steps ended, then does the rest of that run, and nothing else. To end a pause instead, use pivm gitops resume or pivm assistant resume.",
-            ResumeCommand::new,
+            resume,
             "pivm resume",
             "after a crash"));
   }

@@ -1,5 +1,6 @@
 package pivm.cli.rebuild;
 
+import java.io.IOException;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -25,7 +26,11 @@ public final class RebuildCommand implements Command {
         "pivm rebuild --dry-run",
         "what would come back if the cluster were lost now",
         "pivm rebuild --dry-run --lost pve-2",
-        "the same for one node, with the steps to replace it");
+        "the same for one node, with the steps to replace it",
+        "pivm rebuild --kit lab.kit --key offline.key",
+        "bring everything back, as root on a newly installed node",
+        "pivm rebuild --node pve-3=pve-1 --storage local-lvm=local-zfs",
+        "rebuild from this manifest folder, with fewer nodes and another storage");
   }
 
   @Override
@@ -35,12 +40,21 @@ public final class RebuildCommand implements Command {
         .value("--lost", "NODE", "with --dry-run: only this node is lost")
         .connection()
         .manifest();
+    RebuildOptions.declare(options);
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws InterruptedException {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     if (!call.parsed().has("--dry-run")) {
-      throw call.parsed().usage("add --dry-run to see what would come back");
+      if (call.parsed().has("--lost")) {
+        throw call.parsed().usage("--lost needs --dry-run");
+      }
+      return new RebuildFlow(call).run();
+    }
+    if (call.parsed().has("--kit")) {
+      throw call.parsed()
+          .usage(
+              "the dry run is for a working cluster; without it, the rebuild shows what it would do, and asks");
     }
     try (ClusterManager manager = followed.acting(call)) {
       return new DryRun(call).show(manager);

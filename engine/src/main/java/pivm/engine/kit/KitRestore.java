@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
@@ -104,7 +105,14 @@ public record KitRestore(Kit kit) {
    * @throws PivmException if the storage exists with another encryption key
    */
   public boolean storage(Proxmox proxmox, String id) {
-    return new StorageRestore(kit, proxmox, id).run();
+    return storage(proxmox, id, names -> names);
+  }
+
+  /**
+   * @param nodes translates the list of nodes that the storage is limited to
+   */
+  public boolean storage(Proxmox proxmox, String id, UnaryOperator<String> nodes) {
+    return new StorageRestore(kit, proxmox, id, nodes).run();
   }
 
   /**

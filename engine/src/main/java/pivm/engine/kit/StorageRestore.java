@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -12,7 +13,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
 /** Adds one of a kit's storages to a cluster, with its secrets. */
-record StorageRestore(Kit kit, Proxmox proxmox, String id) {
+record StorageRestore(Kit kit, Proxmox proxmox, String id, UnaryOperator<String> nodes) {
   private static final String KEY = "encryption-key";
   private static final String MASTER_KEY = "master-pubkey";
 
@@ -32,7 +33,9 @@ record StorageRestore(Kit kit, Proxmox proxmox, String id) {
                 + id
                 + " with its keys. Add it with pvesm add, then try again.");
       }
-      send(ApiCall.post("/storage"), options(former), secrets);
+      Map<String, String> options = options(former);
+      options.computeIfPresent("nodes", (_, names) -> nodes.apply(names));
+      send(ApiCall.post("/storage"), options, secrets);
       return true;
     }
     String key = present.text(KEY);

@@ -26,6 +26,7 @@ import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.query.GuestSearch;
 import pivm.engine.manager.query.HealthWatch;
+import pivm.engine.manager.rebuild.RebuildRecord;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
@@ -417,6 +418,9 @@ public final class ClusterManager implements AutoCloseable {
   public List<String> unfinished() throws InterruptedException {
     List<String> unfinished =
         UnfinishedWork.of(connection.node(), networks(), context().shell(), hostUpdates());
+    if (RebuildRecord.isUnfinished(identityCheck())) {
+      unfinished.add("the rebuild of this cluster is unfinished: pivm rebuild");
+    }
     unfinished.addAll(openRestarts());
     unfinished.addAll(new InterruptedPlans(this).unfinished());
     unfinished.addAll(maintenance().scheduled());

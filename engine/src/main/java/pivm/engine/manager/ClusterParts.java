@@ -27,6 +27,7 @@ import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.model.operation.ReattachOperation;
+import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.operation.ReplicationRun;
 import pivm.engine.model.operation.SetupOperation;
@@ -71,6 +72,7 @@ import pivm.engine.workers.health.HealthWorker;
 import pivm.engine.workers.network.NetworkWorker;
 import pivm.engine.workers.oci.ContainerImages;
 import pivm.engine.workers.reattach.ReattachWorker;
+import pivm.engine.workers.rebuild.RebuildWorker;
 import pivm.engine.workers.replication.ReplicationWorker;
 import pivm.engine.workers.sdn.SdnWorker;
 import pivm.engine.workspace.SetupScripts;
@@ -180,6 +182,7 @@ final class ClusterParts {
     workers.put(ReplicationRun.KIND, new ReplicationWorker());
     workers.put(PowerOperation.KIND, power.worker(store));
     workers.put(ReattachOperation.KIND, new ReattachWorker());
+    workers.put(RebuildOperation.KIND, new RebuildWorker(shell));
     workers.put(
         MaintenanceOperation.KIND,
         maintenance.worker(

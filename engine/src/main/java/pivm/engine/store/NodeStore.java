@@ -33,6 +33,7 @@ public final class NodeStore implements Store {
           "given-ids",
           "given-addresses",
           "identity",
+          "lost-guests",
           "images/failed",
           "images/previous-roots",
           "images/pulled",

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import pivm.simulator.api.guest.HaApi;
+import pivm.simulator.config.ConfigText;
+import pivm.simulator.config.Kind;
 import pivm.simulator.json.JsonOut;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
@@ -54,6 +56,7 @@ final class NodeScripts {
         case "pivm-firewall" -> firewall(cluster, verb, terminal);
         case "pivm-try-upgrade" -> upgrade(cluster, verb, terminal);
         case "pivm-kit" -> new PrivateFiles(cluster).run(node, verb, terminal);
+        case "pivm-register" -> register(cluster, node, verb.getFirst(), terminal);
         case "pivm-bridge" -> bridge(cluster, node, verb, terminal);
         case "pivm-snippet" -> snippet(cluster, node, verb, terminal);
         default -> unknown(terminal);
@@ -64,6 +67,25 @@ final class NodeScripts {
   private static int unknown(Terminal terminal) {
     terminal.err("sh: there is no shell on a simulated node\n");
     return NOT_FOUND;
+  }
+
+  /** Adds a guest's configuration or firewall file. */
+  private static int register(Cluster cluster, Node node, String path, Terminal terminal) {
+    int vmid = Integer.parseInt(path.replaceAll(".*/|\\..*", ""));
+    if (cluster.findGuest(vmid) != null) {
+      terminal.err("mv: File exists\n");
+      return 1;
+    }
+    if (path.endsWith(".fw")) {
+      cluster.firewall().write(path, text(terminal));
+    } else {
+      cluster.addGuest(
+          vmid,
+          ConfigText.read(path.contains("/lxc/") ? Kind.LXC : Kind.QEMU, text(terminal)),
+          node.name());
+    }
+    cluster.changed();
+    return 0;
   }
 
   /** {@code COPY ORIGINAL}. */

@@ -53,6 +53,10 @@ public sealed interface RebuildOperation extends Work {
       implements RebuildOperation {
     /** The configuration's path in the cluster file system. */
     public String target(String node) {
+      return path(type, vmid, node);
+    }
+
+    public static String path(GuestType type, int vmid, String node) {
       return "nodes/"
           + node
           + (type == GuestType.QEMU ? "/qemu-server/" : "/lxc/")

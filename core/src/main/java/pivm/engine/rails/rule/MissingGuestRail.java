@@ -12,9 +12,11 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.FormerGuestRecord;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
@@ -28,7 +30,7 @@ import pivm.proxmox.GuestType;
 /**
  * Blocks the re-creation of a declared guest that no longer exists. The new guest would be empty,
  * and its backups would soon replace those of the old one. Commands that explicitly name the guest
- * may still re-create it.
+ * may still re-create it; after a rebuild, only those of a person.
  */
 public final class MissingGuestRail implements RailRule {
 
@@ -39,14 +41,19 @@ public final class MissingGuestRail implements RailRule {
         step.operation() instanceof ContainerImageOperation.PullImage
             && before.request().inventory().guest(vmid) == null;
     boolean makes = pulls || step.operation().makesGuest();
+    FormerGuestRecord former =
+        before.request().background().former().getOrDefault(vmid, FormerGuestRecord.UNKNOWN);
+    boolean mayChoose =
+        !former.lost()
+            || before.request().actor() instanceof Actor.Human
+            || (step.operation() instanceof Operation.Create create && create.restores());
     if (!makes
-        || before.request().named().contains(vmid)
+        || (mayChoose && before.request().named().contains(vmid))
         || DiskKeeper.of(vmid, before.request().inventory()) != null) {
       return List.of();
     }
     GuestType type = pulls ? GuestType.LXC : ExistenceRail.type(step.operation());
-    FormerGuestRecord former =
-        before.request().background().former().getOrDefault(vmid, FormerGuestRecord.UNKNOWN);
+
     Storage.Volume backup = youngest(vmid, type, former.destroyed(), before);
     String trace = trace(former, backup, before);
     return trace == null
@@ -102,6 +109,9 @@ public final class MissingGuestRail implements RailRule {
       Duration age =
           Duration.between(Instant.ofEpochSecond(backup.created()), before.request().now());
       return "its last backup is " + backup.id() + ", " + SpelledNumbers.age(age) + " old";
+    }
+    if (former.lost()) {
+      return "it was lost with the former cluster";
     }
     Instant known = former.known();
     return known == null || former.destroyed() != null

@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.operation.SetupHandOver;
 import pivm.engine.model.operation.SetupTakeBack;
 import pivm.engine.model.plan.Plan;
@@ -30,6 +31,12 @@ final class FormerGuests {
       if (step.operation().makesGuest()) {
         found.computeIfAbsent(step.vmid(), this::of);
       }
+    }
+    if (!found.isEmpty()) {
+      new LostGuests(context.store())
+          .read()
+          .forEach((vmid, since) ->
+              found.computeIfPresent(Integer.valueOf(vmid), (_, last) -> last.lostAt(since)));
     }
     return found;
   }
@@ -70,6 +77,7 @@ final class FormerGuests {
   /** True for the steps that prepare a creation, or clean up after one that failed. */
   private static boolean needsNoGuest(Operation operation) {
     return operation instanceof ContainerImageOperation.PullImage
+        || operation instanceof RebuildOperation.ProtectBackups
         || operation instanceof SetupHandOver
         || operation instanceof SetupTakeBack;
   }

@@ -7,14 +7,19 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.plan.Change;
@@ -105,10 +110,24 @@ public record RebuildPlanner(
     start.stream()
         .map(inventory::guest)
         .filter(Objects::nonNull)
-        .forEach(guest -> plans.add(new GuestActionPlanner.Start().plan(guest, inventory)));
+        .forEach(guest -> plans.add(start(guest, desired.guest(guest.vmid()), inventory)));
     protect.forEach(vmid ->
         plans.add(protection(vmid, inventory.subject(vmid, desired.guest(vmid)), inventory)));
     return Planner.together(plans);
+  }
+
+  /** Waits for its health check too, since the next guests may need it. */
+  private static Plan start(
+      ObservedGuest guest, @Nullable DesiredGuest entry, Inventory inventory) {
+    Plan plan = new GuestActionPlanner.Start().plan(guest, inventory);
+    GuestHealth health = entry == null ? null : entry.health();
+    if (health == null || plan.steps().isEmpty()) {
+      return plan;
+    }
+    var chain = new StepChain(guest.vmid(), guest.node());
+    chain.add("health", new HealthOperation(guest.type(), guest.vmid(), health), ChangeEffect.NONE);
+    chain.changeLast(step -> step.requiring(List.of(plan.steps().getLast().id())));
+    return plan.withSteps(Stream.concat(plan.steps().stream(), chain.steps().stream()).toList());
   }
 
   private static Plan inPool(Plan plan, @Nullable String pool) {

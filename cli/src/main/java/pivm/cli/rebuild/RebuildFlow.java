@@ -1,0 +1,161 @@
+package pivm.cli.rebuild;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.kit.OfflineKeyOption;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.Prompt;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kit.Kit;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.rebuild.Rebuild;
+import pivm.engine.manager.rebuild.RebuildChoices;
+import pivm.engine.manager.rebuild.RebuildRecord;
+import pivm.engine.manager.rebuild.RebuildResult;
+import pivm.engine.manager.rebuild.RebuildStart;
+import pivm.engine.store.FileStore;
+import pivm.engine.store.Store;
+import pivm.engine.workspace.Workspace;
+
+/** Shows a rebuild, has a person confirm it, and runs or continues it. */
+public record RebuildFlow(CommandCall call) {
+  /** Lets {@code pivm resume} continue a rebuild, if one is unfinished. */
+  public static Command before(Command resume) {
+    return new Command() {
+      @Override
+      public void declare(CommandOptions options) {
+        resume.declare(options);
+      }
+
+      @Override
+      public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+        var rebuild = new RebuildFlow(call);
+        return rebuild.isUnfinished() ? rebuild.run() : resume.run(call);
+      }
+    };
+  }
+
+  private boolean isUnfinished() {
+    try (ClusterManager manager =
+        ClusterManager.open(new RebuildPlaces(call).connected(), call.caller())) {
+      return RebuildRecord.isUnfinished(manager.identityCheck());
+    }
+  }
+
+  public ExitCode run() throws IOException, InterruptedException {
+    RebuildStart.needPerson(call.caller().actor());
+    RebuildChoices choices = RebuildOptions.choices(call.parsed());
+    try (ClusterManager first =
+            ClusterManager.open(new RebuildPlaces(call).connected(), call.caller());
+        var _ =
+            new FileStore(first.context().store().downloads().resolve("rebuild")).lock("rebuild")) {
+      return run(first, choices);
+    } catch (Store.Busy busy) {
+      throw new PivmException(ExitCode.FAILED, List.of(String.valueOf(busy.getMessage())), busy);
+    }
+  }
+
+  private ExitCode run(ClusterManager first, RebuildChoices choices)
+      throws IOException, InterruptedException {
+    RebuildRecord earlier = RebuildRecord.read(first.context().store());
+    Path file = path("--kit", earlier == null ? null : earlier.kit());
+    Path key =
+        path(
+            "--key",
+            earlier == null || earlier.key() == null || !Files.isRegularFile(earlier.key())
+                ? null
+                : earlier.key());
+    if (file == null && (key != null || call.parsed().has("--dir"))) {
+      throw call.parsed().usage("--key and --dir need --kit");
+    }
+    Kit kit =
+        file == null
+            ? null
+            : Kit.open(
+                file,
+                OfflineKeyOption.read(
+                    call, key == null || key.endsWith("-") ? "-" : key.toString()));
+    var start = new RebuildStart(first, kit);
+    start.checkCluster(earlier);
+    if (earlier == null) {
+      checkOldCluster(start);
+    }
+    var places = new RebuildPlaces(call);
+    Path manifests =
+        earlier != null && Files.exists(earlier.manifests())
+            ? earlier.manifests()
+            : places.manifests(kit);
+    Workspace workspace = places.reading(manifests);
+    String fingerprint = first.identityCheck().fingerprint();
+    RebuildRecord record;
+    try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
+      if (!manager.identityCheck().fingerprint().equals(fingerprint)) {
+        throw new PivmException(
+            ExitCode.BLOCKED,
+            "Nothing was changed: the settings in "
+                + manifests
+                + " lead to another cluster. Correct them, then run it again.");
+      }
+      record = new RebuildStart(manager, kit).record(earlier, manifests, file, key, choices);
+      if (earlier == null
+          || !(earlier.ended() || RebuildRecord.isUnfinished(manager.identityCheck()))) {
+        new RebuildText(call).overview(record, kit, manager);
+        if (!confirmed(fingerprint)) {
+          return ExitCode.UNCONFIRMED;
+        }
+      }
+    }
+    RebuildResult result =
+        Rebuild.run(
+            workspace,
+            call.caller(),
+            record,
+            kit,
+            new RebuildTerminal(call, first, kit),
+            call.parsed().has("--finish"));
+    return new RebuildText(call).result(result, fingerprint);
+  }
+
+  private @Nullable Path path(String option, @Nullable Path before) {
+    String named = call.parsed().given(option);
+    return named == null ? before : call.shell().directory().resolve(named);
+  }
+
+  private void checkOldCluster(RebuildStart start) {
+    List<String> alive = call.parsed().has("--old-is-off") ? List.of() : start.stillAnswering();
+    if (!alive.isEmpty()) {
+      throw new PivmException(
+          ExitCode.BLOCKED,
+          List.of(
+              "Nothing was changed: the old cluster still answers: "
+                  + String.join(", ", alive)
+                  + ".",
+              "Two clusters would write to the same disks and backups. Power it off; if that is another machine, add --old-is-off."),
+          null);
+    }
+  }
+
+  private boolean confirmed(String fingerprint) {
+    String given = call.parsed().given("--identity");
+    var prompt = new Prompt(call);
+    if (given == null && prompt.present()) {
+      return prompt.confirmInPerson(
+          "Is that the new cluster's fingerprint, and does the old cluster stay off?");
+    }
+    if (given != null
+        && given.replaceAll(".*=|[:\\s]", "").equalsIgnoreCase(fingerprint.replace(":", ""))) {
+      return true;
+    }
+    call.printReason(
+        given == null
+            ? "\nNothing was changed: without a terminal, confirm the fingerprint with --identity."
+            : "\nNothing was changed: --identity isn't the fingerprint of this cluster's CA.");
+    return false;
+  }
+}

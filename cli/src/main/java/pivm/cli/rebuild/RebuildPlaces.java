@@ -1,0 +1,83 @@
+package pivm.cli.rebuild;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.CommandCall;
+import pivm.engine.kit.Kit;
+import pivm.engine.kit.KitRestore;
+import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.SettingSource;
+import pivm.engine.model.settings.Settings;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.Workspace;
+
+/** Finds the connection and the manifests of a rebuild. */
+record RebuildPlaces(CommandCall call) {
+  /** On a node, a settings file may still hold the lost cluster's token and fingerprint. */
+  Workspace connected() {
+    Workspace given = call.workspace();
+    SettingSource endpoint = given.settings().source(SettingKeys.ENDPOINT);
+    if (given.option("--endpoint") != null
+        || given.option(Workspace.CLUSTER) != null
+        || endpoint instanceof SettingSource.Environment
+        || !ClusterConnection.isOwnNode(given)) {
+      return given;
+    }
+    var options = new HashMap<>(given.options());
+    options.put("--via", "cli");
+    return given.with(given.directory(), given.environment(), options);
+  }
+
+  private Path current() {
+    String named = call.settings().text(SettingKeys.MANIFEST);
+    return named == null ? call.workspace().manifests() : call.shell().directory().resolve(named);
+  }
+
+  /** A repository that has survived is at least as new as the kit's. */
+  Path manifests(@Nullable Kit kit) throws IOException, InterruptedException {
+    String named = call.parsed().given("--dir");
+    Workspace workspace = call.workspace();
+    if (kit == null
+        || (named == null
+            && Files.exists(current())
+            && !Files.exists(current().resolve(".pivm-unpacking"))
+            && !GuestManifests.of(workspace).named().isEmpty())) {
+      return current();
+    }
+    Path target =
+        named != null
+            ? call.shell().directory().resolve(named)
+            : workspace.isNotSetUp() || Files.exists(current().resolve(".pivm-unpacking"))
+                ? current()
+                : workspace.tree() != null || workspace.installed() != null
+                    ? current().resolveSibling(current().getFileName() + "-rebuilt")
+                    : call.shell().directory().resolve("manifests");
+    return new KitRestore(kit).repository(target, call::printReason);
+  }
+
+  /**
+   * The manifests' own settings only contribute the rails: their connection leads to the lost
+   * cluster.
+   */
+  Workspace reading(Path manifests) {
+    Workspace own = connected();
+    if (manifests.equals(current())) {
+      return own;
+    }
+    var environment = new HashMap<>(own.environment());
+    for (Settings.Value value : own.at(manifests, Map.of()).uncheckedSettings().all()) {
+      String text = value.text();
+      if (text != null
+          && value.key().section().equals("rails")
+          && !(value.source() instanceof SettingSource.Default)) {
+        environment.putIfAbsent(value.key().variable(), text);
+      }
+    }
+    return own.with(own.directory(), environment, own.options()).reading(manifests);
+  }
+}

@@ -1,0 +1,383 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.store.OwnerOnly;
+import pivm.engine.workspace.SafeFile;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.config.Kind;
+import pivm.simulator.fault.Faults;
+import pivm.simulator.shape.Shape;
+import pivm.simulator.state.Backups;
+import pivm.simulator.state.Cluster;
+import pivm.simulator.state.Guest;
+import pivm.simulator.state.Volume;
+
+/** A simulated cluster is lost, and comes back on newly installed nodes. */
+@SuppressWarnings("NullAway.Init") // Each test chooses its clusters.
+class RebuildTest {
+  private static final Simulation.Options FAST = Simulation.Options.standard().withSpeed(5000);
+
+  @TempDir Path folder;
+  Simulation old;
+  Simulation fresh;
+
+  @AfterEach
+  void stop() {
+    old.close();
+    fresh.close();
+  }
+
+  private InProcess on(Simulation cluster, String machine) throws IOException {
+    Path root = Objects.requireNonNull(cluster.offerRoot(folder.resolve(machine + "-bin")));
+    return InProcess.in(Files.createDirectories(folder.resolve(machine)))
+        .with(
+            InProcess.over(
+                cluster,
+                "PIVM_SIMULATOR",
+                root.toString(),
+                "PIVM_PROXMOX_VIA",
+                "cli",
+                "PIVM_SETUP_STATE_DIR",
+                folder.resolve(machine + "-state").toString()));
+  }
+
+  private InProcess before() throws IOException {
+    return on(old, "old");
+  }
+
+  private InProcess after() throws IOException {
+    return on(fresh, "new");
+  }
+
+  private static InProcess.Result done(InProcess.Result result) {
+    assertThat(result.exit()).as(result.toString()).isEqualTo(ExitCode.DONE);
+    return result;
+  }
+
+  private void declare(Shape shape, Consumer<Cluster> change) throws IOException {
+    old = Simulation.start(FAST, shape);
+    fresh = old;
+    old.cluster()
+        .change(cluster ->
+            cluster.backupJobs().values().forEach(job -> job.put("schedule", "2099-01-01")));
+    old.cluster().change(change);
+    old.cluster()
+        .loadFirewall(
+            "firewall/cluster.fw",
+            "[OPTIONS]\nenable: 1\npolicy_in: ACCEPT\n[ALIASES]\noffice 10.1.0.0/16\n");
+    SafeFile.write(folder.resolve("old").resolve(ResourceKinds.GUESTS.path()), "[]");
+    Files.writeString(folder.resolve("key"), done(before().run("secret", "init")).out());
+    done(before().run("import", "--all"));
+  }
+
+  private void lose(List<String> nodes, String... surviving) throws IOException {
+    Path kits = Files.createDirectories(folder.resolve("kits"));
+    done(before().run("kit", "--to", kits.toString()));
+    Files.write(folder.resolve("lost.kit"), contents(kits).values().iterator().next());
+    fresh = old.reinstalled(FAST, nodes, Set.of(surviving));
+  }
+
+  private static String identity(Simulation cluster) {
+    return cluster.cluster().with(one -> one.authority().fingerprint());
+  }
+
+  private InProcess.Result rebuild(InProcess where, String... more) {
+    return where.run(
+        Stream.concat(
+                Stream.of(
+                    "rebuild",
+                    "--kit",
+                    "../lost.kit",
+                    "--key",
+                    "../key",
+                    "--identity",
+                    identity(fresh)),
+                Stream.of(more))
+            .toArray(String[]::new));
+  }
+
+  private InProcess inManifests(String... variables) throws IOException {
+    var environment = new HashMap<>(after().environment());
+    environment.putAll(SimulatedCluster.options(variables));
+    return InProcess.in(Files.createDirectories(folder.resolve("new/manifests"))).with(environment);
+  }
+
+  private static List<Integer> guests(Simulation cluster, Predicate<Guest> wanted) {
+    return cluster
+        .cluster()
+        .with(one -> one.guests().stream().filter(wanted).map(Guest::vmid).sorted().toList());
+  }
+
+  private static List<Volume> backups(Cluster cluster, int vmid, String storage) {
+    return Backups.of(
+        Objects.requireNonNull(cluster.findGuest(vmid)), cluster.storages().get(storage));
+  }
+
+  private Set<String> jobs() {
+    return fresh.cluster().with(cluster -> Set.copyOf(cluster.backupJobs().keySet()));
+  }
+
+  /**
+   * Copies PIVM's state at the moment of a call, and lets no later call change anything: what a
+   * kill leaves.
+   */
+  private void killedAt(Predicate<SimRequest> moment, String... words) throws IOException {
+    Path state = folder.resolve("new-state");
+    var files = new ConcurrentHashMap<Path, byte[]>();
+    fresh
+        .cluster()
+        .intercept((request, answer) -> {
+          if (!files.isEmpty()
+              && !request.method().equals("GET")
+              && !request.path().startsWith("/pools")) {
+            return answer.apply(SimRequest.of("POST", "/killed").root());
+          }
+          if (files.isEmpty() && moment.test(request)) {
+            files.putAll(contents(state));
+          }
+          return answer.apply(request);
+        });
+    InProcess.Result result = rebuild(after(), words);
+    assertThat(files).as(result.toString()).isNotEmpty();
+    fresh.cluster().intercept((request, answer) -> answer.apply(request));
+    for (Path file : contents(state).keySet()) {
+      Files.delete(file);
+    }
+    for (var file : files.entrySet()) {
+      OwnerOnly.replace(file.getKey(), file.getValue());
+    }
+  }
+
+  private static Map<Path, byte[]> contents(Path folder) {
+    var all = new HashMap<Path, byte[]>();
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        all.put(file, Files.readAllBytes(file));
+      }
+      return all;
+    } catch (IOException | UncheckedIOException replacedMeanwhile) {
+      return contents(folder);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Shape.class)
+  void aKilledRebuildBringsBackWhatTheDryRunPredicted(Shape shape) throws IOException {
+    declare(shape, _ -> {});
+    // The other two shapes keep their backups inside the cluster.
+    boolean survives = shape == Shape.ZFS || shape == Shape.CEPH;
+    lose(shape.nodes(), survives ? shape.backupStorage() : "local");
+    List<Json.Obj> predicted =
+        JsonText.read(before().run("rebuild", "--dry-run", "--json").out())
+            .asObject()
+            .get("guests")
+            .objects()
+            .stream()
+            .filter(one -> one.text("backup") != null)
+            .toList();
+
+    killedAt(call ->
+        call.method().equals("POST") && call.path().endsWith(survives ? "/qemu" : "/storage"));
+    assertThat(inManifests().run("status").toString()).contains("rebuild");
+    assertThat(inManifests().run("apply", "--yes").exit()).isEqualTo(ExitCode.BLOCKED);
+    InProcess.Result result = after().run("resume");
+    System.out.println(result);
+
+    assertThat(guests(fresh, _ -> true))
+        .as(result.toString())
+        .isEqualTo(predicted.stream().map(one -> (int) one.integer("vmid", 0)).toList())
+        .isEqualTo(guests(fresh, Guest::isRunning));
+    predicted.forEach(one ->
+        assertThat(result.out()).contains(one.text("name") + ", from " + one.text("backup")));
+    assertThat(jobs()).hasSize(survives ? 1 : 0);
+    Function<Cluster, List<?>> ha =
+        cluster ->
+            List.of(
+                Set.copyOf(cluster.haResources().keySet()), Set.copyOf(cluster.haRules().keySet()));
+    assertThat(fresh.cluster().with(ha)).isEqualTo(old.cluster().with(ha));
+  }
+
+  @Test
+  void survivingDisksAreAttachedAndThePlanEndsEmpty() throws IOException {
+    declare(Shape.ZFS, _ -> {});
+    old.cluster()
+        .addGuest(
+            Kind.LXC,
+            200,
+            "pve-1",
+            "hostname: undeclared\nrootfs: local-zfs:subvol-200-disk-0,size=4G\n",
+            false);
+    old.cluster().loadFirewall("firewall/200.fw", "[OPTIONS]\nenable: 1\n");
+    lose(Shape.ZFS.nodes(), "nas", "local-zfs");
+
+    assertThat(done(rebuild(after())).out())
+        .contains("6 of 6 guests", "build, from surviving disks");
+
+    assertThat(guests(fresh, Guest::isRunning)).containsExactly(100, 101, 102, 103, 104);
+    assertThat(guests(fresh, one -> one.config().snapshotNames().contains("clean")))
+        .containsExactly(104);
+    assertThat(fresh.cluster().firewallText("firewall/200.fw")).contains("enable: 1");
+    done(inManifests().run("plan", "--detailed-exitcode"));
+  }
+
+  @Test
+  void aDamagedBackupOnlyStopsItsGuestAndThoseThatNeedIt() throws IOException {
+    declare(Shape.ZFS, cluster -> backups(cluster, 100, "nas").getFirst().damaged(true));
+    done(before().run("guest", "set", "101", "needs=db", "memory=2048"));
+    lose(Shape.ZFS.nodes(), "nas");
+    List<Volume> backups = old.cluster().with(cluster -> backups(cluster, 100, "nas"));
+
+    assertThat(rebuild(after()).out())
+        .contains("--backup " + backups.get(1).id(), "not started: it needs guest 100");
+    assertThat(guests(fresh, Guest::isRunning)).containsExactly(102, 103);
+    assertThat(backups).allMatch(Volume::isProtected);
+    inManifests().run("apply", "104", "--yes");
+    assertThat(inManifests("PIVM_ACTOR", "timer").run("guest", "recreate", "104", "--yes").exit())
+        .isNotEqualTo(ExitCode.DONE);
+
+    InProcess.Result again = after().run("rebuild", "--backup", backups.get(1).id());
+    assertThat(guests(fresh, Guest::isRunning))
+        .as(again.toString())
+        .containsExactly(100, 101, 102, 103)
+        .isEqualTo(guests(fresh, _ -> true));
+    assertThat(guests(fresh, one -> one.config().number("memory", 0) == 2048)).containsExactly(101);
+    System.out.println(inManifests().run("guest", "recreate", "104", "--yes"));
+  }
+
+  @Test
+  void guestsMoveToOtherNodesAndStoragesOnceTheirBackupsAreMounted() throws IOException {
+    declare(
+        Shape.SINGLE,
+        cluster -> {
+          Objects.requireNonNull(cluster.findGuest(100))
+              .config()
+              .put("ide2", "local:iso/gone.iso,media=cdrom");
+          Backups.add(
+              cluster,
+              Objects.requireNonNull(cluster.findGuest(100)),
+              cluster.storages().get("usb-disk"),
+              Duration.ZERO);
+        });
+    old.cluster().change(cluster -> cluster.storages().get("usb-disk").inactiveOn().add("pve-1"));
+    lose(List.of("pve-1"), "usb-disk");
+    fresh
+        .cluster()
+        .change(cluster -> {
+          cluster.storages().remove("local-lvm");
+          cluster
+              .storages()
+              .define(
+                  "local-zfs", "zfspool", Map.of("pool", "rpool/data", "sparse", "1"), 900L << 30);
+        });
+
+    assertThat(rebuild(after(), "--storage", "local-lvm=local-zfs").out())
+        .contains("usb-disk can't be listed", "unfinished");
+    assertThat(jobs()).isEmpty();
+    fresh.cluster().change(cluster -> cluster.storages().get("usb-disk").inactiveOn().clear());
+    InProcess.Result result = after().run("rebuild");
+    System.out.println(result);
+
+    assertThat(result.out())
+        .contains("5 of 5 guests", "ide2 lacks its image", "the data of scsi1 isn't in its backup")
+        .doesNotContain("local-lvm");
+    assertThat(guests(fresh, one -> one.isRunning() && one.config().text().contains("local-zfs:")))
+        .hasSize(5);
+  }
+
+  @Test
+  void aSurvivingManagerRebuildsOntoOneNodeWithATokenAndKeepsAnExistingGuest() throws IOException {
+    declare(Shape.ZFS, _ -> {});
+    done(before().run("cluster", "accept"));
+    SafeFile.write(
+        folder.resolve("old").resolve(ResourceKinds.NETWORK.path()),
+        "{\"nodes\": {\"pve-1\": {\"interfaces\": [{\"iface\": \"vmbr1\", \"type\": \"bridge\"}]}}}");
+    fresh = old.reinstalled(FAST, List.of("solo"), Set.of("nas"));
+    fresh
+        .cluster()
+        .addGuest(
+            Kind.LXC,
+            103,
+            "solo",
+            "hostname: other\nrootfs: local-zfs:subvol-103-disk-0,size=4G\n",
+            false);
+    InProcess manager =
+        before()
+            .with(
+                InProcess.over(
+                    fresh, "PIVM_SETUP_STATE_DIR", folder.resolve("old-state").toString()));
+
+    assertThat(manager.run("rebuild").err()).contains("--node pve-1=solo --node pve-2=solo");
+    InProcess.Result result =
+        manager.run(
+            "rebuild",
+            "--node",
+            "pve-1=solo,pve-2=solo",
+            "--identity",
+            identity(fresh).toLowerCase(Locale.ROOT));
+    System.out.println(result);
+
+    assertThat(guests(fresh, Guest::isRunning))
+        .as(result.toString())
+        .containsExactly(100, 101, 102);
+    assertThat(guests(fresh, one -> one.name().equals("other"))).containsExactly(103);
+    assertThat(old.cluster().<List<Volume>>with(cluster -> backups(cluster, 103, "nas")))
+        .allMatch(Volume::isProtected);
+  }
+
+  @Test
+  void nothingChangesUntilAPersonConfirmsANewCluster() throws IOException {
+    declare(Shape.SINGLE, _ -> {});
+    lose(List.of("pve-1"), "usb-disk");
+    Faults calls = Faults.in(fresh.cluster());
+
+    assertThat(rebuild(before()).err()).contains("this very cluster");
+    assertThat(before().run("rebuild").err()).contains("isn't new");
+    for (String actor : List.of("timer", "assistant")) {
+      assertThat(rebuild(inManifests("PIVM_ACTOR", actor)).err()).contains("person");
+    }
+    assertThat(after().run("rebuild", "--kit", "../lost.kit", "--key", "../key").err())
+        .contains(identity(fresh), "vm 100 db on pve-1", "--identity");
+    assertThat(
+            after()
+                .run(
+                    "rebuild",
+                    "--kit",
+                    "../lost.kit",
+                    "--key",
+                    "../key",
+                    "--identity",
+                    identity(old))
+                .exit())
+        .isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(rebuild(after(), "--storage", "local-lvm=tank").err()).contains("no storage");
+    assertThat(calls.writes()).isZero();
+  }
+}

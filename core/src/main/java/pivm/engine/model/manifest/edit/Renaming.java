@@ -1,0 +1,145 @@
+package pivm.engine.model.manifest.edit;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.text.JsonTree;
+import pivm.engine.text.JsonTreeReader;
+import pivm.engine.text.TextEdit;
+import pivm.proxmox.config.WordList;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+
+/**
+ * Makes a manifest name the nodes and storages of a rebuilt cluster. Comments and layout stay, and
+ * a second pass changes nothing.
+ *
+ * @param nodes new names by former ones; no new name may be a former one
+ */
+public record Renaming(Map<String, String> nodes, Map<String, String> storages) {
+  private static final Set<String> NODE_FIELDS = Set.of("node", "nodes", "target", "replicate");
+  private static final Pattern VOLUME_FIELD =
+      Pattern.compile(
+          "storage|disk|rootfs|template|cloud_init|vmstatestorage|(mp|scsi|virtio|sata|ide|efidisk|tpmstate)\\d+");
+  private static final Pattern FIRST_WORD =
+      Pattern.compile("^((?:file=|volume=)?)([\\w.-]+)(?=$|[:,])");
+
+  private record Splice(int start, int end, String value) {}
+
+  public String in(String manifest) {
+    String text = manifest;
+    for (String less = text; less != null; less = withoutOne(text, JsonTreeReader.read(text), "")) {
+      text = less;
+    }
+    List<Splice> splices = new ArrayList<>();
+    collect(JsonTreeReader.read(text), "", splices);
+    var renamed = new StringBuilder();
+    int at = 0;
+    for (Splice one : splices) {
+      renamed.append(text, at, one.start).append(JsonText.write(Json.of(one.value)));
+      at = one.end;
+    }
+    return renamed.append(text, at, text.length()).toString();
+  }
+
+  /**
+   * Removes the entry of a replaced storage, or of a node whose successor has one too; null if
+   * there is none.
+   */
+  private @Nullable String withoutOne(String text, JsonTree tree, String field) {
+    List<JsonTree.Member> parts = parts(tree);
+    List<String> names = parts.stream().map(JsonTree.Member::name).toList();
+    for (int i = 0; i < parts.size(); i++) {
+      String name = names.get(i);
+      boolean goes =
+          field.equals("storages")
+              ? storages.containsKey(name)
+              : NODE_FIELDS.contains(field)
+                  && nodes.containsKey(name)
+                  && names.stream().filter(other -> node(other).equals(node(name))).count() > 1;
+      String less =
+          goes
+              ? new TextEdit(text).remove(tree, i)
+              : withoutOne(text, parts.get(i).value(), tree instanceof JsonTree.Obj ? name : "");
+      if (less != null) {
+        return less;
+      }
+    }
+    return null;
+  }
+
+  /** The elements of a list are named by their text or id. */
+  private static List<JsonTree.Member> parts(JsonTree tree) {
+    return switch (tree) {
+      case JsonTree.Obj object -> object.members();
+      case JsonTree.Arr list ->
+          list.elements().stream()
+              .map(one -> {
+                JsonTree.Member id = one instanceof JsonTree.Obj entry ? entry.find("id") : null;
+                return new JsonTree.Member(
+                    0, 0, Objects.toString((id == null ? one : id.value()).scalar(), ""), one);
+              })
+              .toList();
+      default -> List.of();
+    };
+  }
+
+  private void collect(JsonTree tree, String field, List<Splice> splices) {
+    switch (tree) {
+      case JsonTree.Obj object ->
+          object
+              .members()
+              .forEach(member -> {
+                boolean ofNodes = field.equals("nodes");
+                if (ofNodes && nodes.containsKey(member.name())) {
+                  splices.add(new Splice(member.start(), member.nameEnd(), node(member.name())));
+                }
+                collect(
+                    member.value(),
+                    ofNodes && member.name().equals("id") ? "node" : member.name(),
+                    splices);
+              });
+      case JsonTree.Arr list -> list.elements().forEach(one -> collect(one, field, splices));
+      case JsonTree.Text(int start, int end, String value) -> {
+        String renamed =
+            NODE_FIELDS.contains(field)
+                ? nodeList(value)
+                : VOLUME_FIELD.matcher(field).matches() ? volume(value) : value;
+        if (!renamed.equals(value)) {
+          splices.add(new Splice(start, end, renamed));
+        }
+      }
+      default -> {}
+    }
+  }
+
+  private String node(String former) {
+    return nodes.getOrDefault(former, former);
+  }
+
+  /** Renames the nodes in {@code pve-1,pve-2}, which may have priorities: {@code pve-1:2}. */
+  public String nodeList(String value) {
+    var byNode = new LinkedHashMap<String, String>();
+    boolean changed = false;
+    for (String word : WordList.split(value)) {
+      String name = word.split(":", 2)[0];
+      changed |= nodes.containsKey(name);
+      byNode.putIfAbsent(node(name), node(name) + word.substring(name.length()));
+    }
+    return changed ? String.join(",", byNode.values()) : value;
+  }
+
+  private String volume(String value) {
+    return FIRST_WORD
+        .matcher(value)
+        .replaceFirst(found ->
+            found.group(1)
+                + Matcher.quoteReplacement(storages.getOrDefault(found.group(2), found.group(2))));
+  }
+}

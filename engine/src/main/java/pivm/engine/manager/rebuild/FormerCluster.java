@@ -1,0 +1,181 @@
+package pivm.engine.manager.rebuild;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.engine.kit.Kit;
+import pivm.engine.manager.DeclaredResources;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.operation.RebuildOperation;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.json.Json;
+
+/** What the kit, if there is one, and the manifests know of the lost cluster. */
+final class FormerCluster {
+  private static final Pattern ENABLED = Pattern.compile("(?m)^enable:\\s*[1-9]");
+
+  private record Listing(String path, String key, String noun) {}
+
+  private static final List<Listing> LISTINGS =
+      List.of(
+          new Listing("/pools", "poolid", "pools"),
+          new Listing("/access/users", "userid", "users"),
+          new Listing("/cluster/ha/resources", "sid", "HA resources"),
+          new Listing("/cluster/replication", "id", "replication jobs"),
+          new Listing("/cluster/backup", "id", "backup jobs"));
+
+  private final @Nullable Kit kit;
+  private final DeclaredResources declared;
+  private final Map<Integer, Kit.KeptGuest> kept = new TreeMap<>();
+
+  FormerCluster(@Nullable Kit kit, DeclaredResources declared) {
+    this.kit = kit;
+    this.declared = declared;
+    if (kit != null) {
+      kit.guests().forEach(one -> kept.put(one.vmid(), one));
+    }
+  }
+
+  List<LostGuest> guests() {
+    var all = new TreeMap<Integer, LostGuest>();
+    kept.forEach((vmid, one) ->
+        all.put(
+            vmid,
+            LostGuest.of(
+                one.type(),
+                vmid,
+                one.name(),
+                one.node(),
+                one.pool(),
+                one.status().equals("unknown") ? null : one.running())));
+    for (DesiredGuest entry : declared.guests().guests()) {
+      if (entry.power() == DesiredGuest.Power.ABSENT) {
+        all.remove(entry.vmid());
+      } else {
+        all.putIfAbsent(
+            entry.vmid(),
+            LostGuest.of(
+                entry.type(),
+                entry.vmid(),
+                Objects.toString(entry.hostname(), ""),
+                entry.node(),
+                entry.pool(),
+                null));
+      }
+    }
+    return List.copyOf(all.values());
+  }
+
+  /** Returns a guest's configuration file; null if it is unknown. */
+  @Nullable String config(int vmid) {
+    Kit.KeptGuest guest = kept.get(vmid);
+    if (kit == null || guest == null) {
+      return null;
+    }
+    String file = kit.clusterFile(RebuildOperation.Register.path(guest.type(), vmid, guest.node()));
+    if (file != null) {
+      return file;
+    }
+    SortedMap<String, String> shown = kit.config(guest);
+    // The API shows stars for the password.
+    shown.remove("cipassword");
+    return shown.isEmpty() ? null : text(shown);
+  }
+
+  static String text(Map<String, String> config) {
+    var text = new StringBuilder();
+    config.forEach((key, value) -> {
+      switch (key) {
+        case "description" ->
+            value
+                .lines()
+                .forEach(line -> text.append('#').append(line.replace("%", "%25")).append('\n'));
+        case GuestConfig.RAW -> text.append(value).append('\n');
+        case "parent", "digest" -> {}
+        default -> text.append(key).append(": ").append(value).append('\n');
+      }
+    });
+    return text.toString();
+  }
+
+  @Nullable String firewall(int vmid) {
+    return kit == null ? null : kit.clusterFile("firewall/" + vmid + ".fw");
+  }
+
+  boolean hadFirewall() {
+    return kit != null
+        && (ENABLED.matcher(Objects.toString(kit.clusterFile("firewall/cluster.fw"), "")).find()
+            || kit.answer("/cluster/firewall/options").asObject().flag("enable"));
+  }
+
+  Set<String> backupStorages() {
+    var ids = new TreeSet<String>();
+    if (kit != null) {
+      kit.answer("/storage").objects().stream()
+          .filter(one -> one.text("content", "").contains("backup") && !one.flag("disable"))
+          .forEach(one -> ids.add(one.text("storage", "")));
+    }
+    for (DesiredObject entry :
+        declared.of(ResourceKinds.of(StorageRows.STORAGES)).objects().values()) {
+      if (entry.absent() || "1".equals(entry.value("disable"))) {
+        ids.remove(entry.id());
+      } else if (String.valueOf(entry.value("content")).contains("backup")
+          || "pbs".equals(entry.value("type"))) {
+        ids.add(entry.id());
+      }
+    }
+    return ids;
+  }
+
+  /** Names the objects that the lost cluster had, and this one lacks. */
+  List<String> missingIn(Proxmox proxmox) {
+    List<String> lines = new ArrayList<>();
+    for (Listing listing : LISTINGS) {
+      Set<String> gone = kit == null ? Set.of() : ids(kit.answer(listing.path), listing);
+      try {
+        if (!gone.isEmpty()) {
+          gone.removeAll(ids(proxmox.call(ApiCall.get(listing.path)), listing));
+        }
+        if (!gone.isEmpty()) {
+          lines.add(listing.noun + " that aren't back: " + String.join(", ", gone));
+        }
+      } catch (ProxmoxException.Forbidden hidden) {
+        lines.add(listing.noun + " weren't compared: this token may not read them");
+      }
+    }
+    return lines;
+  }
+
+  private static Set<String> ids(Json rows, Listing listing) {
+    return rows.objects().stream()
+        .map(row -> row.text(listing.key, ""))
+        .filter(id -> !id.startsWith("pivm-"))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Returns the API tokens, whose clients may have pinned a certificate. */
+  List<String> clients() {
+    return kit == null
+        ? List.of()
+        : kit.answer("/access/users").objects().stream()
+            .flatMap(user ->
+                user.get("tokens").objects().stream()
+                    .map(token -> user.text("userid") + "!" + token.text("tokenid")))
+            .sorted()
+            .toList();
+  }
+}

@@ -1,0 +1,106 @@
+package pivm.engine.manager.rebuild;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.engine.kit.Kit;
+import pivm.engine.kit.KitRestore;
+import pivm.engine.kit.KitSummary;
+import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.proxmox.ProxmoxException;
+
+/**
+ * The parts of a rebuild that come from the kit. They carry secrets, so they aren't steps of a
+ * plan.
+ */
+record KitStages(Stages stages, Kit kit) {
+  private interface Part {
+    List<String> run() throws IOException, InterruptedException;
+  }
+
+  /** A repetition would revert what people have changed since, such as a password. */
+  private void once(String name, Part part) throws IOException, InterruptedException {
+    if (!stages.record().done().containsKey(name)) {
+      List<String> notes = part.run();
+      stages.keep(stages.record().after(name, notes));
+    }
+  }
+
+  private PipelineContext context() {
+    return stages.manager().context();
+  }
+
+  void store() throws IOException, InterruptedException {
+    once(
+        "store",
+        () -> {
+          var restore = new KitRestore(kit);
+          restore.store(context().store());
+          stages.manager().answers().hold(kit.holds());
+          try {
+            restore.namedFiles();
+            return List.of();
+          } catch (IOException unwritable) {
+            return List.of("a secret's file can't be written: " + unwritable.getMessage());
+          }
+        });
+  }
+
+  /** Returns the problems. A storage that fails only concerns the guests that need it. */
+  List<String> storages() {
+    RebuildChoices choices = stages.record().choices();
+    var declared = stages.manager().declared().of(ResourceKinds.of(StorageRows.STORAGES)).objects();
+    List<String> problems = new ArrayList<>();
+    // LVM can lie on an iSCSI storage.
+    for (KitSummary.KeptStorage storage :
+        kit.summary().storages().stream()
+            .sorted(Comparator.comparing(one -> one.type().equals("lvm")))
+            .toList()) {
+      DesiredObject entry = declared.get(storage.id());
+      // An entry may be newer than the kit, which is then only needed for its secrets.
+      boolean wanted =
+          entry == null || (!entry.absent() && (storage.password() || storage.key() != null));
+      try {
+        if (wanted && !choices.storages().containsKey(storage.id())) {
+          new KitRestore(kit)
+              .storage(context().proxmox(), storage.id(), choices.renaming()::nodeList);
+        }
+      } catch (PivmException refused) {
+        problems.add(String.join(" ", refused.lines()));
+      } catch (ProxmoxException refused) {
+        if (refused.concernsAllCalls()) {
+          throw refused;
+        }
+        problems.add("storage " + storage.id() + ": " + refused.getMessage());
+      }
+    }
+    return problems;
+  }
+
+  void logins(String node) throws IOException, InterruptedException {
+    once(
+        "logins",
+        () -> {
+          if (!context().shell().reaches(node)) {
+            return List.of(
+                "Passwords, second factors and token secrets weren't restored: that takes root on a node.");
+          }
+          var restore = new KitRestore(kit);
+          restore.serviceSecrets(context().shell(), node);
+          String user = stages.manager().connection().user();
+          return stages.record().choices().freshSecrets()
+              ? List.of(
+                  "Users need new passwords, second factors and tokens. Storages' secrets and PIVM's key are the former ones: replace them too.")
+              : restore.logins(
+                  context().shell(),
+                  node,
+                  user != null && user.contains("!") ? Set.of(user) : Set.of());
+        });
+  }
+}

@@ -1,0 +1,76 @@
+package pivm.engine.manager.rebuild;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.proxmox.GuestType;
+
+/**
+ * A guest of the lost cluster, and how far it has come back.
+ *
+ * @param node where it was; null if unknown
+ * @param running null if unknown
+ * @param source the backup that was last tried, or {@link #DISKS}; null before the first attempt
+ * @param notes why it is missing or stopped, and what it lacks
+ */
+public record LostGuest(
+    GuestType type,
+    int vmid,
+    String name,
+    @Nullable String node,
+    @Nullable String pool,
+    @Nullable Boolean running,
+    State state,
+    @Nullable String source,
+    List<String> notes) {
+  public static final String DISKS = "surviving disks";
+
+  /** The names are stored. */
+  public enum State {
+    MISSING,
+    /** A storage that may have its data can't be read. */
+    UNKNOWN,
+    /** A guest with its VMID is the rebuild's own from now on. */
+    BEGUN,
+    /** It exists, but has yet to be configured and started. */
+    RESTORED,
+    BACK,
+    /** Somebody else has created a guest with its VMID. */
+    KEPT,
+    SKIPPED
+  }
+
+  static LostGuest of(
+      GuestType type,
+      int vmid,
+      String name,
+      @Nullable String node,
+      @Nullable String pool,
+      @Nullable Boolean running) {
+    return new LostGuest(type, vmid, name, node, pool, running, State.MISSING, null, List.of());
+  }
+
+  LostGuest in(State next, List<String> why) {
+    return new LostGuest(type, vmid, name, node, pool, running, next, source, why);
+  }
+
+  LostGuest begun(String from, List<String> gaps) {
+    return new LostGuest(type, vmid, name, node, pool, running, State.BEGUN, from, gaps);
+  }
+
+  LostGuest noting(String note) {
+    return in(state, Stream.concat(notes.stream(), Stream.of(note)).distinct().toList());
+  }
+
+  public boolean isBack() {
+    return state == State.RESTORED || state == State.BACK;
+  }
+
+  boolean isAwaited() {
+    return state == State.MISSING || state == State.UNKNOWN || state == State.BEGUN;
+  }
+
+  public String subject() {
+    return (type.manifestName() + " " + vmid + " " + name).strip();
+  }
+}

@@ -1,0 +1,317 @@
+package pivm.engine.manager.rebuild;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.access.AccessRows;
+import pivm.engine.kinds.datacenter.access.PermissionRows;
+import pivm.engine.kinds.datacenter.ceph.CephRows;
+import pivm.engine.kinds.datacenter.ha.HaRows;
+import pivm.engine.kinds.guest.restore.RebuildPlanner;
+import pivm.engine.kit.Kit;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.identity.IdentityFile;
+import pivm.engine.manager.pipeline.LostGuests;
+import pivm.engine.manager.rebuild.LostGuest.State;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.manifest.DeclaredFirewall;
+import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.workspace.ManifestFile;
+import pivm.engine.workspace.SafeFile;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.ApiCall;
+
+/**
+ * Runs the stages of a rebuild. Each compares before it acts, so running all of them again
+ * continues an interrupted rebuild.
+ */
+public final class Rebuild {
+  private final ClusterManager manager;
+  private final RebuildClient client;
+  private final Stages stages;
+  private final FormerCluster former;
+  private final Optional<KitStages> kit;
+  private final GuestStart guests;
+  private final boolean finish;
+
+  /** By stage, so that a later attempt replaces what an earlier one found. */
+  private final Map<String, List<String>> problems = new LinkedHashMap<>();
+
+  private final List<String> notes = new ArrayList<>();
+
+  private Rebuild(
+      ClusterManager manager,
+      RebuildRecord record,
+      @Nullable Kit opened,
+      RebuildClient client,
+      boolean finish) {
+    this.manager = manager;
+    this.client = client;
+    this.finish = finish;
+    stages = new Stages(manager, client, record);
+    former = new FormerCluster(opened, manager.declared());
+    kit = Optional.ofNullable(opened).map(one -> new KitStages(stages, one));
+    guests = new GuestStart(stages);
+  }
+
+  /**
+   * @param record from {@link RebuildStart}, confirmed by the caller
+   * @param finish true to end although a storage can't be read, or the firewall is incomplete
+   */
+  public static RebuildResult run(
+      Workspace workspace,
+      ManagerCaller caller,
+      RebuildRecord record,
+      @Nullable Kit kit,
+      RebuildClient client,
+      boolean finish)
+      throws IOException, InterruptedException {
+    RebuildStart.needPerson(caller.actor());
+    try (ClusterManager manager = ClusterManager.open(workspace, caller.forRebuild())) {
+      return new Rebuild(manager, record, kit, client, finish).run();
+    }
+  }
+
+  private RebuildResult run() throws IOException, InterruptedException {
+    boolean whole = !stages.record().ended();
+    stages.keep(stages.record());
+    rename();
+    if (whole) {
+      manager.identityCheck().beginRebuild(stages.record().former());
+      markMissing();
+      prepare();
+    } else {
+      stages.settle();
+    }
+    SortedSet<Integer> open = stages.record().vmids(one -> whole || one.state() != State.BACK);
+    String halt = guests(whole);
+    markMissing();
+    open.retainAll(stages.record().vmids(one -> one.state() == State.BACK));
+    if (halt == null) {
+      halt = protect();
+    }
+    if (halt == null) {
+      health();
+      if (whole) {
+        end(open);
+      } else if (!open.isEmpty()) {
+        apply("Guests' HA and jobs", Request.Reconcile.of(ResourceKinds.GUESTS).on(open));
+      }
+      problems.put("former", former.missingIn(manager.context().proxmox()));
+    }
+    stages.record().done().values().forEach(notes::addAll);
+    return new RebuildResult(
+        stages.record().guests(),
+        halt,
+        problems.values().stream().flatMap(List::stream).distinct().toList(),
+        notes.stream().distinct().toList(),
+        former.clients(),
+        halt != null
+            ? null
+            : manager
+                .plan(
+                    Request.Reconcile.unattended(
+                        new TreeSet<>(ResourceKinds.planned()),
+                        new TreeSet<>(),
+                        manager.workspace()))
+                .planned());
+  }
+
+  private StageResult apply(String title, Request request) throws InterruptedException {
+    StageResult result = stages.apply(title, request);
+    problems.put(title, result.problems());
+    return result;
+  }
+
+  private void markMissing() {
+    new LostGuests(manager.context().store())
+        .set(stages.record().vmids(one -> !one.isBack()), manager.context().time().now());
+  }
+
+  private void rename() throws IOException {
+    RebuildChoices choices = stages.record().choices();
+    if (!choices.renames()) {
+      return;
+    }
+    for (Path file :
+        ManifestFile.all(manager.workspace()).stream()
+            .flatMap(one -> one.files().stream())
+            .distinct()
+            .toList()) {
+      String before = Files.readString(file);
+      String after = choices.renaming().in(before);
+      if (!after.equals(before)) {
+        SafeFile.replace(file, before, after);
+      }
+    }
+    notes.add(
+        "The manifests in "
+            + stages.record().manifests()
+            + " now have the new names. Commit them.");
+  }
+
+  /** Everything that guests need. */
+  private void prepare() throws IOException, InterruptedException {
+    if (kit.isPresent()) {
+      kit.get().store();
+    }
+    stages.settle();
+    var requests = new StageRequests(manager);
+    var nodes = new TreeSet<>(stages.observe(new TreeSet<>()).nodes().keySet());
+    Request network = requests.network(nodes);
+    if (network != null) {
+      apply("Bridges", network);
+    }
+    apply("Ceph pools", StageRequests.of(CephRows.FAMILY.rows()));
+    datacenter();
+    apply(
+        "Users",
+        StageRequests.of(
+            List.of(AccessRows.ROLES, AccessRows.REALMS, AccessRows.GROUPS, AccessRows.USERS)));
+    if (kit.isPresent()) {
+      kit.get().logins(nodes.first());
+    }
+    apply("Images", Request.Reconcile.of(ResourceKinds.IMAGES));
+    apply("Firewall", requests.firewallNames());
+  }
+
+  private void datacenter() throws InterruptedException {
+    kit.ifPresent(one -> problems.put("storages", one.storages()));
+    apply("Storages and datacenter", StageRequests.datacenter());
+  }
+
+  /** Returns why the rebuild has to wait; null if it can go on. */
+  private @Nullable String guests(boolean whole) throws IOException, InterruptedException {
+    int before = stages.record().vmids(one -> one.state() == State.BACK).size();
+    restore();
+    guests.configure();
+    RequestedFields rules =
+        guests.fields(
+            stages.record().vmids(one -> one.state() == State.RESTORED),
+            DeclaredFirewall.FIELD::equals);
+    StageResult firewall =
+        apply(
+            "Firewall",
+            Request.Reconcile.of(ResourceKinds.FIREWALL)
+                .only(whole ? rules.and(RequestedFields.allOf(FirewallOperation.KIND)) : rules));
+    boolean waits = whole && !finish;
+    if (waits
+        && stages.record().guests(one -> one.isBack() || one.state() == State.KEPT).isEmpty()
+        && !stages.record().guests(LostGuest::isAwaited).isEmpty()) {
+      return "No guest has come back. Check that the backup storage is mounted, and that the disks have a storage";
+    }
+    if (waits
+        && (!firewall.problems(0).isEmpty()
+            || (former.hadFirewall()
+                && !manager
+                    .context()
+                    .proxmox()
+                    .call(ApiCall.get("/cluster/firewall/options"))
+                    .asObject()
+                    .flag("enable")))) {
+      return "The firewall isn't back, so the guests weren't started. Declare or correct it in "
+          + ResourceKinds.FIREWALL.path();
+    }
+    guests.start(vmid -> finish ? List.of() : firewall.problems(vmid));
+    if (stages.record().guests(one -> one.state() == State.UNKNOWN).isEmpty()) {
+      return null;
+    }
+    if (whole && stages.record().vmids(one -> one.state() == State.BACK).size() > before) {
+      // One of the guests that run now may serve the storage.
+      datacenter();
+      return guests(true);
+    }
+    return waits ? "A storage that may have guests' data can't be read. Make it available" : null;
+  }
+
+  private void restore() throws IOException, InterruptedException {
+    SortedSet<Integer> awaited = stages.record().vmids(LostGuest::isAwaited);
+    if (awaited.isEmpty()) {
+      return;
+    }
+    var survivors =
+        new Survivors(manager, stages.record().choices(), awaited, former.backupStorages());
+    Set<Integer> known = stages.record().vmids(_ -> true);
+    List<String> others =
+        survivors.owners().stream()
+            .filter(vmid -> !known.contains(vmid) && survivors.inventory().guest(vmid) == null)
+            .map(String::valueOf)
+            .toList();
+    stages.keep(
+        stages
+            .record()
+            .after(
+                "others",
+                others.isEmpty()
+                    ? List.of()
+                    : List.of(
+                        "There are also backups of "
+                            + String.join(", ", others)
+                            + ", which may be deleted or newer guests. To restore one: pivm guest restore VMID")));
+    new GuestRestores(stages, former, survivors).run();
+  }
+
+  /** A job would prune these backups as soon as another guest has the VMID. */
+  private @Nullable String protect() throws InterruptedException {
+    SortedSet<Integer> missing = stages.record().vmids(one -> !one.isBack());
+    if (missing.isEmpty()) {
+      return null;
+    }
+    StageResult result =
+        apply("Backups of missing guests", new Request.Rebuild(RebuildPlanner.protecting(missing)));
+    Set<Integer> safe = result.outcome().wellDone(missing);
+    stages.keep(
+        stages.record().guests(one -> safe.contains(one.vmid())).stream()
+            .map(one -> one.noting("its backups are now protected"))
+            .toList());
+    return finish || stages.record().ended() || result.problems().isEmpty()
+        ? null
+        : "The backups of missing guests can't be protected, so there are no backup jobs yet. Remove the cause";
+  }
+
+  private void health() throws InterruptedException {
+    Set<Integer> back = stages.record().vmids(one -> one.state() == State.BACK);
+    problems.put(
+        "health",
+        manager.health().entrySet().stream()
+            .filter(one -> back.contains(one.getKey()) && !one.getValue().works())
+            .map(one ->
+                "guest "
+                    + one.getKey()
+                    + (one.getValue().fails()
+                        ? " fails its health check: "
+                        : " couldn't be checked: ")
+                    + one.getValue().reason())
+            .toList());
+  }
+
+  private void end(SortedSet<Integer> back) throws IOException, InterruptedException {
+    apply("Permissions", StageRequests.of(List.of(AccessRows.TOKENS, PermissionRows.PERMISSIONS)));
+    apply("Replication", StageRequests.of(List.of(HaRows.REPLICATION_JOBS)));
+    apply(
+        "HA",
+        Request.Reconcile.of(ResourceKinds.GUESTS, ResourceKinds.of(HaRows.RULES))
+            .only(
+                guests.fields(back, "ha"::equals).and(RequestedFields.allOf(HaRows.RULES.kind()))));
+    apply("Backup jobs", Request.Reconcile.of(ResourceKinds.BACKUP_JOBS));
+    stages.keep(stages.record().after(RebuildRecord.JOBS, List.of()));
+    manager.identityCheck().endRebuild();
+    if (manager.identityCheck().record()) {
+      notes.add(IdentityFile.PATH + " now names this cluster. Commit it.");
+    }
+    notes.addAll(client.startServices(stages.record()));
+    stages.keep(stages.record().atEnd());
+  }
+}

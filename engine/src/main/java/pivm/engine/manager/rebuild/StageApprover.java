@@ -1,0 +1,87 @@
+package pivm.engine.manager.rebuild;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.ApplyClient;
+import pivm.engine.manager.LoginNeed;
+import pivm.engine.manager.PlanDecision;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RebuildOperation;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.run.RunResumer;
+import pivm.engine.run.follow.StopSignal;
+
+/**
+ * Answers a stage's questions for the person who has confirmed the rebuild. That confirmation
+ * covers putting back what was lost. It doesn't cover removing anything, or touching other guests.
+ *
+ * @param own the guests that the rebuild brings back
+ */
+record StageApprover(ApplyClient person, Set<Integer> own, Runnable announce)
+    implements ApplyClient {
+  @Override
+  public PlanDecision decide(PreparedPlan prepared) {
+    PlanningResult planned = prepared.planned();
+    var leftOut = new TreeSet<String>();
+    planned.plan().steps().stream()
+        .filter(step -> !isCovered(step))
+        .forEach(step -> leftOut.add(step.id()));
+    ReviewedPlan reviewed = planned.without(leftOut).reviewed();
+    List<Answer> answers =
+        Stream.concat(
+                reviewed.singleConfirmations().stream(), reviewed.openConfirmations().stream())
+            .distinct()
+            .filter(question -> !question.takesName())
+            .map(Answer::now)
+            .toList();
+    boolean nothing =
+        !reviewed.plan().steps().isEmpty() && reviewed.runnable().isEmpty() && answers.isEmpty();
+    return reviewed.stopped() || nothing
+        ? new PlanDecision.Cancel()
+        : new PlanDecision.Run(answers, leftOut);
+  }
+
+  private boolean isCovered(Step step) {
+    Operation operation = step.operation();
+    return switch (operation) {
+      case RebuildOperation _ -> true;
+      case ObjectOperation write -> write.action() != ChangeAction.DESTROY;
+      case Operation.Create create -> create.restores() && !create.overwrites();
+      default ->
+          !operation.makesGuest()
+              && !operation.destroysGuest()
+              && (!step.onGuest() || own.contains(step.vmid()));
+    };
+  }
+
+  @Override
+  public void settled(List<RunResumer.Report> reports) {
+    person.settled(reports);
+  }
+
+  @Override
+  public @Nullable OwnLogin login(LoginNeed need) {
+    return person.login(need);
+  }
+
+  @Override
+  public void begins(PreparedPlan approved) {
+    announce.run();
+    person.begins(approved);
+  }
+
+  @Override
+  public ProgressListener follow(StopSignal stop) {
+    return person.follow(stop);
+  }
+}

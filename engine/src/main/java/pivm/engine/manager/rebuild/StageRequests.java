@@ -1,0 +1,111 @@
+package pivm.engine.manager.rebuild;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.access.AccessRows;
+import pivm.engine.kinds.datacenter.access.PermissionRows;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
+import pivm.engine.kinds.datacenter.ha.HaRows;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.firewall.FirewallParts;
+import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.manifest.DeclaredFirewall;
+import pivm.engine.model.manifest.DesiredNetwork;
+import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.NetworkOperation;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.proxmox.ApiCall;
+
+/** The parts of the manifests that each stage applies. */
+record StageRequests(ClusterManager manager) {
+  /** These name guests, or act on them. */
+  private static final List<ClusterCollection> LATE =
+      List.of(
+          HaRows.RULES,
+          HaRows.REPLICATION_JOBS,
+          BackupRows.BACKUP_JOBS,
+          PermissionRows.PERMISSIONS);
+
+  /**
+   * Adds missing interfaces and the bridges' VLANs. Addresses stay as installed, because the
+   * cluster was joined over them.
+   */
+  Request.@Nullable Reconcile network(SortedSet<String> nodes) {
+    DesiredNetwork declared = manager.declared().of(ResourceKinds.NETWORK);
+    var fields = new TreeMap<String, FieldSelection>();
+    for (String node : nodes) {
+      DesiredNetwork.OfNode own = declared.of(node, nodes);
+      if (own != null) {
+        List<String> present =
+            manager
+                .context()
+                .proxmox()
+                .call(ApiCall.get("/nodes/" + node + "/network"))
+                .objects()
+                .stream()
+                .filter(row -> row.flag("active"))
+                .map(row -> row.text("iface", ""))
+                .toList();
+        own.interfaces().stream()
+            .filter(one -> !one.absent())
+            .forEach(one ->
+                fields.put(
+                    node + "/" + one.name(),
+                    present.contains(one.name())
+                        ? FieldSelection.of(List.of("bridge_vlan_aware", "bridge_vids"))
+                        : FieldSelection.ALL));
+      }
+    }
+    return fields.isEmpty()
+        ? null
+        : Request.Reconcile.unattended(
+                new TreeSet<>(List.of(ResourceKinds.NETWORK, ResourceKinds.FIREWALL)),
+                new TreeSet<>(),
+                manager.workspace())
+            .only(RequestedFields.of(NetworkOperation.KIND, fields));
+  }
+
+  static Request.Reconcile of(List<ClusterCollection> rows) {
+    return Request.Reconcile.of(
+        rows.stream().map(ResourceKinds::of).toArray(ResourceKind<?>[]::new));
+  }
+
+  static Request.Reconcile datacenter() {
+    return of(
+        ClusterCollections.ALL.stream()
+            .filter(row -> !LATE.contains(row) && !AccessRows.FAMILY.rows().contains(row))
+            .toList());
+  }
+
+  /**
+   * Restored guests bring rules that use these names. Groups whose rules name guests follow with
+   * the firewall.
+   */
+  Request.Reconcile firewallNames() {
+    DeclaredFirewall cluster =
+        manager.declared().of(ResourceKinds.FIREWALL).of(FirewallScope.CLUSTER);
+    List<String> names =
+        cluster.parts().stream()
+            .filter(FirewallParts::isNamed)
+            .filter(part ->
+                FirewallParts.lines(cluster.config(), part).stream()
+                    .noneMatch(line -> line.contains("@")))
+            .map(DeclaredFirewall::path)
+            .toList();
+    return Request.Reconcile.of(ResourceKinds.FIREWALL)
+        .only(
+            RequestedFields.of(
+                FirewallOperation.KIND,
+                Map.of(FirewallScope.CLUSTER.word(), FieldSelection.of(names))));
+  }
+}

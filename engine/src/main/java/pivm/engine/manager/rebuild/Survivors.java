@@ -1,0 +1,174 @@
+package pivm.engine.manager.rebuild;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.observe.SavedConfig;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.rebuild.GuestSource;
+import pivm.proxmox.config.GuestConfig;
+
+/** The disks and backups of lost guests, as the new cluster sees them. */
+final class Survivors {
+  private final ClusterManager manager;
+  private final RebuildChoices choices;
+  private final Inventory inventory;
+  private final Set<String> backupStorages = new TreeSet<>();
+  private final Map<Integer, List<Storage.Volume>> backups = new TreeMap<>();
+
+  /**
+   * @param expected the former storages for backups, which the cluster may still lack
+   */
+  Survivors(
+      ClusterManager manager,
+      RebuildChoices choices,
+      SortedSet<Integer> vmids,
+      Set<String> expected) {
+    this.manager = manager;
+    this.choices = choices;
+    Observer observer = manager.context().observer();
+    Inventory seen = observer.observe(ObservationRequest.of(vmids));
+    inventory =
+        observer.details(seen, PlanningNeeds.forReview(vmids, seen).ofGuests(new TreeSet<>()));
+    backupStorages.addAll(expected);
+    for (Storage storage : inventory.storages().values()) {
+      if (storage.enabled() && storage.content().contains("backup")) {
+        backupStorages.add(storage.id());
+      }
+      storage.volumes().values().stream()
+          .flatMap(held -> held.values().stream())
+          .distinct()
+          .filter(one -> one.content().equals("backup") && one.owner() != null)
+          .forEach(one ->
+              backups
+                  .computeIfAbsent(Objects.requireNonNull(one.owner()), _ -> new ArrayList<>())
+                  .add(one));
+    }
+    backupStorages.removeAll(choices.storages().keySet());
+  }
+
+  Inventory inventory() {
+    return inventory;
+  }
+
+  Set<Integer> owners() {
+    return backups.keySet();
+  }
+
+  List<Storage.Volume> backups(int vmid) {
+    return backups.getOrDefault(vmid, List.of());
+  }
+
+  /** Returns the storages for backups that can't be listed. */
+  List<String> unlisted() {
+    return backupStorages.stream()
+        .filter(
+            id -> inventory.nodes().keySet().stream().allMatch(node -> content(id, node) == null))
+        .toList();
+  }
+
+  /** Returns null if the node can't list the storage. */
+  private @Nullable Map<String, Storage.Volume> content(@Nullable String id, String node) {
+    Storage storage = id == null ? null : inventory.storage(id);
+    String listed = storage == null || !storage.usableOn(node) ? null : storage.listedOn(node);
+    return storage == null || listed == null ? null : storage.volumes().get(listed);
+  }
+
+  GuestSource.Survival survival(String volume, String node) {
+    String storage = volume.split(":", 2)[0];
+    Map<String, Storage.Volume> held =
+        choices.storages().containsKey(storage) ? Map.of() : content(storage, node);
+    return held == null
+        ? GuestSource.Survival.UNKNOWN
+        : held.containsKey(volume) ? GuestSource.Survival.SURVIVES : GuestSource.Survival.LOST;
+  }
+
+  /** Returns a node that can read a backup; the preferred one if it can. */
+  String reader(String backup, String preferred) {
+    return Stream.concat(Stream.of(preferred), inventory.nodes().keySet().stream())
+        .filter(node -> survival(backup, node) == GuestSource.Survival.SURVIVES)
+        .findFirst()
+        .orElse(preferred);
+  }
+
+  /**
+   * @param unread receives the storages of its disks that can't be listed
+   */
+  GuestSource source(LostGuest guest, @Nullable GuestConfig last, String node, Set<String> unread) {
+    String chosen = choices.backup(guest.vmid());
+    List<Storage.Volume> own =
+        backups(guest.vmid()).stream()
+            .filter(one -> chosen == null || chosen.equals(one.id()))
+            .toList();
+    if (chosen != null && own.isEmpty()) {
+      return new GuestSource.Nothing("there is no backup " + chosen);
+    }
+    // A restore that broke off can leave half-written volumes under the former names.
+    boolean restores =
+        chosen != null || (guest.source() != null && !LostGuest.DISKS.equals(guest.source()));
+    return GuestSource.choose(
+        guest.type(),
+        last,
+        new GuestSource.Remains() {
+          @Override
+          public GuestSource.Survival disk(GuestDisk disk) {
+            GuestSource.Survival found =
+                restores ? GuestSource.Survival.LOST : survival(disk.volume(), node);
+            if (found == GuestSource.Survival.UNKNOWN) {
+              unread.add(String.valueOf(disk.storage()));
+            }
+            return found;
+          }
+
+          @Override
+          public List<Storage.Volume> backups() {
+            return own;
+          }
+
+          @Override
+          public @Nullable String unlisted() {
+            List<String> ids = Survivors.this.unlisted();
+            return ids.isEmpty()
+                ? null
+                : "the backups on " + SpelledNumbers.list(ids) + " can't be listed";
+          }
+
+          @Override
+          public @Nullable GuestConfig saved(Storage.Volume backup) {
+            return SavedConfig.in(
+                manager.context().proxmox(), backup.id(), guest.type(), reader(backup.id(), node));
+          }
+        });
+  }
+
+  /** Returns the advice for a guest whose backup didn't work; nothing if it has no older one. */
+  List<String> older(int vmid, @Nullable String failed) {
+    List<String> ids =
+        backups(vmid).stream()
+            .filter(Storage.Volume::usableBackup)
+            .sorted(Comparator.comparingLong(Storage.Volume::created).reversed())
+            .map(Storage.Volume::id)
+            .toList();
+    return ids.stream()
+        .skip(failed == null ? 1 : ids.indexOf(failed) + 1)
+        .limit(1)
+        .map(id ->
+            "to try the backup before it: " + manager.workspace().command("rebuild --backup " + id))
+        .toList();
+  }
+}

@@ -1,0 +1,5 @@
+/** Brings a lost cluster back onto freshly installed nodes. */
+@NullMarked
+package pivm.engine.manager.rebuild;
+
+import org.jspecify.annotations.NullMarked;
