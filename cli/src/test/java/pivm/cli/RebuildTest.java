@@ -43,7 +43,7 @@ import pivm.simulator.state.Volume;
 /** A simulated cluster is lost, and comes back on newly installed nodes. */
 @SuppressWarnings("NullAway.Init") // Each test chooses its clusters.
 class RebuildTest {
-  private static final Simulation.Options FAST = Simulation.Options.standard().withSpeed(5000);
+  private static final Simulation.Options FAST = Simulation.Options.standard().withSpeed(1000);
 
   @TempDir Path folder;
   Simulation old;
@@ -63,8 +63,6 @@ class RebuildTest {
                 cluster,
                 "PIVM_SIMULATOR",
                 root.toString(),
-                "PIVM_PROXMOX_VIA",
-                "cli",
                 "PIVM_SETUP_STATE_DIR",
                 folder.resolve(machine + "-state").toString()));
   }
@@ -83,16 +81,14 @@ class RebuildTest {
   }
 
   private void declare(Shape shape, Consumer<Cluster> change) throws IOException {
-    old = Simulation.start(FAST, shape);
+    old = Simulation.start(Simulation.Options.standard(), shape);
     fresh = old;
     old.cluster()
-        .change(cluster ->
-            cluster.backupJobs().values().forEach(job -> job.put("schedule", "2099-01-01")));
+        .change(cluster -> cluster.backupJobs().values().forEach(job -> job.put("enabled", "0")));
     old.cluster().change(change);
     old.cluster()
         .loadFirewall(
-            "firewall/cluster.fw",
-            "[OPTIONS]\nenable: 1\npolicy_in: ACCEPT\n[ALIASES]\noffice 10.1.0.0/16\n");
+            "firewall/cluster.fw", "[OPTIONS]\npolicy_in: ACCEPT\n[ALIASES]\noffice 10.1.0.0/16\n");
     SafeFile.write(folder.resolve("old").resolve(ResourceKinds.GUESTS.path()), "[]");
     Files.writeString(folder.resolve("key"), done(before().run("secret", "init")).out());
     done(before().run("import", "--all"));
@@ -124,6 +120,14 @@ class RebuildTest {
             .toArray(String[]::new));
   }
 
+  private InProcess asRoot() throws IOException {
+    var environment = new HashMap<>(after().environment());
+    environment.put("PIVM_PROXMOX_VIA", "cli");
+    environment.put(
+        "PIVM_PROXMOX_PMXCFS", fresh.clusterFilesystem(folder.resolve("pve")).toString());
+    return after().with(environment);
+  }
+
   private InProcess inManifests(String... variables) throws IOException {
     var environment = new HashMap<>(after().environment());
     environment.putAll(SimulatedCluster.options(variables));
@@ -149,7 +153,7 @@ class RebuildTest {
    * Copies PIVM's state at the moment of a call, and lets no later call change anything: what a
    * kill leaves.
    */
-  private void killedAt(Predicate<SimRequest> moment, String... words) throws IOException {
+  private void killedAt(Predicate<SimRequest> moment) throws IOException {
     Path state = folder.resolve("new-state");
     var files = new ConcurrentHashMap<Path, byte[]>();
     fresh
@@ -165,7 +169,7 @@ class RebuildTest {
           }
           return answer.apply(request);
         });
-    InProcess.Result result = rebuild(after(), words);
+    InProcess.Result result = rebuild(after());
     assertThat(files).as(result.toString()).isNotEmpty();
     fresh.cluster().intercept((request, answer) -> answer.apply(request));
     for (Path file : contents(state).keySet()) {
@@ -205,11 +209,12 @@ class RebuildTest {
             .toList();
 
     killedAt(call ->
-        call.method().equals("POST") && call.path().endsWith(survives ? "/qemu" : "/storage"));
+        survives
+            ? call.path().contains("restore") && guests(fresh, _ -> true).size() == predicted.size()
+            : call.path().endsWith("/content"));
     assertThat(inManifests().run("status").toString()).contains("rebuild");
     assertThat(inManifests().run("apply", "--yes").exit()).isEqualTo(ExitCode.BLOCKED);
     InProcess.Result result = after().run("resume");
-    System.out.println(result);
 
     assertThat(guests(fresh, _ -> true))
         .as(result.toString())
@@ -255,25 +260,22 @@ class RebuildTest {
     lose(Shape.ZFS.nodes(), "nas");
     List<Volume> backups = old.cluster().with(cluster -> backups(cluster, 100, "nas"));
 
-    assertThat(rebuild(after()).out())
+    assertThat(rebuild(asRoot()).out())
         .contains("--backup " + backups.get(1).id(), "not started: it needs guest 100");
     assertThat(guests(fresh, Guest::isRunning)).containsExactly(102, 103);
     assertThat(backups).allMatch(Volume::isProtected);
-    inManifests().run("apply", "104", "--yes");
-    assertThat(inManifests("PIVM_ACTOR", "timer").run("guest", "recreate", "104", "--yes").exit())
-        .isNotEqualTo(ExitCode.DONE);
-
+    // As if the node had lost power during another attempt.
+    fresh.cluster().addGuest(Kind.QEMU, 100, "pve-1", "lock: create\n", false);
     InProcess.Result again = after().run("rebuild", "--backup", backups.get(1).id());
     assertThat(guests(fresh, Guest::isRunning))
         .as(again.toString())
         .containsExactly(100, 101, 102, 103)
         .isEqualTo(guests(fresh, _ -> true));
     assertThat(guests(fresh, one -> one.config().number("memory", 0) == 2048)).containsExactly(101);
-    System.out.println(inManifests().run("guest", "recreate", "104", "--yes"));
   }
 
   @Test
-  void guestsMoveToOtherNodesAndStoragesOnceTheirBackupsAreMounted() throws IOException {
+  void guestsMoveToAnotherStorageOnceTheirBackupsAreMounted() throws IOException {
     declare(
         Shape.SINGLE,
         cluster -> {
@@ -302,8 +304,7 @@ class RebuildTest {
         .contains("usb-disk can't be listed", "unfinished");
     assertThat(jobs()).isEmpty();
     fresh.cluster().change(cluster -> cluster.storages().get("usb-disk").inactiveOn().clear());
-    InProcess.Result result = after().run("rebuild");
-    System.out.println(result);
+    InProcess.Result result = asRoot().run("rebuild");
 
     assertThat(result.out())
         .contains("5 of 5 guests", "ide2 lacks its image", "the data of scsi1 isn't in its backup")
@@ -316,9 +317,6 @@ class RebuildTest {
   void aSurvivingManagerRebuildsOntoOneNodeWithATokenAndKeepsAnExistingGuest() throws IOException {
     declare(Shape.ZFS, _ -> {});
     done(before().run("cluster", "accept"));
-    SafeFile.write(
-        folder.resolve("old").resolve(ResourceKinds.NETWORK.path()),
-        "{\"nodes\": {\"pve-1\": {\"interfaces\": [{\"iface\": \"vmbr1\", \"type\": \"bridge\"}]}}}");
     fresh = old.reinstalled(FAST, List.of("solo"), Set.of("nas"));
     fresh
         .cluster()
@@ -342,7 +340,6 @@ class RebuildTest {
             "pve-1=solo,pve-2=solo",
             "--identity",
             identity(fresh).toLowerCase(Locale.ROOT));
-    System.out.println(result);
 
     assertThat(guests(fresh, Guest::isRunning))
         .as(result.toString())
@@ -379,5 +376,43 @@ class RebuildTest {
         .isEqualTo(ExitCode.UNCONFIRMED);
     assertThat(rebuild(after(), "--storage", "local-lvm=tank").err()).contains("no storage");
     assertThat(calls.writes()).isZero();
+  }
+
+  @Test
+  void guestsWaitForTheFirewallAndOnlyAPersonCreatesOneEmpty() throws IOException {
+    declare(Shape.ZFS, _ -> {});
+    SafeFile.write(
+        folder.resolve("old").resolve(ResourceKinds.GUESTS.path()),
+        "[{\"type\": \"vm\", \"vmid\": 104, \"hostname\": \"build\", \"memory\": 512, \"template\": \"local:iso/a.iso\", \"disk\": \"local-zfs:4\"}]");
+    old.cluster().loadFirewall("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
+    lose(Shape.ZFS.nodes(), "nas");
+    fresh
+        .cluster()
+        .change(cluster ->
+            cluster
+                .nodes()
+                .forEach(node ->
+                    cluster
+                        .storages()
+                        .putFile(
+                            cluster.storages().get("local"),
+                            node.name(),
+                            "iso",
+                            "a.iso",
+                            "iso",
+                            1)));
+
+    assertThat(rebuild(after()).out()).contains("The firewall isn't back");
+    assertThat(guests(fresh, Guest::isRunning)).isEmpty();
+    assertThat(after().run("rebuild", "--finish", "--json").out().lines().toList().getLast())
+        .contains("\"ended\":true");
+
+    assertThat(inManifests().run("apply", "--yes").toString())
+        .contains("lost with the former cluster");
+    assertThat(
+            inManifests("PIVM_ACTOR", "timer").run("guest", "recreate", "104", "--yes").toString())
+        .contains("lost with the former cluster");
+    done(inManifests().run("guest", "recreate", "104", "--yes"));
+    assertThat(guests(fresh, _ -> true)).contains(104);
   }
 }

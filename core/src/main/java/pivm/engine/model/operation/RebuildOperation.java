@@ -10,10 +10,11 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeCommand;
+import pivm.proxmox.config.GuestConfig;
 
 /**
- * The work of a rebuild on guests that the new cluster doesn't have. It only adds, so it can be
- * repeated.
+ * The work of a rebuild on guests that the new cluster doesn't have. It removes no data, and it can
+ * be repeated.
  */
 public sealed interface RebuildOperation extends Work {
   ObjectKind KIND =
@@ -21,7 +22,13 @@ public sealed interface RebuildOperation extends Work {
 
   /** The operation names used in journals. They must never change. */
   Map<String, Class<? extends Record>> JOURNAL_WORDS =
-      Map.of("register-guest", Register.class, "protect-backups", ProtectBackups.class);
+      Map.of(
+          "register-guest",
+          Register.class,
+          "protect-backups",
+          ProtectBackups.class,
+          "clear-remnant",
+          ClearRemnant.class);
 
   @Override
   default ObjectKind kind() {
@@ -31,6 +38,11 @@ public sealed interface RebuildOperation extends Work {
   @Override
   default @Nullable String permission() {
     return null;
+  }
+
+  @Override
+  default Subject asSubject() {
+    return Subject.worded(Address.guest(vmid()), type().manifestName() + " " + vmid());
   }
 
   private static WorkDescription described(String running, String done) {
@@ -75,11 +87,6 @@ public sealed interface RebuildOperation extends Work {
     }
 
     @Override
-    public Subject asSubject() {
-      return Subject.worded(Address.guest(vmid), type.manifestName() + " " + vmid);
-    }
-
-    @Override
     public boolean needsShell() {
       return true;
     }
@@ -87,6 +94,38 @@ public sealed interface RebuildOperation extends Work {
     @Override
     public List<String> commands(String node) {
       return List.of("cp -n " + vmid + ".conf /etc/pve/" + target(node));
+    }
+  }
+
+  /**
+   * Waits for a restore that was cut off, and frees the VMID if that has only left a placeholder
+   * without disks.
+   */
+  record ClearRemnant(GuestType type, int vmid) implements RebuildOperation {
+    /** Proxmox writes a restored guest's configuration last. */
+    public static boolean isRemnant(@Nullable GuestConfig config) {
+      return config != null && Set.of("memory", "lock").containsAll(config.values().keySet());
+    }
+
+    @Override
+    public WorkDescription description() {
+      return described("checking its earlier restore", "");
+    }
+
+    @Override
+    public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+      return List.of(
+          RequiredPrivileges.on("/vms/" + vmid, "remove its placeholder", "VM.Allocate"));
+    }
+
+    @Override
+    public boolean needsShell() {
+      return false;
+    }
+
+    @Override
+    public List<String> commands(String node) {
+      return List.of(type.command() + " unlock " + vmid, type.command() + " destroy " + vmid);
     }
   }
 
@@ -119,11 +158,6 @@ public sealed interface RebuildOperation extends Work {
     @Override
     public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
       return List.of(RequiredPrivileges.on("/vms/" + vmid, "protect its backups", "VM.Backup"));
-    }
-
-    @Override
-    public Subject asSubject() {
-      return Subject.worded(Address.guest(vmid), type.manifestName() + " " + vmid);
     }
 
     @Override

@@ -5,6 +5,7 @@ import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
+import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
@@ -47,7 +48,7 @@ public final class LockRail implements RailRule {
       }
     }
     String lock = guest == null ? null : guest.lock();
-    if (guest == null || lock == null) {
+    if (guest == null || lock == null || step.operation() instanceof RebuildOperation) {
       return List.of();
     }
     if (lock.equals("suspended")) {

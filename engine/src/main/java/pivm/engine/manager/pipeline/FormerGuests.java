@@ -78,6 +78,7 @@ final class FormerGuests {
   private static boolean needsNoGuest(Operation operation) {
     return operation instanceof ContainerImageOperation.PullImage
         || operation instanceof RebuildOperation.ProtectBackups
+        || operation instanceof RebuildOperation.ClearRemnant
         || operation instanceof SetupHandOver
         || operation instanceof SetupTakeBack;
   }

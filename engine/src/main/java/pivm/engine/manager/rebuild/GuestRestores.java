@@ -24,6 +24,7 @@ import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.rebuild.GuestSource;
 import pivm.engine.rails.restore.IntendedRestore;
@@ -134,7 +135,7 @@ final class GuestRestores {
     if (config == null) {
       return guest.noting("it can't be read on " + present.node());
     }
-    if (present.isBeingCreated() || Set.of("memory").containsAll(config.values().keySet())) {
+    if (present.isBeingCreated() || RebuildOperation.ClearRemnant.isRemnant(config)) {
       return guest.in(
           State.MISSING,
           List.of(

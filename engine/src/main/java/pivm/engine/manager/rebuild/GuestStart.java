@@ -3,6 +3,7 @@ package pivm.engine.manager.rebuild;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -146,10 +147,14 @@ record GuestStart(Stages stages) {
         entry != null
             && entry.power() != DesiredGuest.Power.UNMANAGED
             && (ran == null || !stages.manager().answers().holds().containsKey(guest.vmid()));
-    if (entry != null && declared) { return !now.template() && entry.power() == DesiredGuest.Power.RUNNING; }
-return !now.template() && Objects.requireNonNullElse(ran, BooleanText.isOn(now.value("onboot"))); }
+    if (entry != null && declared) {
+      return !now.template() && entry.power() == DesiredGuest.Power.RUNNING;
+    }
+    return !now.template()
+        && Objects.requireNonNullElse(ran, BooleanText.isOn(now.value("onboot")));
+  }
 
-/**
+  /**
    * Many VMs still have their installer in the drive, and Proxmox starts none whose image is gone.
    */
   private void ejectMissingImages(LostGuest guest, ObservedGuest now, Inventory seen)

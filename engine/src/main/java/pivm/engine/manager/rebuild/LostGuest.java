@@ -66,6 +66,10 @@ public record LostGuest(
     return state == State.RESTORED || state == State.BACK;
   }
 
+  boolean hasTriedBackup() {
+    return source != null && !source.equals(DISKS);
+  }
+
   boolean isAwaited() {
     return state == State.MISSING || state == State.UNKNOWN || state == State.BEGUN;
   }

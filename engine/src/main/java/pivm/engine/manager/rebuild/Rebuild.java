@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.access.AccessRows;
@@ -25,8 +26,10 @@ import pivm.engine.manager.identity.IdentityFile;
 import pivm.engine.manager.pipeline.LostGuests;
 import pivm.engine.manager.rebuild.LostGuest.State;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.SafeFile;
@@ -241,6 +244,7 @@ public final class Rebuild {
     if (awaited.isEmpty()) {
       return;
     }
+    clearRemnants();
     var survivors =
         new Survivors(manager, stages.record().choices(), awaited, former.backupStorages());
     Set<Integer> known = stages.record().vmids(_ -> true);
@@ -261,6 +265,23 @@ public final class Rebuild {
                             + String.join(", ", others)
                             + ", which may be deleted or newer guests. To restore one: pivm guest restore VMID")));
     new GuestRestores(stages, former, survivors).run();
+    clearRemnants();
+  }
+
+  /** An apply would turn what a failed restore leaves into an empty guest. */
+  private void clearRemnants() throws InterruptedException {
+    SortedSet<Integer> tried =
+        stages.record().vmids(one -> one.isAwaited() && one.hasTriedBackup());
+    if (!tried.isEmpty()) {
+      tried.retainAll(
+          stages.observe(tried).guests().values().stream()
+              .filter(one -> RebuildOperation.ClearRemnant.isRemnant(one.config()))
+              .map(ObservedGuest::vmid)
+              .collect(Collectors.toSet()));
+    }
+    if (!tried.isEmpty()) {
+      apply("Half-restored guests", new Request.Rebuild(RebuildPlanner.clearing(tried)));
+    }
   }
 
   /** A job would prune these backups as soon as another guest has the VMID. */

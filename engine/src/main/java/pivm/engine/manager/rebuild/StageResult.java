@@ -56,7 +56,10 @@ record StageResult(ApplyOutcome outcome) {
   private List<String> problems(Set<String> steps, Stream<String> obstacles) {
     Stream<String> blocked =
         outcome.prepared().planned().reviewed().verdicts().stream()
-            .filter(one -> one.isBlocked() && ((one.stopsRun() && outcome.prepared().planned().reviewed().stopped()) || steps.contains(one.step())))
+            .filter(one ->
+                one.isBlocked()
+                    && ((one.stopsRun() && outcome.prepared().planned().reviewed().stopped())
+                        || steps.contains(one.step())))
             .map(Verdict::message);
     return Stream.of(obstacles, blocked, failures(steps).map(StepResult::message))
         .flatMap(all -> all)

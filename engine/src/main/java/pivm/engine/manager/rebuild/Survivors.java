@@ -119,8 +119,7 @@ final class Survivors {
       return new GuestSource.Nothing("there is no backup " + chosen);
     }
     // A restore that broke off can leave half-written volumes under the former names.
-    boolean restores =
-        chosen != null || (guest.source() != null && !LostGuest.DISKS.equals(guest.source()));
+    boolean restores = chosen != null || guest.hasTriedBackup();
     return GuestSource.choose(
         guest.type(),
         last,

@@ -5,14 +5,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeSet;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.observe.ObservationRequest;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
+import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Upid;
 import pivm.proxmox.command.NodeShell;
 
 /** Carries out each {@link RebuildOperation}. */
@@ -36,34 +42,81 @@ public record RebuildWorker(NodeShell shell) implements OperationWorker {
 
   @Override
   public WorkEnd work(Step step, WorkContext context) {
-    if (step.operation() instanceof RebuildOperation.ProtectBackups protect) {
-      protect.calls(step.node()).forEach(context.proxmox()::call);
-      return WorkEnd.done("no job can prune them");
-    }
-    if (!(step.operation() instanceof RebuildOperation.Register guest)) {
-      return WorkEnd.failed("not part of a rebuild");
-    }
-    Path config = Path.of(guest.folder(), guest.vmid() + ".conf");
-    Path rules = Path.of(guest.folder(), guest.vmid() + ".fw");
     try {
-      // The rules come first, so that the guest never exists without them.
-      if (Files.exists(rules) && context.observer().locate(guest.vmid()) == null) {
-        add(step.node(), rules, "firewall/" + guest.vmid() + ".fw");
-      }
-      add(step.node(), config, guest.target(step.node()));
-      String pool = guest.pool();
-      if (pool != null) {
-        context.run(new Operation.SetPool(guest.type(), guest.vmid(), pool, null), step.node());
-      }
-      Files.deleteIfExists(rules);
-      Files.delete(config);
-      return WorkEnd.done("its disks are attached");
+      return switch ((RebuildOperation) step.operation()) {
+        case RebuildOperation.Register guest -> register(guest, step.node(), context);
+        case RebuildOperation.ClearRemnant guest -> clear(guest, step.node(), context);
+        case RebuildOperation.ProtectBackups protect -> {
+          protect.calls(step.node()).forEach(context.proxmox()::call);
+          yield WorkEnd.done("no job can prune them");
+        }
+      };
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return WorkEnd.failed("interrupted");
     } catch (IOException failed) {
       return WorkEnd.failed(String.valueOf(failed.getMessage()));
     }
+  }
+
+  private WorkEnd clear(RebuildOperation.ClearRemnant guest, String node, WorkContext context)
+      throws IOException, InterruptedException {
+    int vmid = guest.vmid();
+    ApiCall tasks =
+        ApiCall.get("/nodes/" + node + "/tasks").with("source", "active").with("vmid", vmid);
+    String busy =
+        context.await(
+            Wait.upTo(Duration.ofDays(1)).every(Duration.ofSeconds(3)).unlessStopped(),
+            () ->
+                context.proxmox().call(tasks).objects().stream()
+                        .allMatch(task -> task.has("endtime"))
+                    ? null
+                    : "for its earlier restore");
+    if (busy != null) {
+      return WorkEnd.failed("a task is still working on it");
+    }
+    ObservedGuest now =
+        context.observer().observe(ObservationRequest.of(new TreeSet<>(List.of(vmid)))).guest(vmid);
+    if (now == null || !RebuildOperation.ClearRemnant.isRemnant(now.config())) {
+      return WorkEnd.done("its restore has ended");
+    }
+    if (now.lock() != null) {
+      shell.run(node, NodeShell.Task.of(guest.type().command(), "unlock", Integer.toString(vmid)));
+    }
+    // Other volumes with its VMID may be surviving disks.
+    Upid task =
+        Upid.parse(
+            context
+                .proxmox()
+                .call(ApiCall.delete(now.path()).with("destroy-unreferenced-disks", false))
+                .asText());
+    String left =
+        task == null
+            ? null
+            : context.await(
+                Wait.upTo(Duration.ofMinutes(1)),
+                () -> context.observer().locate(vmid) == null ? null : "for its removal");
+    return left == null
+        ? WorkEnd.done("its placeholder is removed")
+        : WorkEnd.failed("its placeholder can't be removed");
+  }
+
+  private WorkEnd register(RebuildOperation.Register guest, String node, WorkContext context)
+      throws IOException, InterruptedException {
+    Path config = Path.of(guest.folder(), guest.vmid() + ".conf");
+    Path rules = Path.of(guest.folder(), guest.vmid() + ".fw");
+    // The rules come first, so that the guest never exists without them.
+    if (Files.exists(rules) && context.observer().locate(guest.vmid()) == null) {
+      add(node, rules, "firewall/" + guest.vmid() + ".fw");
+    }
+    add(node, config, guest.target(node));
+    String pool = guest.pool();
+    if (pool != null) {
+      context.run(new Operation.SetPool(guest.type(), guest.vmid(), pool, null), node);
+    }
+    Files.deleteIfExists(rules);
+    Files.delete(config);
+    return WorkEnd.done("its disks are attached");
   }
 
   private void add(String node, Path file, String target) throws IOException, InterruptedException {

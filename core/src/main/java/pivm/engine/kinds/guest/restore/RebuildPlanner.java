@@ -38,9 +38,13 @@ import pivm.proxmox.GuestType;
  *
  * @param start guests to start
  * @param protect guests whose usable backups are to be protected
+ * @param clear guests that an earlier attempt has left half restored
  */
 public record RebuildPlanner(
-    List<Arrival> arrivals, SortedSet<Integer> start, SortedSet<Integer> protect) {
+    List<Arrival> arrivals,
+    SortedSet<Integer> start,
+    SortedSet<Integer> protect,
+    SortedSet<Integer> clear) {
   /**
    * A guest that comes back.
    *
@@ -56,20 +60,25 @@ public record RebuildPlanner(
       String folder) {}
 
   public static RebuildPlanner bringing(List<Arrival> guests) {
-    return new RebuildPlanner(guests, new TreeSet<>(), new TreeSet<>());
+    return new RebuildPlanner(guests, new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
   }
 
   public static RebuildPlanner starting(SortedSet<Integer> guests) {
-    return new RebuildPlanner(List.of(), guests, new TreeSet<>());
+    return new RebuildPlanner(List.of(), guests, new TreeSet<>(), new TreeSet<>());
   }
 
   public static RebuildPlanner protecting(SortedSet<Integer> guests) {
-    return new RebuildPlanner(List.of(), new TreeSet<>(), guests);
+    return new RebuildPlanner(List.of(), new TreeSet<>(), guests, new TreeSet<>());
+  }
+
+  public static RebuildPlanner clearing(SortedSet<Integer> guests) {
+    return new RebuildPlanner(List.of(), new TreeSet<>(), new TreeSet<>(), guests);
   }
 
   public SortedSet<Integer> vmids() {
     var all = new TreeSet<>(start);
     all.addAll(protect);
+    all.addAll(clear);
     arrivals.forEach(one -> all.add(one.vmid()));
     return all;
   }
@@ -113,7 +122,23 @@ public record RebuildPlanner(
         .forEach(guest -> plans.add(start(guest, desired.guest(guest.vmid()), inventory)));
     protect.forEach(vmid ->
         plans.add(protection(vmid, inventory.subject(vmid, desired.guest(vmid)), inventory)));
+    clear.stream()
+        .map(inventory::guest)
+        .filter(Objects::nonNull)
+        .forEach(guest -> plans.add(clearance(guest, inventory)));
     return Planner.together(plans);
+  }
+
+  private static Plan clearance(ObservedGuest guest, Inventory inventory) {
+    var chain = new StepChain(guest.vmid(), guest.node());
+    chain.add(
+        "clear", new RebuildOperation.ClearRemnant(guest.type(), guest.vmid()), ChangeEffect.NONE);
+    return of(
+        chain,
+        guest.asSubject(),
+        ChangeAction.CHANGE,
+        new FieldChange("restore", "unfinished", null, ChangeEffect.NONE, ""),
+        inventory);
   }
 
   /** Waits for its health check too, since the next guests may need it. */
