@@ -241,6 +241,9 @@ class RebuildTest {
             "hostname: undeclared\nrootfs: local-zfs:subvol-200-disk-0,size=4G\n",
             false);
     old.cluster().loadFirewall("firewall/200.fw", "[OPTIONS]\nenable: 1\n");
+    SafeFile.write(
+        folder.resolve("old").resolve(ResourceKinds.NETWORK.path()),
+        "{\"nodes\": {\"pve-1\": {\"interfaces\": [{\"iface\": \"vmbr1\", \"type\": \"bridge\"}]}}}");
     lose(Shape.ZFS.nodes(), "nas", "local-zfs");
 
     assertThat(done(rebuild(after())).out())
@@ -383,7 +386,7 @@ class RebuildTest {
     declare(Shape.ZFS, _ -> {});
     SafeFile.write(
         folder.resolve("old").resolve(ResourceKinds.GUESTS.path()),
-        "[{\"type\": \"vm\", \"vmid\": 104, \"hostname\": \"build\", \"memory\": 512, \"template\": \"local:iso/a.iso\", \"disk\": \"local-zfs:4\"}]");
+        "[{\"type\": \"vm\", \"vmid\": 104, \"hostname\": \"build\", \"memory\": 512, \"template\": \"local:iso/a.iso\", \"storage\": \"local-zfs:4\"}]");
     old.cluster().loadFirewall("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
     lose(Shape.ZFS.nodes(), "nas");
     fresh
@@ -402,7 +405,7 @@ class RebuildTest {
                             "iso",
                             1)));
 
-    assertThat(rebuild(after()).out()).contains("The firewall isn't back");
+    assertThat(rebuild(after()).toString()).contains("The firewall isn't back");
     assertThat(guests(fresh, Guest::isRunning)).isEmpty();
     assertThat(after().run("rebuild", "--finish", "--json").out().lines().toList().getLast())
         .contains("\"ended\":true");

@@ -41,6 +41,8 @@ import pivm.proxmox.ApiCall;
  * continues an interrupted rebuild.
  */
 public final class Rebuild {
+  private static final String PREPARED = "prepared";
+
   private final ClusterManager manager;
   private final RebuildClient client;
   private final Stages stages;
@@ -113,6 +115,9 @@ public final class Rebuild {
         apply("Guests' HA and jobs", Request.Reconcile.of(ResourceKinds.GUESTS).on(open));
       }
       problems.put("former", former.missingIn(manager.context().proxmox()));
+    } else {
+      // The person may correct a manifest before the next attempt.
+      stages.keep(stages.record().before(PREPARED));
     }
     stages.record().done().values().forEach(notes::addAll);
     return new RebuildResult(
@@ -171,13 +176,18 @@ public final class Rebuild {
       kit.get().store();
     }
     stages.settle();
+    if (stages.record().done().containsKey(PREPARED)) {
+      return;
+    }
     var requests = new StageRequests(manager);
     var nodes = new TreeSet<>(stages.observe(new TreeSet<>()).nodes().keySet());
     Request network = requests.network(nodes);
     if (network != null) {
       apply("Bridges", network);
     }
-    apply("Ceph pools", StageRequests.of(CephRows.FAMILY.rows()));
+    if (!manager.declared().of(ResourceKinds.of(CephRows.POOLS)).isEmpty()) {
+      apply("Ceph pools", StageRequests.of(CephRows.FAMILY.rows()));
+    }
     datacenter();
     apply(
         "Users",
@@ -188,6 +198,9 @@ public final class Rebuild {
     }
     apply("Images", Request.Reconcile.of(ResourceKinds.IMAGES));
     apply("Firewall", requests.firewallNames());
+    if (problems.values().stream().allMatch(List::isEmpty)) {
+      stages.keep(stages.record().after(PREPARED, List.of()));
+    }
   }
 
   private void datacenter() throws InterruptedException {

@@ -68,6 +68,12 @@ public record RebuildRecord(
     return new RebuildRecord(former, manifests, kit, key, choices, guests, all, ended);
   }
 
+  RebuildRecord before(String part) {
+    var rest = new TreeMap<>(done);
+    rest.remove(part);
+    return new RebuildRecord(former, manifests, kit, key, choices, guests, rest, ended);
+  }
+
   RebuildRecord atEnd() {
     return new RebuildRecord(former, manifests, kit, key, choices, guests, done, true);
   }

@@ -76,7 +76,9 @@ record StageApprover(ApplyClient person, Set<Integer> own, Runnable announce)
 
   @Override
   public void begins(PreparedPlan approved) {
-    announce.run();
+    if (!approved.planned().plan().steps().isEmpty()) {
+      announce.run();
+    }
     person.begins(approved);
   }
 

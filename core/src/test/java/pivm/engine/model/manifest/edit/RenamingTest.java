@@ -1,0 +1,30 @@
+package pivm.engine.model.manifest.edit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RenamingTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'node': 'a', 'hostname': 'a'} // a | {'node': 'c', 'hostname': 'a'} // a
+          {'nodes': 'a:2,b:1,aa'} | {'nodes': 'c:2,aa'}
+          {'nodes': ['a', 'b']} | {'nodes': ['c']}
+          {'nodes': {'a': {'x': 1}, 'c': {'x': 2}}} | {'nodes': {'c': {'x': 2}}}
+          {'scsi0': 'lvm:8', 'mp0': 'lvm2:8', 'tags': 'lvm'} | {'scsi0': 'zfs:8', 'mp0': 'lvm2:8', 'tags': 'lvm'}
+          {'storages': [{'id': 'lvm'}, {'id': 'x', 'type': 'lvm'}]} | {'storages': [{'id': 'x', 'type': 'lvm'}]}
+          """)
+  void onlyNodesAndStoragesAreRenamed(String before, String after) {
+    var renaming = new Renaming(Map.of("a", "c", "b", "c"), Map.of("lvm", "zfs"));
+    String renamed = renaming.in(before.replace('\'', '"'));
+    assertThat(renamed)
+        .isEqualToIgnoringWhitespace(after.replace('\'', '"'))
+        .isEqualTo(renaming.in(renamed));
+  }
+}
