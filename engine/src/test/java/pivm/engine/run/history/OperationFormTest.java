@@ -44,6 +44,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.model.operation.ReattachOperation;
+import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.operation.ReplicationRun;
 import pivm.engine.model.operation.RequiredPrivileges;
@@ -191,6 +192,9 @@ class OperationFormTest {
             new GuestAttachment(GuestAttachment.Kind.REPLICATION_JOB, "1-0", new TreeMap<>()),
             List.of("zfs:vm-1-disk-0"),
             ReattachOperation.RenewReplica.Means.NEW_JOB),
+        new RebuildOperation.Register(GuestType.LXC, 101, "/state/rebuild", "prod"),
+        new RebuildOperation.ClearRemnant(GuestType.LXC, 101),
+        new RebuildOperation.ProtectBackups(GuestType.LXC, 101, List.of("nas:backup/a")),
         new ReplicationRun(GuestType.LXC, 1, List.of("1-0")),
         new FirewallOperation(
             FirewallScope.guest(1),
