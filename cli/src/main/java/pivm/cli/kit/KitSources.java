@@ -1,6 +1,7 @@
 package pivm.cli.kit;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,15 @@ record KitSources(ClusterManager manager, @Nullable ManagedCluster followed) {
   private static final Set<SettingKey> PATHS =
       Set.of(GitKeys.KEY, GitKeys.HOSTS, GitKeys.SIGNERS, GitKeys.KEYRING, GitKeys.PUSH_KEY);
 
+  /** These can name files outside the manifest folder. */
+  private static final List<SettingKey> MANIFESTS =
+      List.of(
+          SettingKeys.MANIFEST,
+          SettingKeys.IMAGE_MANIFEST,
+          SettingKeys.NETWORK_MANIFEST,
+          SettingKeys.LXC_MANIFEST,
+          SettingKeys.HOST_MANIFEST);
+
   Kit gather() throws IOException, InterruptedException {
     IdentityCheck identity = manager.identityCheck();
     requireEstablished(identity);
@@ -76,15 +86,31 @@ record KitSources(ClusterManager manager, @Nullable ManagedCluster followed) {
       return;
     }
     // In a clone, the new file would be in the way of the next pull.
-    if (!RepositoryBundle.ofFolder(draft, folder)
-        && followed == null
-        && manager.identityCheck().record()) {
-      workspace.remark(
-          "cluster/identity.json now names this cluster, so that a new one is recognized.");
+    if (!RepositoryBundle.ofFolder(draft, folder) && followed == null) {
+      recordIdentity();
     }
+    Stream.concat(
+            MANIFESTS.stream().flatMap(key -> Stream.ofNullable(workspace.settings().text(key))),
+            Stream.ofNullable(workspace.option("--variables")))
+        .map(name -> workspace.directory().resolve(name).normalize())
+        .filter(file -> !file.startsWith(folder) && Files.exists(file))
+        .forEach(draft::namedFile);
     draft
         .manifests(folder, StateFolder.of(workspace))
         .forEach(secret -> draft.secret(secret, folder));
+  }
+
+  private void recordIdentity() {
+    try {
+      if (manager.identityCheck().record()) {
+        manager
+            .workspace()
+            .remark(
+                "cluster/identity.json now names this cluster, so that a new one is recognized.");
+      }
+    } catch (PivmException | UncheckedIOException readOnly) {
+      manager.workspace().remark("warning: " + readOnly.getMessage());
+    }
   }
 
   private void appliedCommit(KitDraft draft, Workspace settings)
@@ -116,8 +142,10 @@ record KitSources(ClusterManager manager, @Nullable ManagedCluster followed) {
   private static void namedFiles(KitDraft draft, Workspace workspace) {
     for (Settings.Value value : workspace.settings().all()) {
       String text = value.text();
-      // The new cluster has another token.
-      if (text == null || value.key().equals(SettingKeys.TOKEN)) {
+      // The new cluster has another token, and a shared database also has other clusters' secrets.
+      if (text == null
+          || value.key().equals(SettingKeys.TOKEN)
+          || value.key().section().equals("store")) {
         continue;
       }
       if (PATHS.contains(value.key())) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -25,6 +26,7 @@ final class KitUnpackCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     List<String> words = call.parsed().parameters();
     KitLocation location = KitLocation.find(words.getFirst(), call.shell().directory());
+    Optional.ofNullable(location.warning()).ifPresent(call::printReason);
     List<String> problems = new ArrayList<>();
     Path folder =
         new KitRestore(location.open(OfflineKeyOption.read(call)))

@@ -3,6 +3,7 @@ package pivm.cli.kit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -43,6 +44,7 @@ final class KitVerifyCommand implements Command {
                     .path()
                 : named.getFirst(),
             call.shell().directory());
+    Optional.ofNullable(location.warning()).ifPresent(call::printReason);
     Kit kit = location.open(OfflineKeyOption.read(call));
     if (call.output().json()) {
       call.output().json(KitText.json(kit).with("file", Json.of(location.file())));

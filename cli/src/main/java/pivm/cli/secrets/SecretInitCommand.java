@@ -63,7 +63,7 @@ public final class SecretInitCommand implements Command {
     // Print the offline key first, because it isn't stored anywhere and is never shown again.
     call.output()
         .line(
-            "Keep this second key offline. If you lose this machine, you can use this key to decrypt all secrets:");
+            "Keep this second key offline. If you lose this machine, you can use this key to decrypt all secrets and the recovery kit:");
     call.output().line("");
     call.output().line(offline.secret());
     call.output().line("");

@@ -58,7 +58,7 @@ public final class KitDraft {
           ExitCode.FAILED,
           List.of(
               "A kit is encrypted for the offline key, and this machine knows none for the cluster.",
-              "Write the kit where PIVM applies the manifests, or create the key: pivm secret init"),
+              "If PIVM applies the manifests on another machine, write the kit there. Otherwise: pivm secret init"),
           null);
     }
     recipient = key.offline();

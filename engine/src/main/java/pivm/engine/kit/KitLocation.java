@@ -6,13 +6,22 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.secret.AgeKey;
 import pivm.engine.workspace.SafeFile;
 
-/** A kit's file, here or on a server. */
-public record KitLocation(KitDestination destination, String file) {
+/**
+ * A kit's file, here or on a server.
+ *
+ * @param warning names a newer kit that was passed over; null if there is none
+ */
+public record KitLocation(KitDestination destination, String file, @Nullable String warning) {
+  private KitLocation(KitDestination destination, String file) {
+    this(destination, file, null);
+  }
+
   /**
    * Finds the kit that a person names: a file, or the newest of the most complete kits in a folder.
    *
@@ -43,9 +52,10 @@ public record KitLocation(KitDestination destination, String file) {
 
   private static KitLocation newest(KitDestination folder)
       throws IOException, InterruptedException {
+    List<KitName> all = KitName.newestFirst(folder.list());
     var best = new TreeMap<String, String>();
     // The grades sort from complete to partial to token.
-    KitName.newestFirst(folder.list()).stream()
+    all.stream()
         .sorted(Comparator.comparing(KitName::grade))
         .forEach(name -> best.putIfAbsent(name.cluster(), name.file()));
     if (best.size() != 1) {
@@ -57,7 +67,14 @@ public record KitLocation(KitDestination destination, String file) {
                   + " has kits of several clusters. Name one: "
                   + String.join(", ", best.values()));
     }
-    return new KitLocation(folder, best.values().iterator().next());
+    String chosen = best.values().iterator().next();
+    String newest = all.getFirst().file();
+    return new KitLocation(
+        folder,
+        chosen,
+        chosen.equals(newest)
+            ? null
+            : "warning: " + newest + " is newer, but less complete. To use it, name that file.");
   }
 
   /**

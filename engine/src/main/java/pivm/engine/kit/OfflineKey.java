@@ -12,7 +12,7 @@ import pivm.engine.secret.AgeKey;
 
 /** Reads the offline key as people keep it: in a key file, in a note, or typed from paper. */
 public final class OfflineKey {
-  private static final Pattern KEY = Pattern.compile("AGESECRETKEY[1IL]([A-Z0-9]{0,58})");
+  private static final Pattern KEY = Pattern.compile("AGESECRETKEY[1IL](?=([A-Z0-9]{0,58}))");
 
   private OfflineKey() {}
 

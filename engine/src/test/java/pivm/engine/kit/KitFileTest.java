@@ -1,0 +1,169 @@
+package pivm.engine.kit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.PivmException;
+import pivm.engine.secret.AgeFile;
+import pivm.engine.secret.AgeKey;
+import pivm.engine.store.RecordCodec;
+import pivm.proxmox.GuestType;
+
+class KitFileTest {
+  private static final AgeKey KEY = AgeKey.fresh();
+  @TempDir Path folder;
+
+  private static Kit kit(int format, Instant at) {
+    return new Kit(
+        new KitSummary(
+            format,
+            at,
+            "9.9",
+            "AB:CD:EF:01:23:45:67",
+            "my lab",
+            KEY.recipient(),
+            true,
+            List.of(new KitSummary.Member("pve-1", "192.0.2.1")),
+            List.of(),
+            null,
+            List.of(),
+            List.of()),
+        new KitFiles());
+  }
+
+  private static Kit open(byte[] file) {
+    return Kit.open("k", file, List.of(AgeKey.fresh(), KEY));
+  }
+
+  @Test
+  void contentOfAnyLengthComesBack() {
+    for (int size : List.of(0, 1, 65535, 65536, 65537, 131072)) {
+      byte[] content = new byte[size];
+      new Random(size).nextBytes(content);
+      assertThat(AgeFile.decryptLarge(AgeFile.encryptLarge(content, List.of(KEY.recipient())), KEY))
+          .isEqualTo(content);
+    }
+  }
+
+  @Test
+  void ageAndTarOpenIt() throws Exception {
+    Kit kit = kit(1, Instant.EPOCH);
+    String name = "manifests/" + "long name/".repeat(30) + "file";
+    kit.files().put(name, "line\n".repeat(40_000));
+    assertThat(open(kit.encrypt()).files().text(name)).hasSize(200_000);
+    assumeTrue(Files.isExecutable(Path.of("/usr/bin/age")));
+    Files.write(folder.resolve("kit"), kit.encrypt());
+    Files.writeString(folder.resolve("key"), KEY.secret());
+    assertThat(
+            new ProcessBuilder("sh", "-c", "age -d -i key kit | tar x")
+                .directory(folder.toFile())
+                .start()
+                .waitFor())
+        .isZero();
+    assertThat(folder.resolve(name)).hasContent(kit.files().text(name));
+  }
+
+  @Test
+  void everyDamageIsNoticed() {
+    Kit kit = kit(1, Instant.EPOCH);
+    kit.files().put("large", "x".repeat(70_000));
+    byte[] file = kit.encrypt();
+    int firstChunkEnd = 168 + 16 + 65552;
+    IntStream.concat(
+            IntStream.of(0, 30, 60, 100, 150, 170, firstChunkEnd, file.length - 1),
+            new Random(1).ints(20, 200, file.length))
+        .forEach(at -> {
+          assertThatThrownBy(() -> open(Arrays.copyOf(file, at)))
+              .hasMessageContaining("damaged or incomplete");
+          byte[] changed = file.clone();
+          changed[at] ^= 4;
+          assertThatThrownBy(() -> open(changed)).isInstanceOf(PivmException.class);
+        });
+  }
+
+  @Test
+  void otherFilesAndKeysAreNamedAsSuch() {
+    assertThatThrownBy(() -> open(kit(2, Instant.EPOCH).encrypt()))
+        .hasMessageContaining("Install PIVM 9.9");
+    assertThatThrownBy(() -> open(AgeFile.encrypt(new byte[] {1}, List.of(KEY.recipient()))))
+        .hasMessageContaining("is not a kit");
+    assertThatThrownBy(
+            () -> Kit.open("k", kit(1, Instant.EPOCH).encrypt(), List.of(AgeKey.fresh())))
+        .hasMessageContaining("This key doesn't open");
+    assertThat(List.of("../a", "/a", "a/../../b", "manifests/.git/config"))
+        .noneMatch(KitFiles::isSafe);
+  }
+
+  @Test
+  void theKeyIsReadAsPeopleKeepIt() {
+    String key = KEY.secret();
+    for (String text :
+        List.of(
+            "# " + KEY.recipient() + "\r\n" + key + " # safe\r\n",
+            key.toLowerCase(Locale.ROOT),
+            key.replaceAll(".{4}", "$0 "),
+            key.replaceAll(".{30}", "$0\n\t"),
+            key.replace('0', 'O').replace('L', '1'),
+            "The key, AGE-SECRET-KEY-1...:\n" + key)) {
+      assertThat(OfflineKey.parse(text)).extracting(AgeKey::secret).containsExactly(key);
+    }
+    assertThatThrownBy(() -> OfflineKey.parse(key.substring(0, 70)))
+        .hasMessageContaining("54 of 58");
+    assertThatThrownBy(
+            () -> OfflineKey.parse(key.substring(0, 73) + (key.endsWith("Q") ? "P" : "Q")))
+        .hasMessageContaining("typing error");
+    assertThatThrownBy(() -> OfflineKey.parse(KEY.recipient())).hasMessageContaining("public key");
+  }
+
+  @Test
+  void aKitOnlyDisplacesItsLikeAndLeavesSomeDaysAndMonths() {
+    List<String> others =
+        List.of(
+            "notes.txt",
+            "pivm-kit-my-lab-000000000000-20200101T000000Z.tar.age",
+            "pivm-kit-my-lab-abcdef012345-20200101T000000Z-token.tar.age");
+    List<String> files = new ArrayList<>(others);
+    for (int hour = 0; hour < 100 * 24; hour += 6) {
+      KitName name =
+          KitName.of(
+              kit(1, Instant.parse("2026-01-01T00:00:00Z").plus(Duration.ofHours(hour))).summary());
+      files.add(name.file());
+      files.removeAll(name.displaced(files, 2));
+    }
+    assertThat(files).containsAll(others);
+    assertThat(files.subList(3, files.size()))
+        .map(file -> file.substring(33, 40))
+        .containsExactly("0228T18", "0331T18", "0409T18", "0410T12", "0410T18");
+  }
+
+  @Test
+  void aServerInTheClusterIsARisk() throws IOException {
+    Kit kit = kit(1, Instant.EPOCH);
+    var guest = new Kit.KeptGuest(120, GuestType.LXC, "nas", "pve-1", "running", false, null);
+    kit.files().put(Kit.GUESTS, RecordCodec.COMMON.json(List.of(guest)));
+    kit.files().put(guest.configFile(), "net0: name=eth0,ip=192.0.2.20/24,gw=192.0.2.2\n");
+    var risk = new DestinationRisk(kit, true);
+    assertThat(risk.of(KitDestination.parse("me@192.0.2.1:kits", folder))).contains("node pve-1");
+    assertThat(risk.of(KitDestination.parse("ssh://192.0.2.20:23/kits", folder)))
+        .contains("guest 120");
+    assertThat(risk.of(KitDestination.parse("192.0.2.2:", folder))).isNull();
+    for (String wrong : List.of("s3://bucket/kits", "-o:x", "/a\nb", "~/kits")) {
+      assertThatThrownBy(() -> KitDestination.parse(wrong, folder))
+          .hasMessageContaining("not a place");
+    }
+  }
+}
