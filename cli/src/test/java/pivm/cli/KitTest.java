@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kit.Kit;
@@ -185,7 +187,11 @@ class KitTest extends CollectionsFixture {
     assertThat(pivm("kit", "renew")).contains("-token.tar.age is up to date");
     var person =
         new Typist(new Typist.Line("Offline key", Files.readString(outside.resolve("key"))));
-    assertThat(here().onScreen().run(person, "kit", "verify").out())
+    assertThat(
+            here()
+                .on(new Terminal(true, true, true, 200, false))
+                .run(person, "kit", "verify")
+                .out())
         .contains("It lacks", "backup encryption keys");
     assertThat(pivm("kit", "--sheet", "--json")).contains("\"verified\":\"2");
   }
@@ -202,7 +208,8 @@ class KitTest extends CollectionsFixture {
   @Test
   void theTimerNotifiesOfAFailure() throws IOException {
     var received = new CopyOnWriteArrayList<String>();
-    HttpServer hook = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer hook =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     hook.createContext(
         "/",
         exchange -> {

@@ -44,9 +44,10 @@ public final class RepositoryBundle {
                       .split("\0"))
               .filter(name -> !name.isEmpty())
               .toList();
+      // Below the top, git 2.39 writes the bundle to a file named "-".
       add(
           draft,
-          git,
+          GitCommand.in(folder.resolve(text(git, "rev-parse", "--show-cdup"))),
           new KitSummary.Repository(
               withoutLogin(optional(git, "config", "remote.origin.url")),
               branch.isEmpty() ? "main" : branch,
