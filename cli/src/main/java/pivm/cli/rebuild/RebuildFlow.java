@@ -90,7 +90,7 @@ public record RebuildFlow(CommandCall call) {
     Path manifests =
         earlier != null && Files.exists(earlier.manifests())
             ? earlier.manifests()
-            : places.manifests(kit);
+            : places.manifests(kit, first.connection());
     Workspace workspace = places.reading(manifests);
     String fingerprint = first.identityCheck().fingerprint();
     RebuildRecord record;
@@ -110,6 +110,9 @@ public record RebuildFlow(CommandCall call) {
           return ExitCode.UNCONFIRMED;
         }
       }
+    }
+    if (kit != null && !record.ended()) {
+      places.forgetConnection(manifests, first.connection());
     }
     RebuildResult result =
         Rebuild.run(

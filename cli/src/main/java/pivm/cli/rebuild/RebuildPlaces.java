@@ -4,16 +4,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.install.Machine;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.kit.Kit;
 import pivm.engine.kit.KitRestore;
 import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.model.manifest.edit.SectionEditor;
+import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 
 /** Finds the connection and the manifests of a rebuild. */
@@ -39,7 +44,8 @@ record RebuildPlaces(CommandCall call) {
   }
 
   /** A repository that has survived is at least as new as the kit's. */
-  Path manifests(@Nullable Kit kit) throws IOException, InterruptedException {
+  Path manifests(@Nullable Kit kit, ClusterConnection connection)
+      throws IOException, InterruptedException {
     String named = call.parsed().given("--dir");
     Workspace workspace = call.workspace();
     if (kit == null
@@ -57,7 +63,37 @@ record RebuildPlaces(CommandCall call) {
                 : workspace.tree() != null || workspace.installed() != null
                     ? current().resolveSibling(current().getFileName() + "-rebuilt")
                     : call.shell().directory().resolve("manifests");
-    return new KitRestore(kit).repository(target, call::printReason);
+    Path unpacked = new KitRestore(kit).repository(target, call::printReason);
+    if (unpacked.equals(current())) {
+      forgetConnection(unpacked, connection);
+    }
+    return unpacked;
+  }
+
+  /**
+   * Removes the lost cluster's connection from a folder's settings. Until {@code pivm setup} writes
+   * a new one, commands on this node then work as root.
+   */
+  void forgetConnection(Path manifests, ClusterConnection connection) throws IOException {
+    Path file = manifests.resolve("variables.json");
+    boolean own = manifests.equals(current()) && Machine.isSetUp(call);
+    if (connection.node() == null || own || !Files.isRegularFile(file)) {
+      return;
+    }
+    String before = Files.readString(file);
+    String text = before;
+    for (SettingKey key :
+        List.of(
+            SettingKeys.ENDPOINT,
+            SettingKeys.TOKEN,
+            SettingKeys.READ_ONLY_TOKEN,
+            SettingKeys.FINGERPRINT,
+            SettingKeys.PMXCFS)) {
+      text = SectionEditor.remove(text, key.section(), key.name());
+    }
+    if (!text.equals(before)) {
+      SafeFile.replace(file, before, text);
+    }
   }
 
   /**

@@ -32,4 +32,15 @@ public final class SectionEditor {
         ? new TextEdit(text).insert(settings, _ -> 0, name, value)
         : new TextEdit(text).replace(setting, value);
   }
+
+  /** Removes a setting, if the text has it. */
+  public static String remove(String text, String section, String name) {
+    JsonTree.Member found =
+        JsonTreeReader.parse(text) instanceof JsonTree.Obj root ? root.find(section) : null;
+    return found != null
+            && found.value() instanceof JsonTree.Obj settings
+            && settings.find(name) != null
+        ? new TextEdit(text).remove(settings, settings.members().indexOf(settings.find(name)))
+        : text;
+  }
 }
