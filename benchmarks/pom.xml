@@ -15,6 +15,10 @@
     </dependency>
     <dependency>
       <groupId>pivm</groupId>
+      <artifactId>gitops</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>pivm</groupId>
       <artifactId>proxmox-client</artifactId>
     </dependency>
     <dependency>

@@ -8,7 +8,7 @@ set -eu
 here=$(cd -P -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 root=${here%/*}
 rounds=${1:-5}
-all=(plans datacenter firewall timers clusters runs store images page idle planner needs)
+all=(plans datacenter firewall timers clusters fleet runs store images page idle planner needs)
 parts=("${@:2}")
 ((${#parts[@]})) || parts=("${all[@]}")
 for part in "${parts[@]}"; do

@@ -19,6 +19,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.observe.UserPermissions;
 import pivm.engine.rails.Actor;
 import pivm.engine.store.Store;
+import pivm.engine.store.StoreUnavailable;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
@@ -28,6 +29,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.server.manager.AssistantProvider;
 import pivm.server.service.AccessRefused;
+import pivm.server.service.ServiceUnavailable;
 
 /**
  * Provides the tools through PIVM's web server. Each token has the permissions of a Proxmox user,
@@ -76,7 +78,14 @@ public final class ServedAssistants implements AssistantProvider {
     }
 
     private Token pass(String token) {
-      Token pass = new ClientTokens(store()).find(token, time.now());
+      Token pass;
+      try {
+        pass = new ClientTokens(store()).find(token, time.now());
+      } catch (StoreUnavailable unusable) {
+        // The caller isn't known yet, and so doesn't learn the database's address.
+        throw new ServiceUnavailable(
+            "PIVM's database can't be used at the moment. Try again later.", unusable);
+      }
       if (pass == null) {
         throw new AccessRefused(true, "This token is invalid or has expired.");
       }

@@ -7,13 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import pivm.simulator.Simulation;
+import pivm.simulator.state.Access;
 
 /**
  * Measures a single manager that serves many clusters. The clusters share one repository, with a
  * separate folder for each cluster.
  */
 final class ManyClusters implements AutoCloseable {
-  private static final int CLUSTERS = 50;
+
+  /** One login as this user covers all clusters. */
+  static final String USER = "mara@corp";
+
   private static final int GUESTS = 200;
   private static final String MANIFEST = "compute/guest/proxmox_dsc_state.json";
 
@@ -26,16 +30,22 @@ final class ManyClusters implements AutoCloseable {
    *
    * @param folder an empty folder
    */
-  ManyClusters(Processes processes, Path folder) throws IOException, InterruptedException {
+  ManyClusters(Processes processes, Path folder, int count)
+      throws IOException, InterruptedException {
     this.processes = processes;
     this.folder = folder;
     Path repository = Files.createDirectories(folder.resolve("repository"));
     String declared = "";
-    for (int i = 0; i < CLUSTERS; i++) {
+    for (int i = 0; i < count; i++) {
       Simulation one =
           Simulation.start(
               Simulation.Options.standard().withNodes(4).withGuests(GUESTS).withSeed(i + 1));
       clusters.add(one);
+      one.cluster()
+          .change(cluster -> {
+            cluster.access().addUser(USER).password(Simulation.PASSWORD);
+            cluster.access().grant(new Access.Entry("/", "user", USER, "PVEAuditor", true));
+          });
       if (declared.isEmpty()) {
         declared = processes.run(folder, around(one), "import", "--print").output();
       }
@@ -67,7 +77,7 @@ final class ManyClusters implements AutoCloseable {
         """
         {
           "proxmox": {
-            "endpoint": "%s", "fingerprint": "%s", "token": {"secret": "file:%s"}
+            "realms": "corp", "endpoint": "%s", "fingerprint": "%s", "token": {"secret": "file:%s"}
           },
           "gitops": {"url": "%s", "folder": "clusters/%s"}
         }
@@ -75,7 +85,7 @@ final class ManyClusters implements AutoCloseable {
             .formatted(cluster.endpoint(), cluster.fingerprint(), token, repository, name));
   }
 
-  private Path state() {
+  Path state() {
     return folder.resolve("state");
   }
 

@@ -48,7 +48,7 @@ final class Processes {
   record Cluster(Process process, String endpoint, String token, Map<String, String> environment)
       implements AutoCloseable {
     long peak() {
-      return Processes.peak(process);
+      return Processes.peak(process.toHandle());
     }
 
     @Override
@@ -156,7 +156,7 @@ final class Processes {
     Process process = builder.start();
     long peak = 0;
     while (!process.waitFor(50, TimeUnit.MILLISECONDS)) {
-      peak = Math.max(peak, peak(process));
+      peak = Math.max(peak, peak(process.toHandle()));
       if (System.nanoTime() - began > LONGEST.toNanos()) {
         process.destroyForcibly();
         throw new IOException(String.join(" ", line) + " takes longer than " + LONGEST);
@@ -178,7 +178,7 @@ final class Processes {
   }
 
   /** Returns the maximum memory usage of a process so far, in bytes; 0 if it has exited. */
-  private static long peak(Process process) {
+  static long peak(ProcessHandle process) {
     try {
       for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
         if (line.startsWith("VmHWM:")) {

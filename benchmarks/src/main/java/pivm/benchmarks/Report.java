@@ -74,6 +74,9 @@ public final class Report {
         byTimer();
       }
       case "clusters" -> manyClusters();
+      case "fleet" ->
+          new FleetReport(processes, launcher, Files.createDirectories(work.resolve("fleet")))
+              .measure();
       case "runs" -> {
         applying();
         patching();
@@ -287,7 +290,7 @@ public final class Report {
 
   private void manyClusters() throws IOException, InterruptedException {
     try (var clusters =
-        new ManyClusters(processes, Files.createDirectories(work.resolve("many")))) {
+        new ManyClusters(processes, Files.createDirectories(work.resolve("many")), 50)) {
       clusters.look();
       Processes.Run look = clusters.look();
       row(

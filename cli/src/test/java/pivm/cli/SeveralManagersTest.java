@@ -21,10 +21,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.assistant.ServedAssistants;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.engine.notice.NoticeSender;
+import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.postgres.TestDatabase;
 import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
@@ -32,6 +34,8 @@ import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.cluster.SharedClusters;
 import pivm.gitops.fleet.Roster;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+import pivm.server.service.AssistantService;
 import pivm.simulator.Simulation;
 
 /** Managers with separate state folders share two clusters through a real PostgreSQL. */
@@ -43,6 +47,7 @@ class SeveralManagersTest {
   private final HttpClient browser = HttpClient.newHttpClient();
   private final Map<String, String> sessions = new TreeMap<>();
   private boolean inFiles;
+  private String typed = "ct100\n";
   private GitFolder git;
 
   @BeforeEach
@@ -87,8 +92,7 @@ class SeveralManagersTest {
   private String run(String machine, ExitCode exit, String words) {
     InProcess pivm = InProcess.in(folder).with(environment(machine));
     InProcess.Result result =
-        new InProcess(
-                folder, pivm.environment(), new Terminal(true, true, true, 300, false), "ct100\n")
+        new InProcess(folder, pivm.environment(), new Terminal(true, true, true, 300, false), typed)
             .run(words.split(" "));
     assertThat(result.exit()).as(result.toString()).isEqualTo(exit);
     return result.out() + result.err();
@@ -293,6 +297,49 @@ class SeveralManagersTest {
 
       database.away(false);
       await(() -> !get(other, "/berlin/").contains("unavailable"));
+    }
+  }
+
+  @Test
+  void anotherClusterOfTheSameNameIsNotReplaced() throws Exception {
+    enable();
+    String other = "{\"proxmox\": {\"endpoint\": \"https://127.0.0.1:1\"}}";
+    OwnerOnly.replace(settings("b"), other);
+    assertThat(run("b", ExitCode.WRONG_USAGE, "managers"))
+        .contains("has another cluster under the name");
+    assertThat(settings("b")).hasContent(other);
+  }
+
+  @Test
+  void anAssistantPlansThroughOneManagerAndAppliesThroughTheOthersOnce() throws Exception {
+    enable();
+    run("a", "gitops run --once --cluster berlin");
+    String token =
+        run("a", "assistant connect claude --server https://127.0.0.1:8007 --cluster berlin")
+            .replaceFirst("(?s).*=(pivm_\\S+).*", "$1");
+    String id =
+        JsonText.read(
+                call("b", token, "plan_task", "{\"task\": \"restart\", \"targets\": [\"100\"]}")
+                    .data())
+            .asObject()
+            .text("plan", "");
+    Files.move(folder.resolve("b"), folder.resolve("burnt"));
+    typed = "y\n";
+    run("c", "approve " + id + " --cluster berlin");
+    for (String machine : List.of("d", "a")) {
+      call(machine, token, "apply_plan", "{\"plan\": \"" + id + "\"}");
+    }
+    assertThat(new ManagedClusters(workspace("c")).find("berlin").store().journals()).hasSize(2);
+  }
+
+  private AssistantService.ToolResult call(
+      String machine, String token, String tool, String arguments) {
+    try (var session =
+        new ServedAssistants()
+            .open(new ManagedClusters(workspace(machine)).find("berlin").settings(), "test")) {
+      AssistantService.ToolResult result = session.call(token, tool, arguments, "");
+      assertThat(result.error()).as(result.text()).isFalse();
+      return result;
     }
   }
 }

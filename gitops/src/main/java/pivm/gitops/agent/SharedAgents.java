@@ -35,7 +35,7 @@ final class SharedAgents {
       ShutdownSignal shutdown,
       @Nullable Thread thread) {
     boolean hasEnded() {
-      return shutdown.asked() && (thread == null || !thread.isAlive());
+      return thread == null ? shutdown.asked() : !thread.isAlive();
     }
   }
 

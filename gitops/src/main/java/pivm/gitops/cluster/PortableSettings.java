@@ -2,9 +2,12 @@ package pivm.gitops.cluster;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.settings.SettingKey;
+import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.JsonText;
 
@@ -31,5 +34,10 @@ record PortableSettings(Map<String, String> values, Map<String, String> contents
 
   String digest() {
     return TextDigest.of(JsonText.write(RecordCodec.COMMON.write(this)), 16);
+  }
+
+  boolean connectsLike(PortableSettings other) {
+    return Stream.of(SettingKeys.ENDPOINT, SettingKeys.FINGERPRINT)
+        .allMatch(key -> Objects.equals(values.get(key.path()), other.values.get(key.path())));
   }
 }

@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
@@ -90,6 +92,16 @@ public final class SharedClusters {
 
   private void keepEdits(LocalSettings local, PortableSettings shared) throws IOException {
     PortableSettings own = local.read(shared);
+    if (own != null && local.exchanged().isEmpty() && !own.connectsLike(shared)) {
+      throw new PivmException(
+          ExitCode.WRONG_USAGE,
+          List.of(
+              "The database has another cluster under the name of " + local.file() + ".",
+              "To keep both, move that file to "
+                  + state.resolve("gitops/clusters/NEW-NAME/variables.json")
+                  + ". If they are the same cluster, delete it."),
+          null);
+    }
     if (Files.exists(local.file())
         && (own == null || (!own.equals(shared) && !own.digest().equals(local.exchanged())))) {
       Path kept = local.file().resolveSibling("variables.replaced.json");

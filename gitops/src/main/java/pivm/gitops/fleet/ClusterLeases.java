@@ -100,7 +100,7 @@ public final class ClusterLeases {
     return held.size() - share;
   }
 
-  public void release(String cluster) {
+  public synchronized void release(String cluster) {
     Leases.Lease lease = held.remove(cluster);
     if (lease != null) {
       lease.close();
