@@ -16,7 +16,9 @@ import pivm.engine.manager.query.Visibility;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workers.network.NetworkConfirmation;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
+import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
@@ -129,7 +131,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
         new ManagerCaller(
             new Actor.Assistant(UntrustedText.name(client)), version, NetworkConfirmation.NOBODY);
     try (var context =
-        COMPARING.contains(tool)
+        COMPARING.contains(tool) || servesSharedCluster()
             ? ToolContext.counting(workspace, caller, time.now())
             : new ToolContext(workspace, caller)) {
       ToolAnswer answer;
@@ -246,5 +248,13 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   @Override
   public void close() {
     runs.close();
+  }
+
+  /**
+   * One of several managers may have no manifests of its own, and its plans must run on the others.
+   */
+  private boolean servesSharedCluster() {
+    return Stores.usesDatabase(workspace)
+        && workspace.directory().equals(ManagedClusters.folder(workspace));
   }
 }

@@ -324,7 +324,7 @@ class SeveralManagersTest {
             .asObject()
             .text("plan", "");
     Files.move(folder.resolve("b"), folder.resolve("burnt"));
-    typed = "y\n";
+    typed = "yes\n";
     run("c", "approve " + id + " --cluster berlin");
     for (String machine : List.of("d", "a")) {
       call(machine, token, "apply_plan", "{\"plan\": \"" + id + "\"}");

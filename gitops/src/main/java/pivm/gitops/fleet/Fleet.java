@@ -30,6 +30,8 @@ import pivm.proxmox.TimeSource;
 public final class Fleet implements AutoCloseable {
   private static final Duration TERM = Duration.ofSeconds(16);
   private static final int ROUNDS_PER_TERM = 8;
+  private static final int ATTEMPTS = 3;
+  private static final Duration RETRY = Duration.ofSeconds(3);
 
   private final Workspace workspace;
   private final Database database;
@@ -69,9 +71,19 @@ public final class Fleet implements AutoCloseable {
    *
    * @throws StoreUnavailable if the database can't be used
    */
-  public static @Nullable Fleet open(Workspace workspace) {
+  public static @Nullable Fleet open(Workspace workspace) throws InterruptedException {
     Database database = Stores.database(workspace);
-    return database == null ? null : new Fleet(workspace, database, TERM);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return database == null ? null : new Fleet(workspace, database, TERM);
+      } catch (StoreUnavailable away) {
+        // A machine that is just booting may be too busy for its first connection.
+        if (!away.unreachable() || attempt == ATTEMPTS) {
+          throw away;
+        }
+        Thread.sleep(RETRY);
+      }
+    }
   }
 
   /**

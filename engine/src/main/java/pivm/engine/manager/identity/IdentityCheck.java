@@ -22,6 +22,7 @@ import pivm.engine.store.FileStore;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -108,7 +109,10 @@ public record IdentityCheck(
 
   private SeenGuests seen() {
     return new SeenGuests(
-        new FileStore(StateFolder.of(workspace)),
+        // On a node, the address is the same for all clusters.
+        Stores.usesDatabase(workspace) && connection.node() == null
+            ? Stores.installation(workspace)
+            : new FileStore(StateFolder.of(workspace)),
         Objects.requireNonNullElse(workspace.settings().text(SettingKeys.ENDPOINT), "this node"));
   }
 
