@@ -43,7 +43,7 @@ import pivm.simulator.state.Volume;
 /** A simulated cluster is lost, and comes back on newly installed nodes. */
 @SuppressWarnings("NullAway.Init") // Each test chooses its clusters.
 class RebuildTest {
-  private static final Simulation.Options FAST = Simulation.Options.standard().withSpeed(1000);
+  private Simulation.Options pace = Simulation.Options.standard().withSpeed(1000);
 
   @TempDir Path folder;
   Simulation old;
@@ -98,7 +98,7 @@ class RebuildTest {
     Path kits = Files.createDirectories(folder.resolve("kits"));
     done(before().run("kit", "--to", kits.toString()));
     Files.write(folder.resolve("lost.kit"), contents(kits).values().iterator().next());
-    fresh = old.reinstalled(FAST, nodes, Set.of(surviving));
+    fresh = old.reinstalled(pace, nodes, Set.of(surviving));
   }
 
   private static String identity(Simulation cluster) {
@@ -244,6 +244,8 @@ class RebuildTest {
     SafeFile.write(
         folder.resolve("old").resolve(ResourceKinds.NETWORK.path()),
         "{\"nodes\": {\"pve-1\": {\"interfaces\": [{\"iface\": \"vmbr1\", \"type\": \"bridge\"}]}}}");
+    // The node reverts a new bridge by its own clock.
+    pace = pace.withSpeed(4);
     lose(Shape.ZFS.nodes(), "nas", "local-zfs");
 
     assertThat(done(rebuild(after())).out())
@@ -320,7 +322,7 @@ class RebuildTest {
   void aSurvivingManagerRebuildsOntoOneNodeWithATokenAndKeepsAnExistingGuest() throws IOException {
     declare(Shape.ZFS, _ -> {});
     done(before().run("cluster", "accept"));
-    fresh = old.reinstalled(FAST, List.of("solo"), Set.of("nas"));
+    fresh = old.reinstalled(pace, List.of("solo"), Set.of("nas"));
     fresh
         .cluster()
         .addGuest(

@@ -14,6 +14,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kit.Kit;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.rebuild.LostGuest;
 import pivm.engine.manager.rebuild.Rebuild;
 import pivm.engine.manager.rebuild.RebuildChoices;
 import pivm.engine.manager.rebuild.RebuildRecord;
@@ -111,6 +112,9 @@ public record RebuildFlow(CommandCall call) {
         }
       }
     }
+    if (record.ended() && !triesAgain(record)) {
+      return ExitCode.UNCONFIRMED;
+    }
     if (kit != null && !record.ended()) {
       places.forgetConnection(manifests, first.connection());
     }
@@ -142,6 +146,17 @@ public record RebuildFlow(CommandCall call) {
               "Two clusters would write to the same disks and backups. Power it off; if that is another machine, add --old-is-off."),
           null);
     }
+  }
+
+  /** The confirmation may be months old by now. */
+  private boolean triesAgain(RebuildRecord record) {
+    List<String> open =
+        record.guests().stream().filter(LostGuest::isOpen).map(LostGuest::subject).toList();
+    var prompt = new Prompt(call);
+    return open.isEmpty()
+        || !prompt.present()
+        || prompt.confirmInPerson(
+            "The rebuild has ended without " + String.join(", ", open) + ". Try again?");
   }
 
   private boolean confirmed(String fingerprint) {

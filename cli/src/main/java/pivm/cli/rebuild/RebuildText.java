@@ -90,11 +90,7 @@ record RebuildText(CommandCall call) {
   ExitCode result(RebuildResult result, String fingerprint) {
     PlanningResult left = result.left();
     boolean inSync = left != null && PlanPrinter.report(left).inSync();
-    boolean complete =
-        result.guests().stream()
-            .allMatch(one ->
-                Set.of(LostGuest.State.BACK, LostGuest.State.SKIPPED, LostGuest.State.KEPT)
-                    .contains(one.state()));
+    boolean complete = result.guests().stream().noneMatch(LostGuest::isOpen);
     if (call.output().json()) {
       call.output()
           .line(

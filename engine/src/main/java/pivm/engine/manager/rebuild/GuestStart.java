@@ -86,8 +86,7 @@ record GuestStart(Stages stages) {
     StartOrder order = StartOrder.of(entries());
     Inventory seen = stages.observe(restored());
     for (SortedSet<Integer> wave : Dependencies.of(seen).order(order).waves(restored())) {
-      Set<Integer> down =
-          stages.record().vmids(one -> one.isAwaited() || one.state() == State.RESTORED);
+      Set<Integer> down = stages.record().vmids(LostGuest::isOpen);
       var why = new TreeMap<Integer, List<String>>();
       var starting = new TreeSet<Integer>();
       for (LostGuest guest : stages.record().guests(one -> wave.contains(one.vmid()))) {

@@ -66,6 +66,11 @@ public record LostGuest(
     return state == State.RESTORED || state == State.BACK;
   }
 
+  /** True if another attempt would try to restore or start it. */
+  public boolean isOpen() {
+    return isAwaited() || state == State.RESTORED;
+  }
+
   boolean hasTriedBackup() {
     return source != null && !source.equals(DISKS);
   }

@@ -42,6 +42,7 @@ import pivm.proxmox.ApiCall;
  */
 public final class Rebuild {
   private static final String PREPARED = "prepared";
+  private static final String PROTECTED = "its backups are now protected";
 
   private final ClusterManager manager;
   private final RebuildClient client;
@@ -299,7 +300,8 @@ public final class Rebuild {
 
   /** A job would prune these backups as soon as another guest has the VMID. */
   private @Nullable String protect() throws InterruptedException {
-    SortedSet<Integer> missing = stages.record().vmids(one -> !one.isBack());
+    SortedSet<Integer> missing =
+        stages.record().vmids(one -> !one.isBack() && !one.notes().contains(PROTECTED));
     if (missing.isEmpty()) {
       return null;
     }
@@ -308,7 +310,7 @@ public final class Rebuild {
     Set<Integer> safe = result.outcome().wellDone(missing);
     stages.keep(
         stages.record().guests(one -> safe.contains(one.vmid())).stream()
-            .map(one -> one.noting("its backups are now protected"))
+            .map(one -> one.noting(PROTECTED))
             .toList());
     return finish || stages.record().ended() || result.problems().isEmpty()
         ? null
