@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.model.settings.DatabaseAddress;
 import pivm.engine.store.FileStore;
+import pivm.engine.store.StoreUnavailable;
 import pivm.engine.store.postgres.Database;
 import pivm.engine.store.postgres.PostgresStore;
 import pivm.gitops.agent.AgentState;
@@ -156,12 +157,20 @@ record FleetReport(Processes processes, Path launcher, Path work) {
   /** Returns the seconds that it took. */
   private static double await(BooleanSupplier condition) throws IOException, InterruptedException {
     long began = System.nanoTime();
-    while (!condition.getAsBoolean()) {
+    while (!holds(condition)) {
       if (System.nanoTime() - began > LONGEST.toNanos()) {
         throw new IOException("the managers made no progress; see their logs");
       }
       Thread.sleep(500);
     }
     return (System.nanoTime() - began) / 1e9;
+  }
+
+  private static boolean holds(BooleanSupplier condition) {
+    try {
+      return condition.getAsBoolean();
+    } catch (StoreUnavailable overloaded) {
+      return false;
+    }
   }
 }

@@ -23,6 +23,10 @@ record MonitoringAnswers(ClusterCache cache, UserLookup visitors, String cluster
 
   /** True if Proxmox is responding, which means that pages can be shown. */
   boolean ready() {
+    if (cache.databaseAway() != null) {
+      // A load balancer must not drop all managers while they can still show the last state.
+      return !cache.isAway();
+    }
     try {
       return cache.get(
           "ready",

@@ -50,7 +50,10 @@ public final class ClusterIndex {
    * The run's changes would then look like manual changes.
    */
   private boolean isAhead(ClusterCache.View view) {
-    String commit = tracker.isRecent(RECORDING) ? tracker.commit(view.store()) : "";
+    String commit =
+        tracker.isRecent(RECORDING) && cache.databaseAway() == null
+            ? tracker.commit(view.store())
+            : "";
     return !view.commit().startsWith(commit) && !commits.descends(view.commit(), commit);
   }
 
