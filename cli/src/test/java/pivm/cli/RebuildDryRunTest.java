@@ -85,7 +85,7 @@ class RebuildDryRunTest extends CollectionsFixture {
   }
 
   /** Records a kit with the present nodes and storages. */
-  private void kit(String destination, @Nullable String key) {
+  private void kit(String destination, @Nullable String key, String... unread) {
     List<KitSummary.KeptStorage> storages =
         simulation
             .cluster()
@@ -106,7 +106,7 @@ class RebuildDryRunTest extends CollectionsFixture {
             storages,
             null,
             List.of(),
-            List.of());
+            List.of(unread));
     var kit =
         new KitRecord(
             summary,
@@ -179,6 +179,44 @@ class RebuildDryRunTest extends CollectionsFixture {
             "0 of 8 guests would come back;", "its encryption key is on the nodes, but in no kit");
     kit("/mnt/kits", "1");
     assertThat(dryRun()).contains("7 of 8 guests would come back.", "107 test it has no backup");
+  }
+
+  @Test
+  void cephWithTwoMonitorsIsNotKnownToSurviveOne() throws IOException {
+    on(Shape.CEPH);
+    assertThat(without("pve-3"))
+        .containsSubsequence("mon_host", "ceph pg stat", "osd purge", "lvm activate");
+    simulation.cluster().change(cluster -> cluster.ceph().leaveOut("pve-2"));
+    assertThat(without("pve-3")).contains("unknown").doesNotContain("surviving disks");
+  }
+
+  @Test
+  void aHalfRestoredGuestHasNoSurvivingDisks() {
+    nas();
+    guest(Kind.QEMU, 200, "lock: create");
+    guest(Kind.QEMU, 201, "lock: clone", "scsi0: nas:201/vm-201-disk-0.raw,size=4G");
+    assertThat(dryRun()).contains("2 of 4").doesNotContain("surviving disks");
+  }
+
+  @Test
+  void anHaGuestLeavesHaBeforeItIsRestored() throws IOException {
+    on(Shape.ZFS);
+    simulation
+        .cluster()
+        .change(cluster ->
+            Objects.requireNonNull(cluster.findGuest(102))
+                .config()
+                .put("scsi5", "local-zfs:vm-102-disk-5,replicate=0,size=4G"));
+    assertThat(without("pve-2"))
+        .containsSubsequence(
+            "ha-manager remove 102", "mv /etc/pve/nodes/*/qemu-server/102.conf", "restore 102");
+  }
+
+  @Test
+  void aPartialKitIsNotEnough() {
+    nas();
+    kit("/mnt/kits", null, "the manifests: run pivm kit in their folder");
+    assertThat(dryRun()).contains("Stops the rebuild", "it lacks the manifests");
   }
 
   @Test

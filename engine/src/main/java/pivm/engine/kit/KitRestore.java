@@ -1,6 +1,8 @@
 package pivm.engine.kit;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +84,16 @@ public record KitRestore(Kit kit) {
    */
   public List<Path> namedFiles() throws IOException {
     return kit.files().writeMissing(KitFiles.MACHINE, Path.of("/"));
+  }
+
+  /**
+   * Returns what {@link #namedFiles} would write. Kits aren't signed, so a person must agree to it.
+   */
+  public List<Path> missingFiles() {
+    return kit.files().below(KitFiles.MACHINE).stream()
+        .map(Path.of("/")::resolve)
+        .filter(file -> !Files.exists(file, LinkOption.NOFOLLOW_LINKS))
+        .toList();
   }
 
   /**

@@ -68,7 +68,13 @@ public final class SurroundingsReader {
     seen.storages().values().stream()
         .filter(Storage::enabled)
         .forEach(one -> hosts.addAll(Dependencies.of(seen).hostsOf(one)));
-    return new Surroundings(services, guests(hosts), nodes(hosts), cephCopies(online));
+    Map<String, Integer> copies = cephCopies(online);
+    return new Surroundings(
+        services,
+        guests(hosts),
+        nodes(hosts),
+        copies,
+        copies.isEmpty() ? List.of() : cephMonitors());
   }
 
   private List<Service> ofNode(String node) {
@@ -174,6 +180,20 @@ public final class SurroundingsReader {
       }
     }
     return copies;
+  }
+
+  private List<String> cephMonitors() {
+    return Objects.requireNonNullElse(
+        ClusterAnswers.tolerate(
+            proxmox,
+            ApiCall.get("/cluster/ceph/status"),
+            "Ceph's monitors",
+            new ArrayList<>(),
+            status ->
+                status.asObject().list("quorum_names").stream()
+                    .map(name -> String.valueOf(name.asText()))
+                    .toList()),
+        List.of());
   }
 
   private static boolean isLoopback(String host) {

@@ -23,9 +23,6 @@ import pivm.proxmox.config.GuestConfig;
 
 /** The loss of one node or of all, with everything in it or plugged into it. Not thread-safe. */
 public final class Disaster {
-  /** With fewer nodes, Ceph's monitors may lose their majority. */
-  private static final int CEPH_NODES = 3;
-
   private static final Fate SAFE = new Fate(Survival.SURVIVES, "");
 
   /**
@@ -124,9 +121,17 @@ public final class Disaster {
         storage.type().equals("rbd")
             ? around.cephCopies().get(storage.fields().getOrDefault("pool", "rbd"))
             : around.cephCopies().values().stream().min(Comparator.naturalOrder()).orElse(null);
-    return copies != null && copies > 1 && inventory.nodes().size() >= CEPH_NODES
+    return copies != null && copies > 1 && keepsCephMonitors()
         ? SAFE
         : new Fate(Survival.UNKNOWN, "which isn't known to work without " + node);
+  }
+
+  /** Monitors are named after their nodes. A single one is no majority of two or three. */
+  private boolean keepsCephMonitors() {
+    List<String> monitors = around.cephMonitors();
+    return monitors.size() > 2
+        || monitors.stream().filter(name -> inventory.node(name) != null && !takes(name)).count()
+            > 1;
   }
 
   /** Names the guest or node behind the first host if all of them are lost; otherwise null. */

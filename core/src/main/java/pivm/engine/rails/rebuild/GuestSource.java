@@ -91,6 +91,9 @@ public sealed interface GuestSource {
 
   /** A VM whose only disks are a node's devices has lost them with the node. */
   private static Survival survival(GuestConfig config, Remains remains) {
+    if (isHalfMade(config)) {
+      return Survival.LOST;
+    }
     return volumes(config).stream()
         .map(remains::disk)
         .min(Comparator.naturalOrder())
@@ -98,5 +101,12 @@ public sealed interface GuestSource {
             GuestDisk.of(config).isEmpty() && config.type() == GuestType.QEMU
                 ? Survival.SURVIVES
                 : Survival.LOST);
+  }
+
+  /** A kit can be written while a guest is being restored, cloned or destroyed. */
+  private static boolean isHalfMade(GuestConfig config) {
+    return config.values().isEmpty()
+        || List.of("create", "clone", "destroyed")
+            .contains(config.values().getOrDefault("lock", ""));
   }
 }

@@ -72,16 +72,20 @@ record InstallSteps(Disaster loss) {
       steps.add(
           loss.node() == null
               ? new ManualStep(
-                  "Set up Ceph on each node; init is only needed on the first.",
-                  "pveceph install",
+                  "Set up Ceph on each node; init is only needed on the first. Don't wipe former OSDs until the guests are back.",
+                  "pveceph install --repository REPOSITORY",
                   "pveceph init --network NETWORK",
                   "pveceph mon create",
                   "pveceph osd create /dev/DISK")
               : new ManualStep(
-                  "On " + loss.node() + ", create the Ceph services that it had.",
-                  "pveceph install",
+                  "On "
+                      + loss.node()
+                      + ", install the other nodes' Ceph release, and create the services that it had. Reconnect and activate surviving OSDs; create only the lost ones.",
+                  "pveceph install --version RELEASE --repository REPOSITORY",
                   "pveceph mon create",
                   "pveceph mgr create",
+                  "pveceph mds create",
+                  "ceph-volume lvm activate --all",
                   "pveceph osd create /dev/DISK"));
     }
     return steps;

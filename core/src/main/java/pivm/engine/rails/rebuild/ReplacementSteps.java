@@ -50,7 +50,8 @@ record ReplacementSteps(Disaster loss, String node, List<GuestForecast> guests) 
         guests.stream().flatMap(ReplacementSteps::restore));
     steps.add(
         new ManualStep(
-            "Put back what the manifests declare, such as replication jobs.", "pivm apply"));
+            "Put back what the manifests declare, such as HA and replication jobs. First save what you need from the replicas of restored guests: a job can delete them.",
+            "pivm apply"));
     return steps;
   }
 
@@ -136,12 +137,7 @@ record ReplacementSteps(Disaster loss, String node, List<GuestForecast> guests) 
             .filter(this::involves)
             .map(job -> "pvesr delete " + job.id() + " --force"));
     if (install.hasCeph()) {
-      steps.add(
-          new ManualStep(
-              "Remove its Ceph monitor, also from /etc/pve/ceph.conf, and each OSD that ceph osd tree lists for it.",
-              "ceph mon remove " + node,
-              "ceph osd purge ID --yes-i-really-mean-it",
-              "ceph osd crush remove " + node));
+      steps.addAll(cephRemoval());
     }
     steps.add(
         new ManualStep(
@@ -153,9 +149,28 @@ record ReplacementSteps(Disaster loss, String node, List<GuestForecast> guests) 
             "pvecm delnode " + node));
     if (install.hasQuorumDevice()) {
       // The manual does this first, but pvecm refuses it while a member is offline.
-      steps.add(new ManualStep("Remove the QDevice.", "pvecm qdevice remove"));
+      steps.add(
+          new ManualStep(
+              "Remove the QDevice; all remaining nodes must be online. If the quorum is gone now, first run pvecm expected "
+                  + votesLeft()
+                  + ".",
+              "pvecm qdevice remove"));
     }
     return steps;
+  }
+
+  /**
+   * Leftovers in ceph.conf block the new services (pve-manager, PVE/API2/Ceph/MON.pm and MDS.pm).
+   */
+  private List<ManualStep> cephRemoval() {
+    return List.of(
+        new ManualStep(
+            "Remove its Ceph monitor. In /etc/pve/ceph.conf, delete its address from mon_host, and its mon and mds sections.",
+            "ceph mon remove " + node),
+        new ManualStep(
+            "Purge only those of its OSDs whose disks are lost, and only if ceph pg stat shows all placement groups as active. A purge can't be undone.",
+            "ceph osd tree",
+            "ceph osd purge ID --yes-i-really-mean-it"));
   }
 
   private boolean involves(ReplicationJob job) {
@@ -165,10 +180,17 @@ record ReplacementSteps(Disaster loss, String node, List<GuestForecast> guests) 
 
   private static Stream<String> restore(GuestForecast one) {
     ObservedGuest guest = one.guest();
-    return one.backup() == null
-        ? Stream.of()
-        : Stream.of(
-            move(guest, "/root/"), "pivm guest restore " + guest.vmid() + " --to " + guest.node());
+    if (one.backup() == null) {
+      return Stream.of();
+    }
+    String restore = "pivm guest restore " + guest.vmid() + " --to " + guest.node();
+    // HA moves the configuration to another node, whether the disks are there or not.
+    return guest.byHa()
+        ? Stream.of(
+            "ha-manager remove " + guest.vmid(),
+            "mv " + folder(guest, "*") + guest.vmid() + ".conf /root/",
+            restore)
+        : Stream.of(move(guest, "/root/"), restore);
   }
 
   private static String move(ObservedGuest guest, String to) {

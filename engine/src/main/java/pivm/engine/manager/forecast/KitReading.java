@@ -98,6 +98,7 @@ final class KitReading {
               + NameList.some(lacking, MOST_NAMES)
               + "; renew it as root on a node: pivm kit");
     }
+    kit.summary().unread().forEach(what -> problems.add("it lacks " + what));
     return problems;
   }
 
