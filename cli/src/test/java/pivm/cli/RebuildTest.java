@@ -26,7 +26,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.store.OwnerOnly;
+import pivm.engine.testing.SimulatedProxmox;
 import pivm.engine.workspace.SafeFile;
+import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.SimulatedCluster;
@@ -256,6 +258,106 @@ class RebuildTest {
         .containsExactly(104);
     assertThat(fresh.cluster().firewallText("firewall/200.fw")).contains("enable: 1");
     done(inManifests().run("plan", "--detailed-exitcode"));
+  }
+
+  @Test
+  void survivingDisksAreNeitherPassedOverNorMixedUp() throws IOException {
+    declare(Shape.ZFS, _ -> {});
+    old.cluster()
+        .addGuest(
+            Kind.QEMU,
+            200,
+            "pve-1",
+            "name: raw\nonboot: 1\nscsi0: local-zfs:vm-200-disk-0,size=4G\nscsi1: /dev/sdb\n",
+            true);
+    lose(Shape.ZFS.nodes(), "nas", "local-zfs");
+    fresh
+        .cluster()
+        .change(cluster -> {
+          var zfs = cluster.storages().get("local-zfs");
+          for (Volume disk : List.copyOf(zfs.space("pve-1").volumes())) {
+            if (disk.id().contains("vm-100-")) {
+              cluster.storages().reassign(zfs, "pve-1", disk, 200);
+            }
+          }
+        });
+
+    assertThat(rebuild(after()).out())
+        .contains(
+            "pve-2 has copies of its disks",
+            "/dev/sdb, which may be another disk",
+            "vm-200-disk-1 isn't attached");
+    assertThat(guests(fresh, _ -> true)).contains(200).doesNotContain(100);
+    assertThat(guests(fresh, Guest::isRunning)).doesNotContain(200);
+  }
+
+  @Test
+  void newerBackupsThatWereUnreachableAreProtectedBeforeTheJobsReturn() throws IOException {
+    declare(
+        Shape.ZFS,
+        cluster ->
+            Backups.add(
+                cluster,
+                Objects.requireNonNull(cluster.findGuest(100)),
+                cluster
+                    .storages()
+                    .define(
+                        "far",
+                        "nfs",
+                        Map.of("server", "192.0.2.9", "export", "/b", "content", "backup"),
+                        1L << 42),
+                Duration.ZERO));
+    old.cluster()
+        .change(cluster -> cluster.storages().get("far").inactiveOn().addAll(Shape.ZFS.nodes()));
+    lose(Shape.ZFS.nodes(), "nas", "far");
+
+    assertThat(rebuild(after(), "--skip", "101,102,103,104").out()).contains("no backup jobs yet");
+    assertThat(jobs()).isEmpty();
+
+    fresh.cluster().change(cluster -> cluster.storages().get("far").inactiveOn().clear());
+    assertThat(after().run("rebuild").out()).contains("it has a newer backup");
+    assertThat(old.cluster().<List<Volume>>with(cluster -> backups(cluster, 100, "far")))
+        .singleElement()
+        .matches(Volume::isProtected);
+  }
+
+  @Test
+  void aKitOnlyWritesFilesThatAPersonHasAgreedTo() throws IOException {
+    declare(Shape.SINGLE, _ -> {});
+    Path secret = Files.writeString(folder.resolve("password"), "word");
+    SafeFile.write(folder.resolve("old/notes/more.json"), "{\"secret\": \"file:" + secret + "\"}");
+    lose(List.of("pve-1"));
+    Files.delete(secret);
+
+    assertThat(rebuild(after()).err()).contains("The kit writes " + secret, "--write-files");
+    assertThat(secret).doesNotExist();
+    rebuild(after(), "--write-files");
+    assertThat(secret).hasContent("word");
+  }
+
+  @Test
+  void aUserWhoIsCreatedOnTheSecondAttemptGetsTheirLogins() throws IOException {
+    declare(Shape.SINGLE, _ -> {});
+    new SimulatedProxmox(old.cluster(), null)
+        .call(
+            ApiCall.post("/access/users")
+                .with("userid", "ann@pve")
+                .withSecret("password", "long enough"));
+    done(before().run("import", "--all"));
+    lose(List.of("pve-1"));
+    fresh
+        .cluster()
+        .intercept((request, answer) ->
+            answer.apply(
+                request.method().equals("POST") && request.path().equals("/access/users")
+                    ? SimRequest.of("POST", "/broken").root()
+                    : request));
+    assertThat(rebuild(after()).out()).contains("The logins of ann@pve weren't restored");
+
+    fresh.cluster().intercept((request, answer) -> answer.apply(request));
+    assertThat(after().run("rebuild").out())
+        .contains("keeps its new login")
+        .doesNotContain("ann@pve weren't restored");
   }
 
   @Test

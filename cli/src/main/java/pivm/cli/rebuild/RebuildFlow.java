@@ -13,6 +13,7 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kit.Kit;
+import pivm.engine.kit.KitRestore;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.rebuild.LostGuest;
 import pivm.engine.manager.rebuild.Rebuild;
@@ -105,9 +106,11 @@ public record RebuildFlow(CommandCall call) {
       }
       record = new RebuildStart(manager, kit).record(earlier, manifests, file, key, choices);
       if (earlier == null
+          || (file != null
+              && (earlier.kit() == null || !file.normalize().equals(earlier.kit().normalize())))
           || !(earlier.ended() || RebuildRecord.isUnfinished(manager.identityCheck()))) {
         new RebuildText(call).overview(record, kit, manager);
-        if (!confirmed(fingerprint)) {
+        if (!confirmed(fingerprint) || !mayWriteFiles(kit)) {
           return ExitCode.UNCONFIRMED;
         }
       }
@@ -157,6 +160,19 @@ public record RebuildFlow(CommandCall call) {
         || !prompt.present()
         || prompt.confirmInPerson(
             "The rebuild has ended without " + String.join(", ", open) + ". Try again?");
+  }
+
+  /** With {@code --identity}, nobody has read the list of files. */
+  private boolean mayWriteFiles(@Nullable Kit kit) {
+    if (kit == null
+        || !call.parsed().has("--identity")
+        || call.parsed().has("--write-files")
+        || new KitRestore(kit).missingFiles().isEmpty()) {
+      return true;
+    }
+    call.printReason(
+        "\nNothing was changed: check the files that the kit writes, then add --write-files.");
+    return false;
   }
 
   private boolean confirmed(String fingerprint) {

@@ -27,6 +27,8 @@ final class RebuildOptions {
             "restore this backup of a guest, instead of its newest one or its surviving disks")
         .values("--skip", "VMID", "don't bring this guest back")
         .flag("--fresh-secrets", "restore no passwords, second factors or token secrets")
+        .flag(
+            "--write-files", "with --identity: write the files that the kit lists to this machine")
         .flag("--finish", "end although a storage can't be read, or the firewall is incomplete")
         .flag("--old-is-off", "go on although a machine answers at a former node's address")
         .value(

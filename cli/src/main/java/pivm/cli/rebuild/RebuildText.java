@@ -11,6 +11,7 @@ import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.kit.Kit;
+import pivm.engine.kit.KitRestore;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.rebuild.LostGuest;
@@ -75,6 +76,10 @@ record RebuildText(CommandCall call) {
               + ", and gets the lost cluster's firewall, users and jobs.");
     }
     if (kit != null) {
+      new KitRestore(kit)
+          .missingFiles()
+          .forEach(file -> lines.add("The kit writes " + file + " on this machine."));
+      lines.add("Kits aren't signed: whoever wrote this one controls the new cluster.");
       kit.summary().missing().forEach(one -> lines.add("warning: the kit lacks " + one));
     }
     lines.addAll(

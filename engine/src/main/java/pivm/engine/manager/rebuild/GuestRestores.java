@@ -125,9 +125,21 @@ final class GuestRestores {
       case GuestSource.Disks(GuestConfig config) ->
           fromDisks(guest, node, text == null ? FormerCluster.text(config.values()) : text);
       case GuestSource.Backup backup -> fromBackup(guest, node, last, backup);
-      case GuestSource.Nothing(String reason) -> guest.in(State.MISSING, List.of(reason));
+      case GuestSource.Nothing(String reason) ->
+          guest.in(
+              State.MISSING,
+              Stream.concat(Stream.of(reason), replicas(guest, last, node).stream()).toList());
       case GuestSource.Unknown(String reason) -> unknown(guest, reason, node, unread);
     };
+  }
+
+  private List<String> replicas(LostGuest guest, @Nullable GuestConfig config, String home) {
+    return (config == null ? List.<String>of() : survivors.replicas(config, home))
+        .stream()
+            .map(other ->
+                "%1$s has copies of its disks; to use them, copy them to %2$s, or add --node %3$s=%1$s"
+                    .formatted(other, home, Objects.requireNonNullElse(guest.node(), home)))
+            .toList();
   }
 
   private static LostGuest existing(LostGuest guest, ObservedGuest present) {
@@ -189,18 +201,31 @@ final class GuestRestores {
       OwnerOnly.replace(folder.resolve(guest.vmid() + ".fw"), firewall);
     }
     arrive(guest, node, null);
-    return guest.begun(
-        LostGuest.DISKS,
-        former.config(guest.vmid()) != null
-            ? List.of()
-            : List.of(
-                "its configuration is its newest backup's, without snapshots and undeclared firewall rules"));
+    List<String> notes = new ArrayList<>();
+    if (former.config(guest.vmid()) == null) {
+      notes.add(
+          "its configuration is its newest backup's, without snapshots and undeclared firewall rules");
+    }
+    List<String> named = List.of(config.split("[\\s,=]+"));
+    survivors.disks(guest.vmid(), node).stream()
+        .filter(id -> !named.contains(id))
+        .forEach(id -> notes.add(id + " isn't attached, and may be newer than its configuration"));
+    return guest.begun(LostGuest.DISKS, notes);
   }
 
   private LostGuest fromBackup(
       LostGuest guest, String home, @Nullable GuestConfig last, GuestSource.Backup backup) {
     String id = backup.volume().id();
     RebuildChoices choices = stages.record().choices();
+    List<String> replicas =
+        new ArrayList<>(replicas(guest, last == null ? backup.saved() : last, home));
+    if (!replicas.isEmpty() && choices.backup(guest.vmid()) == null && !guest.hasTriedBackup()) {
+      // See pve-manager, PVE/CLI/pvesr.pm prepare_local_job.
+      replicas.add(
+          "its backup may be older, and replication can then delete the copies; to restore it anyway, add --backup "
+              + id);
+      return guest.in(State.MISSING, replicas);
+    }
     String name = backup.saved().name();
     List<String> notes = gaps(guest, home, last == null ? backup.saved() : last, backup);
     if (name != null && !guest.name().isEmpty() && !name.equalsIgnoreCase(guest.name())) {

@@ -93,6 +93,7 @@ record GuestStart(Stages stages) {
         ObservedGuest now = seen.guest(guest.vmid());
         if (now != null && !now.running() && shouldRun(guest, now)) {
           List<String> reasons = new ArrayList<>(withheld.apply(guest.vmid()));
+          reasons.addAll(numberedDevices(now));
           order.needs(guest.vmid()).stream()
               .filter(down::contains)
               .forEach(vmid -> reasons.add("it needs guest " + vmid));
@@ -137,6 +138,18 @@ record GuestStart(Stages stages) {
                 guest.notes().stream().filter(note -> !note.startsWith(STOPPED)),
                 why.stream().map(STOPPED::concat))
             .toList());
+  }
+
+  /** The kernel numbers disks as it finds them, so the guest could write to somebody else's. */
+  private static List<String> numberedDevices(ObservedGuest guest) {
+    return GuestDisk.of(guest).stream()
+        .filter(disk -> disk.volume().matches("/dev/([sv]d[a-z]+\\d*|(nvme|zd|md|dm-)\\d[^/]*)"))
+        .map(disk ->
+            disk.key()
+                + " is "
+                + disk.volume()
+                + ", which may be another disk now; name it by /dev/disk/by-id")
+        .toList();
   }
 
   private boolean shouldRun(LostGuest guest, ObservedGuest now) {

@@ -20,6 +20,8 @@ import pivm.proxmox.ProxmoxException;
  * plan.
  */
 record KitStages(Stages stages, Kit kit) {
+  private static final String SOME_LOGINS = "some-logins";
+
   private interface Part {
     List<String> run() throws IOException, InterruptedException;
   }
@@ -83,9 +85,15 @@ record KitStages(Stages stages, Kit kit) {
     return problems;
   }
 
-  void logins(String node) throws IOException, InterruptedException {
+  /**
+   * @param complete false if users may be missing, who get their logins once all of them exist
+   */
+  void logins(String node, boolean complete) throws IOException, InterruptedException {
+    if (complete) {
+      stages.keep(stages.record().before(SOME_LOGINS));
+    }
     once(
-        "logins",
+        complete ? "logins" : SOME_LOGINS,
         () -> {
           if (!context().shell().reaches(node)) {
             return List.of(

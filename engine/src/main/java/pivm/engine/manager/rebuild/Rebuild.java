@@ -31,6 +31,7 @@ import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
@@ -190,12 +191,13 @@ public final class Rebuild {
       apply("Ceph pools", StageRequests.of(CephRows.FAMILY.rows()));
     }
     datacenter();
-    apply(
-        "Users",
-        StageRequests.of(
-            List.of(AccessRows.ROLES, AccessRows.REALMS, AccessRows.GROUPS, AccessRows.USERS)));
+    StageResult users =
+        apply(
+            "Users",
+            StageRequests.of(
+                List.of(AccessRows.ROLES, AccessRows.REALMS, AccessRows.GROUPS, AccessRows.USERS)));
     if (kit.isPresent()) {
-      kit.get().logins(nodes.first());
+      kit.get().logins(nodes.first(), users.problems().isEmpty());
     }
     apply("Images", Request.Reconcile.of(ResourceKinds.IMAGES));
     apply("Firewall", requests.firewallNames());
@@ -298,10 +300,27 @@ public final class Rebuild {
     }
   }
 
-  /** A job would prune these backups as soon as another guest has the VMID. */
+  /** A job would prune these backups as soon as another guest, or an older copy, has the VMID. */
   private @Nullable String protect() throws InterruptedException {
     SortedSet<Integer> missing =
         stages.record().vmids(one -> !one.isBack() && !one.notes().contains(PROTECTED));
+    if (!stages.record().done().containsKey(RebuildRecord.JOBS)) {
+      var survivors =
+          new Survivors(
+              manager, stages.record().choices(), new TreeSet<>(), former.backupStorages());
+      if (!finish && !survivors.unlisted().isEmpty()) {
+        return "The backups on "
+            + SpelledNumbers.list(survivors.unlisted())
+            + " can't be listed, so there are no backup jobs yet. Make them available";
+      }
+      List<LostGuest> outdated =
+          stages.record().guests(one -> one.isBack() && survivors.hasNewerBackup(one));
+      stages.keep(
+          outdated.stream()
+              .map(one -> one.noting("it has a newer backup: pivm guest restore " + one.vmid()))
+              .toList());
+      outdated.forEach(one -> missing.add(one.vmid()));
+    }
     if (missing.isEmpty()) {
       return null;
     }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
@@ -43,8 +44,7 @@ final class Survivors {
     this.choices = choices;
     Observer observer = manager.context().observer();
     Inventory seen = observer.observe(ObservationRequest.of(vmids));
-    inventory =
-        observer.details(seen, PlanningNeeds.forReview(vmids, seen).ofGuests(new TreeSet<>()));
+    inventory = observer.details(seen, allStorages(seen));
     backupStorages.addAll(expected);
     for (Storage storage : inventory.storages().values()) {
       if (storage.enabled() && storage.content().contains("backup")) {
@@ -60,6 +60,19 @@ final class Survivors {
                   .add(one));
     }
     backupStorages.removeAll(choices.storages().keySet());
+  }
+
+  private static PlanningNeeds allStorages(Inventory seen) {
+    var storages = new TreeMap<String, SortedSet<String>>();
+    for (String node : seen.nodes().keySet().stream().filter(seen::online).toList()) {
+      storages.put(
+          node,
+          seen.storages().values().stream()
+              .filter(one -> one.onNode(node))
+              .map(Storage::id)
+              .collect(Collectors.toCollection(TreeSet::new)));
+    }
+    return PlanningNeeds.listed(storages);
   }
 
   Inventory inventory() {
@@ -96,6 +109,40 @@ final class Survivors {
     return held == null
         ? GuestSource.Survival.UNKNOWN
         : held.containsKey(volume) ? GuestSource.Survival.SURVIVES : GuestSource.Survival.LOST;
+  }
+
+  /** Returns the other nodes that have a volume which the guest's own node lacks. */
+  List<String> replicas(GuestConfig config, String home) {
+    List<String> lost =
+        GuestSource.volumes(config).stream()
+            .map(GuestDisk::volume)
+            .filter(id -> survival(id, home) != GuestSource.Survival.SURVIVES)
+            .toList();
+    return inventory.nodes().keySet().stream()
+        .filter(node ->
+            lost.stream().anyMatch(id -> survival(id, node) == GuestSource.Survival.SURVIVES))
+        .toList();
+  }
+
+  /** Returns the disks with a guest's VMID that a node sees. */
+  List<String> disks(int vmid, String node) {
+    return inventory.storages().keySet().stream()
+        .flatMap(id -> Stream.ofNullable(content(id, node)))
+        .flatMap(held -> held.values().stream())
+        .filter(one ->
+            Objects.equals(one.owner(), vmid)
+                && List.of("images", "rootdir").contains(one.content()))
+        .map(Storage.Volume::id)
+        .toList();
+  }
+
+  /** True if a guest has a usable backup that is newer than the one that it came from. */
+  boolean hasNewerBackup(LostGuest guest) {
+    List<Storage.Volume> own = backups(guest.vmid());
+    return own.stream()
+        .filter(one -> one.id().equals(guest.source()))
+        .anyMatch(used ->
+            own.stream().anyMatch(one -> one.usableBackup() && one.created() > used.created()));
   }
 
   /** Returns a node that can read a backup; the preferred one if it can. */
