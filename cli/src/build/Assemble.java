@@ -56,7 +56,7 @@ final class Assemble {
         if (mcp) {
           copies.put(assistant.resolve(name), jar);
         }
-        // ConnectionPool loads these with the first connection.
+        // DatabasePool loads these with the first connection.
         boolean database = name.matches("(postgresql|HikariCP|slf4j)-.*");
         if (database) {
           copies.put(lib.resolve("database").resolve(name), jar);

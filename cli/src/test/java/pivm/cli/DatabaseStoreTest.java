@@ -3,13 +3,20 @@ package pivm.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import pivm.engine.ExitCode;
 import pivm.engine.store.postgres.TestDatabase;
+import pivm.simulator.config.Kind;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
+import pivm.simulator.state.Guest;
 
 class DatabaseStoreTest extends CollectionsFixture {
   private final TestDatabase database = new TestDatabase();
@@ -85,5 +92,46 @@ class DatabaseStoreTest extends CollectionsFixture {
     settings.put("PIVM_SETUP_STATE_DIR", folder.resolve("other manager").toString());
     applied(here().run("apply", "--yes"));
     assertThat(database.dump()).doesNotContain("cluster-locks");
+  }
+
+  private List<Integer> running() {
+    return simulation
+        .cluster()
+        .with(state -> state.guests().stream().filter(Guest::isRunning).map(Guest::vmid).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aClusterIsShutDownAndStartedWithoutTheDatabase(boolean awayFromTheStart) throws IOException {
+    settings.putAll(database.environment());
+    memory(600);
+    for (int vmid : List.of(103, 104)) {
+      simulation.cluster().addGuest(Kind.LXC, vmid, "pve-1", "hostname: up-" + vmid + "\n", true);
+    }
+    database.away(awayFromTheStart);
+    Faults.in(simulation.cluster())
+        .atWrite(
+            4, new Fault.ConcurrentChange("the database's guest stops", _ -> database.away(true)));
+    InProcess.Result down = here().run("cluster", "shutdown", "--unattended");
+    assertThat(down.exit()).as(down.toString()).isEqualTo(ExitCode.DONE);
+    simulation.cluster().advance(Duration.ofMinutes(1));
+    assertThat(running()).isEmpty();
+    simulation
+        .cluster()
+        .change(state -> {
+          state.nodes().forEach(node -> node.booted(state.time().millis()));
+          state.changed();
+        });
+    simulation.cluster().advance(Duration.ofMinutes(3));
+
+    InProcess.Result up = here().run("cluster", "start", "--yes");
+    assertThat(up.exit()).as(up.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(running()).containsExactly(103, 104);
+    assertThat(pivm("cluster", "start", "--yes")).contains("can't ask the database");
+
+    database.away(false);
+    applied(here().run("apply", "--yes"));
+    settings.put("PIVM_SETUP_STATE_DIR", folder.resolve("other manager").toString());
+    assertThat(pivm("cluster", "start", "--yes")).contains("no cluster shutdown to undo");
   }
 }

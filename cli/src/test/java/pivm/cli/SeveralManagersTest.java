@@ -301,6 +301,16 @@ class SeveralManagersTest {
   }
 
   @Test
+  void aShutdownKnowsTheAppliedCommitWithoutTheDatabase() throws Exception {
+    enable();
+    run("a", "gitops run --once --cluster berlin");
+    run("a", "cluster shutdown --dry-run --cluster berlin");
+    database.away(true);
+    assertThat(run("a", "cluster shutdown --unattended --cluster berlin"))
+        .contains("Manifests of commit", "this machine's records");
+  }
+
+  @Test
   void anotherClusterOfTheSameNameIsNotReplaced() throws Exception {
     enable();
     String other = "{\"proxmox\": {\"endpoint\": \"https://127.0.0.1:1\"}}";

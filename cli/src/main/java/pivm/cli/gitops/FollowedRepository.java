@@ -83,6 +83,18 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     return workspace;
   }
 
+  /** Like {@link #working}, for a command that must work without the managers' database. */
+  public static Workspace lastKnown(CommandCall call) throws InterruptedException {
+    ManagedCluster own = pivm.cli.plan.FollowedCluster.usesRepository(call) ? own(call) : null;
+    if (own == null) {
+      return call.workspace();
+    }
+    FollowedManifests.CommitWorkspace applied =
+        FollowedManifests.lastKnown(own.settings(), own.store());
+    printCommit(call, applied.commit());
+    return call.workspace().reading(applied.folder());
+  }
+
   @Override
   public @Nullable GitProposals repository(CommandCall call) {
     ManagedCluster own = own(call);

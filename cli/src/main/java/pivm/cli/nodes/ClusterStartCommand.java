@@ -8,8 +8,10 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.Request;
+import pivm.engine.store.postgres.PowerStore;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
@@ -36,6 +38,11 @@ final class ClusterStartCommand implements Command {
 
     try (ClusterManager manager = PowerManager.open(call)) {
       if (manager.power().unfinished() == null) {
+        if (manager.context().store() instanceof PowerStore store && store.isAlone()) {
+          throw new PivmException(
+              ExitCode.FAILED,
+              "Nothing was started: this machine knows of no shutdown, and can't ask the database. Run this on the machine that shut the cluster down, or start the database first.");
+        }
         call.printProgress("There is no cluster shutdown to undo; nothing to do.");
         return ExitCode.DONE;
       }

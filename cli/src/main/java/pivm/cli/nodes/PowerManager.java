@@ -1,8 +1,7 @@
 package pivm.cli.nodes;
 
-import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
-import java.util.List;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
@@ -17,8 +16,8 @@ public final class PowerManager {
   public static ClusterManager open(CommandCall call) throws InterruptedException {
     Workspace workspace;
     try {
-      workspace = new FollowedRepository().working(call, _ -> List.of());
-    } catch (PivmException | IOException unreadable) {
+      workspace = FollowedRepository.lastKnown(call);
+    } catch (PivmException | UncheckedIOException unreadable) {
       call.printProgress(
           "The manifests from git can't be read, so PIVM uses the manifests in this folder.");
       workspace = call.workspace();
@@ -33,11 +32,11 @@ public final class PowerManager {
    */
   static ClusterManager open(CommandCall call, Workspace workspace) {
     if (workspace.option("--via") != null || !ClusterConnection.isOwnNode(workspace)) {
-      return ClusterManager.open(workspace, call.caller());
+      return ClusterManager.openForPower(workspace, call.caller());
     }
     var options = new HashMap<>(workspace.options());
     options.put("--via", "cli");
-    return ClusterManager.open(
+    return ClusterManager.openForPower(
         workspace.with(workspace.directory(), workspace.environment(), options), call.caller());
   }
 

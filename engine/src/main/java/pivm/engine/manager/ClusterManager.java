@@ -42,6 +42,7 @@ import pivm.engine.run.activity.ChangeAuthors;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
+import pivm.engine.store.postgres.PostgresStore;
 import pivm.engine.workers.health.HealthDiagnosis;
 import pivm.engine.workers.network.NetworkWorker;
 import pivm.engine.workspace.Workspace;
@@ -62,6 +63,7 @@ public final class ClusterManager implements AutoCloseable {
   private @Nullable Turn kept;
 
   private boolean entriesOutdated;
+  private boolean forPower;
 
   private ClusterManager(Workspace workspace, ManagerCaller caller, ClusterConnection connection) {
     this.workspace = workspace;
@@ -77,6 +79,16 @@ public final class ClusterManager implements AutoCloseable {
    */
   public static ClusterManager open(Workspace workspace, ManagerCaller caller) {
     return new ClusterManager(workspace, caller, ClusterConnection.open(workspace));
+  }
+
+  /**
+   * Opens a manager that shuts down or starts the cluster even without the managers' database. An
+   * assistant still needs it, because its limits are stored there.
+   */
+  public static ClusterManager openForPower(Workspace workspace, ManagerCaller caller) {
+    ClusterManager manager = open(workspace, caller);
+    manager.forPower = !(caller.actor() instanceof Actor.Assistant);
+    return manager;
   }
 
   /** Returns the workspace with the settings and manifests. */
@@ -501,10 +513,21 @@ public final class ClusterManager implements AutoCloseable {
   private synchronized ClusterParts parts() {
     ClusterParts known = parts;
     if (known == null) {
-      known = new ClusterParts(workspace, connection, identify(), caller, declared);
+      known = new ClusterParts(workspace, connection, identify(), openStore(), caller, declared);
       parts = known;
     }
     return known;
+  }
+
+  private Store openStore() {
+    Store store = connection.store(workspace, identify());
+    return forPower && store instanceof PostgresStore shared
+        ? shared.forPower(why ->
+            workspace.remark(
+                "warning: "
+                    + why
+                    + ". Going on with this machine's records, which don't include holds."))
+        : store;
   }
 
   private String identify() {

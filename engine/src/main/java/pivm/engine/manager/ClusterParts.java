@@ -103,10 +103,11 @@ final class ClusterParts {
       Workspace workspace,
       ClusterConnection connection,
       String cluster,
+      Store store,
       ManagerCaller caller,
       DeclaredResources declared) {
     this.workspace = workspace;
-    Store store = connection.store(workspace, cluster);
+
     NodeAccess node = connection.node();
     NodeShell shell = connection.shell();
     this.lock = connection.lock(store);

@@ -132,11 +132,7 @@ public final class UndoTarget {
    */
   public SortedMap<String, String> undoneSince(Instant since) {
     var undone = new TreeMap<String, String>();
-    for (Run run : history.latestFirst()) {
-      JournalRecord.RunStarted start = run.started();
-      if (start != null && start.at().isBefore(since)) {
-        break;
-      }
+    for (Run run : history.begunSince(since)) {
       // An undo no longer counts if it has itself been undone.
       Request.Undo undo = isComplete(run) && !undone.containsKey(run.id()) ? undone(run) : null;
       if (undo != null && undo.guests().isEmpty()) {

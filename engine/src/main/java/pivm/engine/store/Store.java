@@ -73,6 +73,11 @@ public interface Store {
   /** Returns the text of a journal. The last line may be incomplete if its writer was killed. */
   String journal(String name);
 
+  /** Returns {@link #journal} for these names. A remote store fetches them all at once. */
+  default UnaryOperator<String> journalReader(List<String> names) {
+    return this::journal;
+  }
+
   /** Opens a journal to append to it, and creates it if necessary. */
   Lines append(String journal);
 

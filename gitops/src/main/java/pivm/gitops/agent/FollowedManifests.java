@@ -12,6 +12,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.store.Store;
+import pivm.engine.store.StoreUnavailable;
 import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedCluster;
@@ -19,10 +20,12 @@ import pivm.gitops.cluster.ManagedClusters;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryMirror;
+import pivm.proxmox.json.Json;
 
 /** The manifests that are in force on a cluster that follows git. */
 public final class FollowedManifests {
   private static final int SHORTEST = 7;
+  private static final String LAST_KNOWN = "applied-commit";
 
   /** Returns the settings of the agent for this cluster; null if there is none on this machine. */
   public static @Nullable Workspace settings(Workspace workspace) {
@@ -47,7 +50,24 @@ public final class FollowedManifests {
    */
   public static CommitWorkspace applied(Workspace settings, Store store)
       throws InterruptedException {
-    return of(settings, AgentState.of(store).applied());
+    CommitWorkspace applied = of(settings, AgentState.of(store).applied());
+    if (Stores.usesDatabase(settings)) {
+      store.local().change(LAST_KNOWN, _ -> Json.of(applied.commit().id()));
+    }
+    return applied;
+  }
+
+  /**
+   * Like {@link #applied}, but without the database it returns the commit that this machine last
+   * read.
+   */
+  public static CommitWorkspace lastKnown(Workspace settings, Store store)
+      throws InterruptedException {
+    try {
+      return applied(settings, store);
+    } catch (StoreUnavailable away) {
+      return of(settings, store.local().read(LAST_KNOWN).asText());
+    }
   }
 
   /**

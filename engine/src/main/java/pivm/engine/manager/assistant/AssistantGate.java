@@ -1,5 +1,6 @@
 package pivm.engine.manager.assistant;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -382,6 +383,9 @@ public final class AssistantGate {
             while (!AssistantPolicy.of(context.store()).stopped()) {
               context.time().sleep(POLL_INTERVAL);
             }
+            stop.ask();
+          } catch (UncheckedIOException unreadable) {
+            // The run would no longer notice an emergency stop.
             stop.ask();
           } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();

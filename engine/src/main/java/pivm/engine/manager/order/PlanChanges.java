@@ -8,7 +8,6 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.history.RunChanges;
 
@@ -28,11 +27,7 @@ final class PlanChanges {
       return "There is nothing left to do.";
     }
     List<String> causes = new ArrayList<>();
-    for (Run run : history.latestFirst()) {
-      JournalRecord.RunEnded end = run.ended();
-      if (end != null && end.at().isBefore(made)) {
-        break;
-      }
+    for (Run run : history.activeSince(made)) {
       RunChanges.of(run).guests().entrySet().stream()
           .filter(one -> now.basis().containsKey(one.getKey()))
           .forEach(one -> causes.add(one.getKey() + " (" + describe(one.getValue()) + ")"));

@@ -284,16 +284,7 @@ public record UnfinishedRuns(Store store) {
   }
 
   private @Nullable Run run(Begun begun) {
-    for (Run run : new History(store).latestFirst()) {
-      JournalRecord.RunStarted start = run.started();
-      if (start != null && start.at().isBefore(begun.at())) {
-        break;
-      }
-      if (start != null && start.plan().equals(begun.plan())) {
-        return run;
-      }
-    }
-    return null;
+    return new History(store).ofPlan(begun.plan(), begun.at());
   }
 
   /**

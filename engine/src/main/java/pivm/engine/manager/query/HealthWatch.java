@@ -11,7 +11,6 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
@@ -91,15 +90,6 @@ public record HealthWatch(String plan, Instant since, List<Guest> guests) {
 
   /** Finds the run that changed these guests; returns null if that run never started. */
   public @Nullable Run run(Store store) {
-    for (Run run : new History(store).latestFirst()) {
-      JournalRecord.RunStarted start = run.started();
-      if (start != null && start.at().isBefore(since)) {
-        return null;
-      }
-      if (start != null && start.plan().equals(plan)) {
-        return run;
-      }
-    }
-    return null;
+    return new History(store).ofPlan(plan, since);
   }
 }

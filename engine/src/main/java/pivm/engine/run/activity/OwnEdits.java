@@ -36,11 +36,7 @@ final class OwnEdits {
    */
   static List<ActivityEntry> of(History history, Instant since, IntFunction<String> name) {
     List<ActivityEntry> entries = new ArrayList<>();
-    for (Run run : history.latestFirst()) {
-      JournalRecord.RunEnded end = run.ended();
-      if (end != null && end.at().isBefore(since)) {
-        break;
-      }
+    for (Run run : history.activeSince(since)) {
       entries.addAll(of(run, since, name));
     }
     return entries;

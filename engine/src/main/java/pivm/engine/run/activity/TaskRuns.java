@@ -68,11 +68,7 @@ public final class TaskRuns {
 
   /** Reads the runs that ended after a point in time. */
   public TaskRuns(History history, Instant since) {
-    for (Run run : history.latestFirst()) {
-      JournalRecord.RunEnded end = run.ended();
-      if (end != null && end.at().isBefore(since)) {
-        break;
-      }
+    for (Run run : history.activeSince(since)) {
       byTask.put(run.id(), run);
       run.steps().forEach(step -> add(run, step));
       for (JournalRecord.CallSent sent : run.calls()) {

@@ -10,7 +10,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Spliterators;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +31,7 @@ public final class History {
 
   private static final int LATEST = 5;
   private static final int FIRST_PAGE = 50;
+  private static final int READ_TOGETHER = 25;
 
   private final Store store;
 
@@ -66,17 +71,61 @@ public final class History {
 
   /** Returns all runs, newest first. Each run's journal is only read when it is needed. */
   public Iterable<Run> latestFirst() {
-    return () -> before(null).iterator();
+    return () -> StreamSupport.stream(new NamePages(null), false).map(this::read).iterator();
   }
 
   /**
-   * Returns the runs before one, newest first. Names and journals are only read when they are
-   * needed.
+   * Returns the runs before one, newest first. They are fetched a page at a time.
    *
    * @param run a full name; null to begin with the latest run
    */
   public Stream<Run> before(@Nullable String run) {
-    return StreamSupport.stream(new NamePages(run), false).map(this::read);
+    return StreamSupport.stream(new NamePages(run), false)
+        .gather(Gatherers.windowFixed(READ_TOGETHER))
+        .flatMap(this::readTogether);
+  }
+
+  private Stream<Run> readTogether(List<String> names) {
+    UnaryOperator<String> texts = store.journalReader(names);
+    return names.stream().map(name -> parse(name, texts.apply(name)));
+  }
+
+  /** Returns the latest run of a plan that began at or after a time; null if there is none. */
+  public @Nullable Run ofPlan(String plan, Instant since) {
+    return recent(Run::started, since)
+        .filter(run ->
+            run.started() instanceof JournalRecord.RunStarted start && start.plan().equals(plan))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the runs that hadn't begun before a time, newest first. */
+  public Iterable<Run> begunSince(Instant since) {
+    return () -> recent(Run::started, since).iterator();
+  }
+
+  /** Returns the runs that hadn't ended before a time, newest first. */
+  public Iterable<Run> activeSince(Instant since) {
+    return () -> recent(Run::ended, since).iterator();
+  }
+
+  /**
+   * An old run doesn't end the search: a shared store lists it first if it arrived late, or if its
+   * manager's clock was behind. It only rules out the runs with still earlier names.
+   */
+  private Stream<Run> recent(Function<Run, @Nullable JournalRecord> event, Instant since) {
+    var tooOld = new TreeSet<String>();
+    return names().stream()
+        .filter(name -> tooOld.higher(name) == null)
+        .mapMulti((name, found) -> {
+          Run run = read(name);
+          JournalRecord line = event.apply(run);
+          if (line != null && line.at().isBefore(since)) {
+            tooOld.add(name.substring(0, name.indexOf('-') + 1));
+          } else {
+            found.accept(run);
+          }
+        });
   }
 
   /** Returns the names of the latest runs, newest first. */

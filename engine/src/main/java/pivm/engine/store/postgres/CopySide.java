@@ -81,8 +81,9 @@ sealed interface CopySide {
 
     @Override
     public List<String> lines(String journal) {
-      return journalRows
-          .text(journal, database.repeatable(sql -> journalRows.lines(sql, journal)))
+      return database
+          .repeatable(sql -> journalRows.reader(sql, List.of(journal)))
+          .apply(journal)
           .lines()
           .toList();
     }

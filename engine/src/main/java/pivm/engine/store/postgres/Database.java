@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.DatabaseAddress;
@@ -35,7 +36,11 @@ public final class Database implements AutoCloseable {
   private final StoreKey key;
   private final DatabaseClock clock = new DatabaseClock();
   private final AtomicBoolean clocksCompared = new AtomicBoolean();
-  private @Nullable ConnectionPool pool;
+
+  /** Also limits the connections that bypass the pool, as all do after an outage. */
+  private final Semaphore connections = new Semaphore(DatabasePool.SIZE, true);
+
+  private @Nullable DatabasePool pool;
   private volatile String id = "";
   private volatile @Nullable Outage outage;
 
@@ -121,6 +126,18 @@ public final class Database implements AutoCloseable {
    * that one.
    */
   public <T> T transaction(Work<T> work) {
+    if (current.isBound()) {
+      return attempt(work);
+    }
+    connections.acquireUninterruptibly();
+    try {
+      return attempt(work);
+    } finally {
+      connections.release();
+    }
+  }
+
+  private <T> T attempt(Work<T> work) {
 
     Outage known = outage;
     if (known != null && System.nanoTime() - known.since() < PAUSE_NANOS) {
@@ -161,9 +178,9 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  private synchronized ConnectionPool pool() {
+  private synchronized DatabasePool pool() {
     if (pool == null) {
-      pool = new ConnectionPool(address);
+      pool = new DatabasePool(address);
     }
     return pool;
   }

@@ -22,7 +22,7 @@ final class DatabaseErrors {
     }
     // Poolers report a refused login as a violation of the protocol.
     String known = problem(said.contains("authentication") ? "28000" : state);
-    boolean away = known == null && state.matches("08.*|57P.*|25P03|55000");
+    boolean away = known == null && state.matches("08.*|57P.*|25P0[34]|55000");
     String problem =
         known != null
             ? known

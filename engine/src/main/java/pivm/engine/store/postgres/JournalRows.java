@@ -1,7 +1,10 @@
 package pivm.engine.store.postgres;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.store.JournalLines;
 import pivm.engine.store.StoreUnavailable;
@@ -46,31 +49,41 @@ record JournalRows(StoreKey key, String store) {
         tag(Integer.toString(vmid)));
   }
 
-  /**
-   * Returns the encrypted lines, so that the transaction can end before {@link #text} decrypts
-   * them.
-   */
-  List<byte[]> lines(Sql sql, String name) throws SQLException {
-    List<Long> id = id(sql, name, "");
-    if (id.isEmpty()) {
-      throw new StoreUnavailable("the database has no journal " + name);
+  /** Fetches journals. The result decrypts one when it is asked for, after the transaction. */
+  UnaryOperator<String> reader(Sql sql, List<String> names) throws SQLException {
+    var all = new HashMap<String, List<byte[]>>();
+    // The offset makes PostgreSQL use the index, even before it has statistics.
+    for (Line line :
+        sql.list(
+            "select name, body from pivm_journals left join lateral (select body, position from pivm_lines where journal = id offset 0) line on true where store = ? and name = any(?::text[]) order by position",
+            row -> new Line(row.getString(1), row.getBytes(2)),
+            store,
+            names.toArray(String[]::new))) {
+      List<byte[]> lines = all.computeIfAbsent(line.journal(), _ -> new ArrayList<>());
+      if (line.body() != null) {
+        lines.add(line.body());
+      }
     }
-    return sql.list(
-        "select body from pivm_lines where journal = ? order by position",
-        row -> row.getBytes(1),
-        id.getFirst());
+    return name -> text(name, all.get(name));
   }
 
-  String text(String name, List<byte[]> lines) {
+  /** An empty journal has one row without a body. */
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Line(String journal, byte @Nullable [] body) {}
+
+  private String text(String name, @Nullable List<byte[]> lines) {
+    if (lines == null) {
+      throw new StoreUnavailable("the database has no journal " + name);
+    }
     String place = place(name);
     var text = new StringBuilder();
     lines.forEach(line -> text.append(key.open(place, line)).append('\n'));
     return text.toString();
   }
 
-  private List<Long> id(Sql sql, String name, String lock) throws SQLException {
+  private List<Long> lock(Sql sql, String name) throws SQLException {
     return sql.list(
-        "select id from pivm_journals where store = ? and name = ?" + lock,
+        "select id from pivm_journals where store = ? and name = ? for update",
         row -> row.getLong(1),
         store,
         name);
@@ -88,7 +101,7 @@ record JournalRows(StoreKey key, String store) {
         "insert into pivm_journals (store, name) values (?, ?) on conflict do nothing",
         store,
         name);
-    long id = id(sql, name, " for update").getFirst();
+    long id = lock(sql, name).getFirst();
     int added = 0;
     for (int from = 0; from < lines.size(); from += BATCH) {
       byte[][] sealed =
@@ -122,7 +135,7 @@ record JournalRows(StoreKey key, String store) {
 
   /** Replaces all lines of a journal, which keeps its place in the history. */
   int replace(Sql sql, String name, List<String> lines) throws SQLException {
-    for (long id : id(sql, name, " for update")) {
+    for (long id : lock(sql, name)) {
       sql.update("delete from pivm_lines where journal = ?", id);
     }
     return add(sql, name, 0, 0, lines);

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class PostgresStore implements Store {
   private final DocumentRows documents;
   private final JournalRows journals;
   private final Outbox outbox;
+  private final ShutdownCopy shutdown;
   private volatile String admitted = "";
 
   /**
@@ -39,6 +41,7 @@ public final class PostgresStore implements Store {
     this.database = database;
     this.former = former;
     files = former.own();
+    shutdown = new ShutdownCopy(local(files));
     documents = new DocumentRows(database.key(), files.name());
     journals = new JournalRows(database.key(), files.name());
     outbox =
@@ -88,9 +91,21 @@ public final class PostgresStore implements Store {
     return reading(work);
   }
 
-  /** Delivers the journal lines that this machine has kept while the database was away. */
+  /** Delivers what this machine has kept while the database was away. */
   public void deliver() {
     outbox.deliver();
+    if (shutdown.read().isUnsent()) {
+      change(ShutdownCopy.DOCUMENT, same -> same);
+    }
+  }
+
+  /**
+   * Returns the store for shutting down and starting the cluster.
+   *
+   * @param warning gets the reason when the store begins to do without the database
+   */
+  public Store forPower(Consumer<String> warning) {
+    return new PowerStore(this, files, shutdown, warning);
   }
 
   /** Reads all documents, by name. */
@@ -107,11 +122,25 @@ public final class PostgresStore implements Store {
   /** Includes what an urgent run could only write to this machine. The next change stores it. */
   @Override
   public Json read(String document) {
+    return document.equals(ShutdownCopy.DOCUMENT)
+        ? shutdown.read(() -> readRow(document))
+        : readRow(document);
+  }
+
+  private Json readRow(String document) {
     return DocumentMerge.of(reading(sql -> documents.read(sql, document)), local().read(document));
   }
 
   @Override
   public void change(String document, UnaryOperator<Json> change) {
+    if (document.equals(ShutdownCopy.DOCUMENT)) {
+      shutdown.change(both -> changeRow(document, both), change);
+    } else {
+      changeRow(document, change);
+    }
+  }
+
+  private void changeRow(String document, UnaryOperator<Json> change) {
     Json own = local().read(document);
     writing(documents.change(document, all -> change.apply(DocumentMerge.of(all, own))));
     if (!own.isNull()) {
@@ -151,7 +180,12 @@ public final class PostgresStore implements Store {
 
   @Override
   public String journal(String name) {
-    return journals.text(name, reading(sql -> journals.lines(sql, name)));
+    return journalReader(List.of(name)).apply(name);
+  }
+
+  @Override
+  public UnaryOperator<String> journalReader(List<String> names) {
+    return reading(sql -> journals.reader(sql, names));
   }
 
   @Override

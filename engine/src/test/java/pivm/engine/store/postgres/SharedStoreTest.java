@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import pivm.engine.run.history.History;
@@ -128,5 +129,24 @@ class SharedStoreTest extends ManagersFixture {
     test.full(false);
     assertThat(store("a").read("power")).isEqualTo(text("101"));
     assertThat(store("a").journals()).containsExactly("run");
+  }
+
+  @Test
+  void aRunThatArrivesLateHidesNoNewerOne() {
+    write(store("a"), "20260102T030400Z-new", END);
+    write(store("b"), "20260102T020400Z-late", END.replace("T03", "T02"));
+    assertThat(new History(store("a")).activeSince(Instant.parse("2026-01-02T03:00:00Z")))
+        .extracting(Run::id)
+        .containsExactly("20260102T030400Z-new");
+  }
+
+  @Test
+  void aPageOfJournalsIsFetchedAtOnce() {
+    write(store("a"), "one", "1", "2");
+    write(store("a"), "empty");
+    UnaryOperator<String> page = store("b").journalReader(List.of("one", "empty"));
+    test.away(true);
+    assertThat(page.apply("one")).isEqualTo("1\n2\n");
+    assertThat(page.apply("empty")).isEmpty();
   }
 }

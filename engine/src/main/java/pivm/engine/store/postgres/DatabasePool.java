@@ -24,9 +24,9 @@ import pivm.engine.store.StoreUnavailable;
  * Connections from pgjdbc and HikariCP. Their jars are in {@code lib/database} and not on the class
  * path, where every start would open them, so they are loaded here and called by name.
  */
-final class ConnectionPool {
+final class DatabasePool {
   private static final ClassLoader LIBRARIES = libraries();
-  private static final int SIZE = 8;
+  static final int SIZE = 8;
   private static final int CONNECT_SECONDS = 3;
   private final DataSource driver;
   private final DataSource pool;
@@ -37,7 +37,7 @@ final class ConnectionPool {
    */
   private volatile boolean doubtful = true;
 
-  ConnectionPool(DatabaseAddress address) {
+  DatabasePool(DatabaseAddress address) {
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     try {
       Class<?> source = LIBRARIES.loadClass("org.postgresql.ds.PGSimpleDataSource");
@@ -52,7 +52,9 @@ final class ConnectionPool {
                   .loadClass("com.zaxxer.hikari.HikariDataSource")
                   .getConstructor(configType)
                   .newInstance(config);
-    } catch (ReflectiveOperationException missing) {
+      // HikariCP has just set its own timeout, which is too short to try several servers.
+      driver.setLoginTimeout(CONNECT_SECONDS * address.servers().size() + 5);
+    } catch (ReflectiveOperationException | SQLException missing) {
       throw unloadable(missing);
     }
   }
@@ -67,7 +69,7 @@ final class ConnectionPool {
     }
     all.put("targetServerType", servers > 1 ? "primary" : "any");
     all.put("connectTimeout", CONNECT_SECONDS);
-    all.put("loginTimeout", CONNECT_SECONDS * servers + 5);
+
     all.put("socketTimeout", 12);
     all.put("tcpKeepAlive", true);
     // Named statements belong to a session, which a pooler doesn't keep.
@@ -109,10 +111,10 @@ final class ConnectionPool {
   }
 
   private static ClassLoader libraries() {
-    ClassLoader own = ConnectionPool.class.getClassLoader();
+    ClassLoader own = DatabasePool.class.getClassLoader();
     try {
       Path folder =
-          Path.of(ConnectionPool.class.getProtectionDomain().getCodeSource().getLocation().toURI())
+          Path.of(DatabasePool.class.getProtectionDomain().getCodeSource().getLocation().toURI())
               .resolveSibling("database");
       if (!Files.isDirectory(folder)) {
         return own;
