@@ -106,7 +106,10 @@ class DatabaseStoreTest extends CollectionsFixture {
     settings.putAll(database.environment());
     memory(600);
     for (int vmid : List.of(103, 104)) {
-      simulation.cluster().addGuest(Kind.LXC, vmid, "pve-1", "hostname: up-" + vmid + "\n", true);
+      simulation
+          .cluster()
+          .addGuest(
+              Kind.LXC, vmid, "pve-1", "rootfs: local-lvm:vm-" + vmid + "-disk-0,size=4G\n", true);
     }
     database.away(awayFromTheStart);
     Faults.in(simulation.cluster())
