@@ -31,7 +31,9 @@ public final class History {
 
   private static final int LATEST = 5;
   private static final int FIRST_PAGE = 50;
-  private static final int READ_TOGETHER = 25;
+
+  /** A page of 20 runs, and the one that shows whether there are more. */
+  private static final int READ_TOGETHER = 21;
 
   private final Store store;
 
@@ -93,8 +95,10 @@ public final class History {
   /** Returns the latest run of a plan that began at or after a time; null if there is none. */
   public @Nullable Run ofPlan(String plan, Instant since) {
     return recent(Run::started, since)
-        .filter(run ->
-            run.started() instanceof JournalRecord.RunStarted start && start.plan().equals(plan))
+        .filter(run -> {
+          JournalRecord.RunStarted start = run.started();
+          return start != null && start.plan().equals(plan);
+        })
         .findFirst()
         .orElse(null);
   }

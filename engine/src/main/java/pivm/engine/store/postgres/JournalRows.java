@@ -1,9 +1,10 @@
 package pivm.engine.store.postgres;
 
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.store.JournalLines;
@@ -51,33 +52,27 @@ record JournalRows(StoreKey key, String store) {
 
   /** Fetches journals. The result decrypts one when it is asked for, after the transaction. */
   UnaryOperator<String> reader(Sql sql, List<String> names) throws SQLException {
-    var all = new HashMap<String, List<byte[]>>();
-    // The offset makes PostgreSQL use the index, even before it has statistics.
-    for (Line line :
-        sql.list(
-            "select name, body from pivm_journals left join lateral (select body, position from pivm_lines where journal = id offset 0) line on true where store = ? and name = any(?::text[]) order by position",
-            row -> new Line(row.getString(1), row.getBytes(2)),
+    var all = new HashMap<String, String>();
+    // Bytes would travel as hex, which is longer, and TLS takes most of the time.
+    sql.list(
+            "select name, array_to_string(array(select replace(encode(body, 'base64'), chr(10), '') from pivm_lines where journal = id order by position), chr(10)) from pivm_journals where store = ? and name = any(?::text[])",
+            row -> Map.entry(row.getString(1), row.getString(2)),
             store,
-            names.toArray(String[]::new))) {
-      List<byte[]> lines = all.computeIfAbsent(line.journal(), _ -> new ArrayList<>());
-      if (line.body() != null) {
-        lines.add(line.body());
-      }
-    }
+            names.toArray(String[]::new))
+        .forEach(one -> all.put(one.getKey(), one.getValue()));
     return name -> text(name, all.get(name));
   }
 
-  /** An empty journal has one row without a body. */
-  @SuppressWarnings("ArrayRecordComponent")
-  private record Line(String journal, byte @Nullable [] body) {}
-
-  private String text(String name, @Nullable List<byte[]> lines) {
+  private String text(String name, @Nullable String lines) {
     if (lines == null) {
       throw new StoreUnavailable("the database has no journal " + name);
     }
     String place = place(name);
     var text = new StringBuilder();
-    lines.forEach(line -> text.append(key.open(place, line)).append('\n'));
+    lines
+        .lines()
+        .map(Base64.getDecoder()::decode)
+        .forEach(line -> text.append(key.open(place, line)).append('\n'));
     return text.toString();
   }
 

@@ -16,7 +16,6 @@ import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 import pivm.engine.store.StoreUnavailable;
 import pivm.proxmox.json.Json;
-import pivm.simulator.config.Lines;
 
 /**
  * The store for shutting down and starting a cluster, which may host the database. After the
@@ -124,12 +123,12 @@ public final class PowerStore implements Store {
   }
 
   @Override
-  public Lines append(String journal) {
+  public Store.Lines append(String journal) {
     return store.appendUrgently(journal);
   }
 
   @Override
-  public Lines appendUrgently(String journal) {
+  public Store.Lines appendUrgently(String journal) {
     return append(journal);
   }
 
