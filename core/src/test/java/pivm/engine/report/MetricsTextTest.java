@@ -15,6 +15,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.rails.rebuild.RebuildForecast;
+import pivm.engine.rails.rebuild.RebuildTime;
 import pivm.engine.report.plan.PlanReportTest;
 
 /** The metrics are valid for Prometheus, and the examples use only existing ones. */
@@ -31,6 +33,17 @@ class MetricsTextTest {
         NOW);
     metrics.lag(Duration.ofMinutes(2));
     metrics.calls(7);
+    metrics.rebuild(
+        new RebuildForecast(
+            null,
+            NOW,
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            new RebuildTime(null, 0, 0, 0),
+            List.of(),
+            List.of()));
     metrics.backups(new BackupStatus(new TreeMap<>(), List.of(), List.of(), List.of()));
     return metrics.text();
   }

@@ -77,7 +77,7 @@ public final class UndoTarget {
 
   /** Returns the id of the latest run if an undo passes over it, because it changed nothing. */
   public Optional<String> passedOver() {
-    return history.names().stream()
+    return history.names(1).stream()
         .findFirst()
         .filter(name -> RunChanges.of(history.named(name)).isEmpty());
   }
