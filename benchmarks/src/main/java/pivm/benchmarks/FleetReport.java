@@ -23,7 +23,9 @@ import pivm.engine.store.FileStore;
 import pivm.engine.store.StoreUnavailable;
 import pivm.engine.store.postgres.Database;
 import pivm.engine.store.postgres.PostgresStore;
+import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.AgentState;
+import pivm.gitops.cluster.SharedClusters;
 import pivm.gitops.fleet.Roster;
 import pivm.simulator.Simulation;
 
@@ -43,13 +45,20 @@ record FleetReport(Processes processes, Path launcher, Path work) {
         var clusters = new ManyClusters(processes, work, CLUSTERS);
         var database = new Database(DatabaseAddress.parse(server.url()), TemporaryDatabase.KEY)) {
       Supplier<Roster> roster = () -> Roster.read(database.leases());
+      await(() -> roster.get().managers().isEmpty());
+      new SharedClusters(
+              new Workspace(
+                  work, work, work, environment(clusters.state(), server.url()), Map.of(), _ -> {}),
+              new PostgresStore(database, new FileStore(clusters.state().resolve("installation"))))
+          .exchange();
       for (int i = 0; i < MANAGERS; i++) {
-        managers.add(start(i == 0 ? clusters.state() : work.resolve("state-" + i), server.url()));
-        await(() ->
-            roster.get().managers().size() == managers.size() || !managers.getLast().isAlive());
-        if (!managers.getLast().isAlive()) {
-          throw new IOException("a manager has ended; see its log in " + work);
-        }
+        managers.add(start(work.resolve("state-" + i), server.url()));
+      }
+      await(() ->
+          roster.get().managers().size() == MANAGERS
+              || !managers.stream().allMatch(Process::isAlive));
+      if (!managers.stream().allMatch(Process::isAlive)) {
+        throw new IOException("a manager has ended; see its log in " + work);
       }
       var compared = new HashSet<String>();
       await(() -> applied(database, compared) == CLUSTERS && isEven(roster.get(), MANAGERS));
@@ -78,17 +87,18 @@ record FleetReport(Processes processes, Path launcher, Path work) {
             .redirectErrorStream(true)
             .redirectOutput(Path.of(state + ".log").toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("PIVM_"));
-    builder
-        .environment()
-        .putAll(
-            Map.of(
-                "PIVM_SETUP_STATE_DIR",
-                state.toString(),
-                "PIVM_STORE_URL",
-                url,
-                "PIVM_STORE_KEY",
-                TemporaryDatabase.KEY));
+    builder.environment().putAll(environment(state, url));
     return builder.start();
+  }
+
+  private static Map<String, String> environment(Path state, String url) {
+    return Map.of(
+        "PIVM_SETUP_STATE_DIR",
+        state.toString(),
+        "PIVM_STORE_URL",
+        url + "?sslmode=disable",
+        "PIVM_STORE_KEY",
+        TemporaryDatabase.KEY);
   }
 
   private int applied(Database database, Set<String> known) {

@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.store.StoreUnavailable;
 import pivm.gitops.git.GitException;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -227,7 +228,9 @@ public final class AgentLoop {
   private SyncStatus failed(SyncStatus.State state, RuntimeException refused) {
     Throwable cause = refused.getCause();
     String why =
-        refused instanceof UncheckedIOException && cause != null
+        refused instanceof UncheckedIOException
+                && cause != null
+                && !(refused instanceof StoreUnavailable)
             ? refused.getMessage() + ": " + cause.getMessage()
             : String.valueOf(refused.getMessage());
     return SyncStatus.of(state, why.lines().findFirst().orElse("") + " Trying again.", time.now());
