@@ -388,6 +388,7 @@ public final class SettingKeys {
           "rails",
           "health",
           "rehearsal",
+          "kit",
           "setup",
           "store",
           "uninstall",

@@ -147,4 +147,10 @@ class SettingsTest {
       }
     }
   }
+
+  @Test
+  void everySettingIsInAKnownSection() {
+    assertThat(SettingKeys.SECTIONS)
+        .containsAll(SettingKeys.ALL.stream().map(SettingKey::section).toList());
+  }
 }

@@ -23,7 +23,13 @@ import pivm.proxmox.json.JsonText;
  * @param nodes new names by former ones; no new name may be a former one
  */
 public record Renaming(Map<String, String> nodes, Map<String, String> storages) {
-  private static final Set<String> NODE_FIELDS = Set.of("node", "nodes", "target", "replicate");
+  private static final Set<String> NODE_FIELDS =
+      Set.of("node", "nodes", "target", "replicate", "exitnodes", "exitnodes-primary");
+
+  /** The lists whose ids are {@code NODE} or {@code NODE/NAME}. */
+  private static final Set<String> NODE_LISTS =
+      Set.of("nodes", "options", "dns", "hosts", "package_sources", "certificates");
+
   private static final Pattern VOLUME_FIELD =
       Pattern.compile(
           "storage|disk|rootfs|template|cloud_init|vmstatestorage|(mp|scsi|virtio|sata|ide|efidisk|tpmstate)\\d+");
@@ -60,8 +66,9 @@ public record Renaming(Map<String, String> nodes, Map<String, String> storages) 
       boolean goes =
           field.equals("storages")
               ? storages.containsKey(name)
-              : NODE_FIELDS.contains(field)
-                  && nodes.containsKey(name)
+              : (NODE_FIELDS.contains(field)
+                      || (NODE_LISTS.contains(field) && tree instanceof JsonTree.Arr))
+                  && !node(name).equals(name)
                   && names.stream().filter(other -> node(other).equals(node(name))).count() > 1;
       String less =
           goes
@@ -102,7 +109,9 @@ public record Renaming(Map<String, String> nodes, Map<String, String> storages) 
                 }
                 collect(
                     member.value(),
-                    ofNodes && member.name().equals("id") ? "node" : member.name(),
+                    NODE_LISTS.contains(field) && member.name().equals("id")
+                        ? "node"
+                        : member.name(),
                     splices);
               });
       case JsonTree.Arr list -> list.elements().forEach(one -> collect(one, field, splices));
@@ -120,7 +129,8 @@ public record Renaming(Map<String, String> nodes, Map<String, String> storages) 
   }
 
   private String node(String former) {
-    return nodes.getOrDefault(former, former);
+    String name = former.split("/", 2)[0];
+    return nodes.getOrDefault(name, name) + former.substring(name.length());
   }
 
   /** Renames the nodes in {@code pve-1,pve-2}, which may have priorities: {@code pve-1:2}. */
@@ -129,7 +139,7 @@ public record Renaming(Map<String, String> nodes, Map<String, String> storages) 
     boolean changed = false;
     for (String word : WordList.split(value)) {
       String name = word.split(":", 2)[0];
-      changed |= nodes.containsKey(name);
+      changed |= !node(name).equals(name);
       byNode.putIfAbsent(node(name), node(name) + word.substring(name.length()));
     }
     return changed ? String.join(",", byNode.values()) : value;
