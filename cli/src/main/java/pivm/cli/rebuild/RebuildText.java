@@ -40,7 +40,7 @@ record RebuildText(CommandCall call) {
     lines.addAll(
         List.of(
             "",
-            "  1. Bridges, storages, datacenter objects, users"
+            "  1. Declared bridges, storages, datacenter objects, users"
                 + (kit == null || record.choices().freshSecrets() ? " without" : " with")
                 + " their logins, and images",
             "  2. These guests, from surviving disks or else their newest usable backups:"));
