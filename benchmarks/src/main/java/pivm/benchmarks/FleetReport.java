@@ -137,10 +137,11 @@ record FleetReport(Processes processes, Path launcher, Path work) {
         String guests = page + "/clusters/c" + i + "/guests";
         await(() -> get(browser, guests).contains("vm101"));
       }
-      double seconds = await(() -> !get(browser, page).contains(" yet</strong>"));
+      get(browser, page);
+      int missing = get(browser, page).split("No answer yet", -1).length - 1;
       Rows.row(
-          "the first complete list of these clusters after a login",
-          String.format(Locale.ROOT, "%.1f s", seconds),
+          "clusters with a status in their list, at its second load",
+          (CLUSTERS - missing) + " of " + CLUSTERS,
           "",
           "");
     }

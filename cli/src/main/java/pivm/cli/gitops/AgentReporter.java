@@ -56,6 +56,7 @@ record AgentReporter(
     if (fleet == null) {
       agents.run();
     } else {
+      fleet.limitMemory();
       agents.run(fleet, new ManagedClusters(call.workspace()), page);
     }
   }

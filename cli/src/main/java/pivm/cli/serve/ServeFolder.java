@@ -47,7 +47,11 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
     enterable(OF_ROOT);
     try (Stream<Path> others = Files.list(OF_ROOT)) {
       for (Path other : others.filter(ServeFolder::isLeft).toList()) {
-        TemporaryFolders.delete(other);
+        try {
+          TemporaryFolders.delete(other);
+        } catch (IOException | UncheckedIOException raced) {
+          // Another manager that is starting removes it too.
+        }
       }
     }
     Path folder = Files.createTempDirectory(OF_ROOT, ProcessHandle.current().pid() + "-");

@@ -44,7 +44,7 @@ public final class Fleet implements AutoCloseable {
 
   /** Each task has a thread, so that none delays the renewal of the leases. */
   private final ScheduledExecutorService timer =
-      Executors.newScheduledThreadPool(4, Thread.ofPlatform().daemon().name("fleet").factory());
+      Executors.newScheduledThreadPool(5, Thread.ofPlatform().daemon().name("fleet").factory());
 
   private volatile @Nullable ClusterLeases leases;
   private volatile List<String> clusters = List.of();
@@ -136,6 +136,11 @@ public final class Fleet implements AutoCloseable {
             "warning: " + what + " failed, and is tried again: " + failure.getMessage());
       }
     }
+  }
+
+  /** Keeps the memory small until this is closed. That affects the whole process. */
+  public void limitMemory() {
+    var _ = timer.scheduleWithFixedDelay(new HeapTrim(), 0, 500, TimeUnit.MILLISECONDS);
   }
 
   /** Returns the time between two renewals. */
