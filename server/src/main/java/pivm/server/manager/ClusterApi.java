@@ -312,7 +312,8 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
 
   @Override
   public @Nullable ManagersView managers(LoggedInUser visitor) {
-    return shared == null ? null : shared.managers(visitors.rights(visitor));
+    var rights = visitors.rights(visitor);
+    return shared == null ? null : shared.managers(rights);
   }
 
   @Override

@@ -39,12 +39,17 @@ public record SessionApi(
       String digest, String user, String ticket, String token, Instant since, Instant used) {}
 
   @Override
+  public boolean isShared() {
+    return shared != null;
+  }
+
+  @Override
   public boolean keep(String id, LoggedInUser visitor, String token) {
-    if (shared == null) {
-      return false;
-    }
     try {
       visitors.rights(visitor);
+      if (shared == null) {
+        return false;
+      }
       change(all -> {
         all.removeIf(one -> one.digest().equals(digest(id)));
         all.removeAll(

@@ -22,4 +22,7 @@ public interface SessionService {
   @Nullable SharedSession find(String id, boolean used);
 
   void end(String id);
+
+  /** False if there are no other managers. */
+  boolean isShared();
 }

@@ -87,7 +87,8 @@ final class LoginSessions {
   }
 
   private void share(Session session) {
-    if (service.sessions().keep(session.id(), session.visitor(), session.token())) {
+    if (service.sessions().isShared()
+        && service.sessions().keep(session.id(), session.visitor(), session.token())) {
       shared.put(session.id(), time.now());
     }
   }
