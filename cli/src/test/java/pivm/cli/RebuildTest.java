@@ -26,9 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.store.OwnerOnly;
-import pivm.engine.testing.SimulatedProxmox;
 import pivm.engine.workspace.SafeFile;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.SimulatedCluster;
@@ -338,11 +336,11 @@ class RebuildTest {
   @Test
   void aUserWhoIsCreatedOnTheSecondAttemptGetsTheirLogins() throws IOException {
     declare(Shape.SINGLE, _ -> {});
-    new SimulatedProxmox(old.cluster(), null)
-        .call(
-            ApiCall.post("/access/users")
-                .with("userid", "ann@pve")
-                .withSecret("password", "long enough"));
+    old.cluster()
+        .handle(
+            SimRequest.of("POST", "/access/users")
+                .with(Map.of("userid", List.of("ann@pve"), "password", List.of("long enough")))
+                .root());
     done(before().run("import", "--all"));
     lose(List.of("pve-1"));
     fresh
