@@ -82,7 +82,7 @@ everything() {
     -o -path ./var/log/dpkg.log -o -path './var/lib/dpkg/status*' -o -path ./var/lib/dpkg/lock \
     -o -path ./var/cache/debconf -o -path './var/lib/dpkg/diversions*' \
     -o -path './var/lib/dpkg/statoverride*' -o -path ./var/lib/dpkg/triggers \) -prune -o \
-    -printf '%y %m %U:%G %p %l ' \( -type f -exec md5sum {} \; -o -printf '\n' \) | sed 's/  .*//' | LC_ALL=C sort)
+    -printf '%y %m %U:%G %p %l\n' -type f -exec md5sum {} + | LC_ALL=C sort)
 }
 code() {
   local wanted=$1 got=0
