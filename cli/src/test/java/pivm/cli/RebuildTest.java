@@ -339,7 +339,8 @@ class RebuildTest {
     old.cluster()
         .handle(
             SimRequest.of("POST", "/access/users")
-                .with(Map.of("userid", List.of("ann@pve"), "password", List.of("long enough")))
+                .with("userid", "ann@pve")
+                .with("password", "long enough")
                 .root());
     done(before().run("import", "--all"));
     lose(List.of("pve-1"));

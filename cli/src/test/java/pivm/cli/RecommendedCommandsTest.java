@@ -101,6 +101,7 @@ class RecommendedCommandsTest {
           Map.entry("pvesm free", Set.of()),
           Map.entry("pvesm path", Set.of()),
           Map.entry("ha-manager status", Set.of()),
+          Map.entry("ha-manager remove", Set.of()),
           Map.entry("ha-manager crm-command node-maintenance", Set.of()),
           Map.entry("pvesh create /pools", Set.of("--poolid")));
 
