@@ -6,27 +6,12 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.forecast.RebuildForecasts;
 import pivm.engine.manager.query.Visibility;
-import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.report.RebuildReport;
 
 /** Tells an assistant what would come back if the cluster or a node were lost for good. */
 record RebuildText(ToolContext context, Visibility reader) {
   /** The id for {@code show_infrastructure backups}; no guest's name has a colon. */
   static final String ID = "lost:";
-
-  /** Returns the line for the cluster's status; none if the user may not see it. */
-  List<String> headline() {
-    RebuildForecast forecast =
-        reader.seesRebuildForecast()
-            ? new RebuildForecasts(context.manager(), RebuildForecasts.Depth.QUICK)
-                .ifReadable(context.seen())
-            : null;
-    return forecast == null || forecast.guests().isEmpty()
-        ? List.of()
-        : List.of(
-            RebuildReport.headline(forecast)
-                + " Why: show_infrastructure backups, id lost:all or lost:NODE.");
-  }
 
   List<String> details(String id) {
     if (!reader.seesRebuildForecast()) {

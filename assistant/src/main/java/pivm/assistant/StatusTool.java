@@ -15,7 +15,6 @@ import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.query.PromiseReport;
-import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -40,7 +39,7 @@ import pivm.proxmox.json.Json;
  * {@code cluster_status}: reports the health of the cluster and anything that needs a person's
  * attention.
  */
-record StatusTool(ToolContext context, Visibility reader) {
+record StatusTool(ToolContext context) {
   private static final int MOST_PLANS = 5;
   private static final double BUSY = 0.9;
 
@@ -95,7 +94,6 @@ record StatusTool(ToolContext context, Visibility reader) {
     lines.addAll(busy(seen));
     lines.addAll(storages(StoragePlace.of(withCapacity)));
     lines.add(guests(seen, states));
-    lines.addAll(new RebuildText(context, reader).headline());
     lines.addAll(new StateNotes(context).all());
     lines.addAll(waiting());
     return ToolAnswer.of(lines).with(data(health, seen, seen.nodes().values(), loads));

@@ -246,10 +246,9 @@ class ReadingToolsTest {
   }
 
   @Test
-  void theStatusLeadsToWhatALossWouldCost() throws Exception {
+  void theBackupsTellWhatALossWouldCost() throws Exception {
     try (var place = new Place(folder, false)) {
-      assertThat(text(place, "cluster_status", "{}"))
-          .contains("If the cluster were lost", "lost:all");
+
       assertThat(text(place, "show_infrastructure", "{'kind': 'backups', 'id': 'lost:all'}"))
           .contains("Would not come back:", "it has no backup");
       assertThat(text(place, "show_infrastructure", "{'kind': 'backups', 'id': 'lost:pve-2'}"))
