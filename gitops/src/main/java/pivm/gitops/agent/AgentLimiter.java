@@ -15,17 +15,30 @@ final class AgentLimiter {
 
   private long moved = System.nanoTime();
   private int passes;
+  private final Semaphore line = new Semaphore(1, true);
   private final Semaphore room =
       new Semaphore(2 * Runtime.getRuntime().availableProcessors(), true);
 
   /** Waits for a free slot; returns true if one was acquired. {@link #leave} releases the slot. */
   boolean enter() throws InterruptedException {
-    while (!room.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-      if (mayPass()) {
-        return false;
+    // Only the first in line waits for a slot: after a timeout, it would otherwise lose its place.
+    line.acquire();
+    try {
+      while (!room.tryAcquire(100, TimeUnit.MILLISECONDS)) {
+        if (mayPass()) {
+          return false;
+        }
       }
+      moved();
+      return true;
+    } finally {
+      line.release();
     }
-    return true;
+  }
+
+  private synchronized void moved() {
+    moved = System.nanoTime();
+    passes = 0;
   }
 
   /**
@@ -40,9 +53,7 @@ final class AgentLimiter {
     return passes-- > 0;
   }
 
-  synchronized void leave() {
-    moved = System.nanoTime();
-    passes = 0;
+  void leave() {
     room.release();
   }
 }
