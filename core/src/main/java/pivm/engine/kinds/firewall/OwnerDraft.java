@@ -94,7 +94,9 @@ final class OwnerDraft {
           .forEach(overwritten::add);
     }
     parts.addAll(others(declared, requested));
-    after = FirewallParts.taking(after, wanted, parts);
+    FirewallConfig taken = FirewallParts.taking(after, wanted, parts);
+    // Keeping the same object spares later comparisons.
+    after = taken.equals(after) ? after : taken;
     return MaintainedSet.namedIn(
         FirewallParts.taking(FirewallConfig.EMPTY, declared.config(), parts));
   }

@@ -1,6 +1,8 @@
 package pivm.engine.model.firewall;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import pivm.engine.model.firewall.FirewallRule.Field;
 import pivm.engine.model.manifest.schema.NearestName;
@@ -9,6 +11,11 @@ import pivm.engine.model.manifest.schema.NearestName;
  * A protocol with its ports, as a rule or a part of a macro names them. An empty text means all.
  */
 public record RuleService(String protocol, String ports, String sourcePorts) {
+  private static final int MOST_KEPT = 4096;
+
+  /** Thousands of rules name the same few services. */
+  private static final Map<RuleService, NumberSet> PARSED = new ConcurrentHashMap<>();
+
   /**
    * @throws IllegalArgumentException if the macro is unknown, or the rule contradicts it
    */
@@ -66,7 +73,12 @@ public record RuleService(String protocol, String ports, String sourcePorts) {
 
   /** Proxmox takes a single port 0 for no port at all. */
   public NumberSet services() {
-    return Services.of(protocol, ports.equals("0") && !protocol.contains("icmp") ? "" : ports);
+    if (PARSED.size() > MOST_KEPT) {
+      PARSED.clear();
+    }
+    return PARSED.computeIfAbsent(
+        this,
+        _ -> Services.of(protocol, ports.equals("0") && !protocol.contains("icmp") ? "" : ports));
   }
 
   public NumberSet sources() {

@@ -18,6 +18,7 @@ import pivm.engine.model.firewall.Pieces;
 import pivm.engine.model.firewall.Services;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
 
 /**
@@ -38,7 +39,7 @@ public final class ClusterNetwork {
 
   private final Map<Filtering, Pieces<Bounds<NumberSet>>> peers = new HashMap<>();
   private boolean assumesLoaded;
-  private @Nullable ClusterNetwork earlier;
+  private final @Nullable ClusterNetwork earlier;
 
   private record Filtering(List<Chain> chains, NumberSet own, SourcePorts ports) {}
 
@@ -46,19 +47,38 @@ public final class ClusterNetwork {
 
   /** Templates never run, and a rehearsal's copy is isolated, so neither is a host. */
   public ClusterNetwork(Inventory inventory, FirewallState state) {
+    this(inventory, state, null);
+  }
+
+  private ClusterNetwork(
+      Inventory inventory, FirewallState state, @Nullable ClusterNetwork earlier) {
+    this.earlier = earlier;
     this.inventory = inventory;
     this.state = state;
     Stream.concat(
             inventory.guests().values().stream()
                 .filter(guest -> !guest.template() && !guest.rehearsalCopy())
-                .map(guest -> Host.of(guest, state.sdn())),
+                .map(this::asHost),
             inventory.nodes().keySet().stream().map(node -> Host.of(node, state.nodes().get(node))))
         .forEach(host -> hosts.put(host.subject().address(), host));
-    taken = NumberSet.union(hosts.values().stream().map(Host::addresses).toList());
+    taken =
+        earlier != null && earlier.hosts.equals(hosts)
+            ? earlier.taken
+            : NumberSet.union(hosts.values().stream().map(Host::addresses).toList());
     free =
         Stream.of(Addresses.V4, Addresses.V6)
             .map(family -> Addresses.UNICAST.and(family).minus(taken))
             .toList();
+  }
+
+  private Host asHost(ObservedGuest guest) {
+    Host same =
+        earlier != null
+                && guest.equals(earlier.inventory.guest(guest.vmid()))
+                && state.sdn().equals(earlier.state.sdn())
+            ? earlier.host(guest.asSubject().address())
+            : null;
+    return same != null ? same : Host.of(guest, state.sdn());
   }
 
   /**
@@ -72,9 +92,9 @@ public final class ClusterNetwork {
 
   /** Returns the network after a change. The two evaluate their common rules only once. */
   public ClusterNetwork changed(Inventory then, FirewallState rules) {
-    var network = new ClusterNetwork(then, rules);
+    var network = new ClusterNetwork(then, rules, this);
     network.assumesLoaded = assumesLoaded;
-    network.earlier = this;
+
     return network;
   }
 

@@ -167,6 +167,7 @@ public final class ConnectionChanges {
     private final SenderTable will;
     private final RowChanges changes;
     private final Map<NumberSet, List<Host>> examples = new HashMap<>();
+    private final Map<Match, String> texts = new HashMap<>();
 
     Pass(List<Host> senders, boolean inbound, Senders ignored) {
       this.senders = senders;
@@ -301,7 +302,7 @@ public final class ConnectionChanges {
                 : now.entering();
         side.deciding().stream()
             .filter(one -> one.accepts() == change.kind().opens())
-            .forEach(one -> reasons.add(one.reason()));
+            .forEach(one -> reasons.add(texts.computeIfAbsent(one, Match::reason)));
       }
       return reasons.stream().limit(MOST_REASONS).toList();
     }
