@@ -203,7 +203,7 @@ class RebuildTest {
   @EnumSource(Shape.class)
   void aKilledRebuildBringsBackWhatTheDryRunPredicted(Shape shape) throws IOException {
     declare(shape, _ -> {});
-    // The other two shapes keep their backups inside the cluster.
+    // The other shapes keep their backups inside the cluster.
     boolean survives = shape == Shape.ZFS || shape == Shape.CEPH;
     lose(shape.nodes(), survives ? shape.backupStorage() : "local");
     List<Json.Obj> predicted =

@@ -1,7 +1,9 @@
 package pivm.simulator;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import pivm.simulator.config.Drive;
 import pivm.simulator.config.GuestConfig;
 import pivm.simulator.config.Keys;
@@ -11,11 +13,13 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.GuestVolumes;
 import pivm.simulator.state.ReplicationJob;
+import pivm.simulator.state.Storage;
 
 /** The initial content of a cluster. */
 public final class Seeding {
   private static final long DISK = 250 * Sizes.GIB;
   private static final String DEBIAN = "debian-13-standard_13.1-2_amd64.tar.zst";
+  private static final Pattern OWNER = Pattern.compile("(?:vm|subvol|base|basevol)-(\\d+)-");
 
   private Seeding() {}
 
@@ -101,6 +105,7 @@ public final class Seeding {
               && cluster.storages().find(guest.node(), drive.volume()) == null) {
             String name = drive.volume().substring(drive.volume().indexOf(':') + 1);
             String file = name.substring(name.lastIndexOf('/') + 1);
+            var owner = OWNER.matcher(file);
             int dot = storage.hasFiles() || file.endsWith(".qcow2") ? file.lastIndexOf('.') : -1;
             cluster
                 .storages()
@@ -108,7 +113,7 @@ public final class Seeding {
                     storage,
                     guest.node(),
                     guest.kind(),
-                    guest.vmid(),
+                    owner.lookingAt() ? Integer.parseInt(owner.group(1)) : guest.vmid(),
                     dot < 0 ? file : file.substring(0, dot),
                     dot < 0
                         ? (file.startsWith("subvol") ? "subvol" : "raw")
@@ -132,5 +137,32 @@ public final class Seeding {
     var job = replication.add(vmid + "-" + replication.jobsOf(vmid).size(), target);
     replication.run(job, guest(cluster, vmid), line -> {});
     return job;
+  }
+
+  /**
+   * Writes a snippet.
+   *
+   * @param volume for example {@code local:snippets/user.yaml}
+   */
+  public static void putSnippet(Cluster cluster, String node, String volume, String text) {
+    removeVolume(cluster, node, volume);
+    byte[] data = text.getBytes(StandardCharsets.UTF_8);
+    String name = volume.substring(volume.indexOf('/') + 1);
+    cluster
+        .storages()
+        .putFile(storageOf(cluster, volume), node, "snippets", name, "snippet", data.length)
+        .data(data);
+  }
+
+  /** Removes a file or a disk if it exists, even if a guest uses it. */
+  static void removeVolume(Cluster cluster, String node, String volume) {
+    var found = cluster.storages().find(node, volume);
+    if (found != null) {
+      cluster.storages().free(storageOf(cluster, volume), node, found);
+    }
+  }
+
+  private static Storage storageOf(Cluster cluster, String volume) {
+    return cluster.storages().get(volume.substring(0, volume.indexOf(':')));
   }
 }

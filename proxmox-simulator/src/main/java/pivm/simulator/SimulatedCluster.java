@@ -185,6 +185,32 @@ public final class SimulatedCluster {
   }
 
   /**
+   * Writes a snippet.
+   *
+   * @param volume for example {@code local:snippets/user.yaml}
+   */
+  public void putSnippet(String node, String volume, String text) {
+    change(c -> Seeding.putSnippet(c, node, volume, text));
+  }
+
+  /** Removes a snippet, another file or a disk if it exists, even if a guest uses it. */
+  public void removeVolume(String node, String volume) {
+    change(c -> Seeding.removeVolume(c, node, volume));
+  }
+
+  /** Appends a line such as {@code lxc.idmap: u 0 100000 1000} to a container's config file. */
+  public void addRawLine(int vmid, String line) {
+    change(c -> {
+      var config = Seeding.guest(c, vmid).config();
+      ConfigText.read(Kind.LXC, line)
+          .values()
+          .forEach((key, value) ->
+              config.put(key, config.has(key) ? config.get(key) + "\n" + value : value));
+      c.changed();
+    });
+  }
+
+  /**
    * Adds a replication job with the default schedule, and runs it once.
    *
    * @return its ID

@@ -57,7 +57,7 @@ class ShapeTest {
       assertThat(lab.run("POST", path + "/snapshot", Map.of("snapname", "one"))).isEqualTo("OK");
       assertThat(lab.run("DELETE", path + "/snapshot/one")).isEqualTo("OK");
       assertThat(lab.run("POST", path + "/status/stop")).isEqualTo("OK");
-      if (shape != Shape.SINGLE) {
+      if (shape.nodes().size() > 1) {
         assertThat(lab.run("POST", path + "/migrate", Map.of("target", last))).isEqualTo("OK");
       }
       assertThat(lab.run("POST", "/nodes/" + last + "/" + guest + "/status/start")).isEqualTo("OK");
@@ -132,5 +132,36 @@ class ShapeTest {
     assertThat(lab.read("/cluster/ceph/status").text("fsid"))
         .matches("[0-9a-f-]{36}")
         .isEqualTo(lab.read("/nodes/pve-2/ceph/status").text("fsid"));
+  }
+
+  @Test
+  void aRebootLeavesAVmStoppedIfItsSnippetOrMappingIsMissing() {
+    var lab = lab(Shape.HOMELAB);
+    lab.cluster().removeVolume("pve-1", "local:snippets/gpu.sh");
+    lab.cluster().removeVolume("pve-1", "local:snippets/docker.yaml");
+    lab.ask("PUT", "/nodes/pve-1/qemu/100/config", Map.of("hostpci0", "mapping=gpu"));
+    for (int vmid : List.of(100, 105, 106)) {
+      String status = "/nodes/pve-1/qemu/" + vmid + "/status/";
+      assertThat(lab.run("POST", status + "reboot")).isEqualTo("OK");
+      assertThat(lab.run("POST", status + "start")).containsAnyOf("not found", "does not exist");
+    }
+    lab.cluster().putSnippet("pve-1", "local:snippets/gpu.sh", "#!/bin/sh");
+    assertThat(lab.run("POST", "/nodes/pve-1/qemu/105/status/start")).isEqualTo("OK");
+  }
+
+  @Test
+  void aRollbackAndACloneKeepRawLines() {
+    var lab = lab(Shape.HOMELAB);
+    String vpn = "/nodes/pve-1/lxc/104";
+    Object lines = lab.read(vpn + "/config").get("lxc");
+    lab.run("POST", vpn + "/snapshot", Map.of("snapname", "one"));
+    lab.cluster().addRawLine(104, "lxc.cgroup2.devices.allow: c 226:0 rwm");
+    assertThat(String.valueOf(lab.read(vpn + "/config").get("lxc"))).contains("10:200", "226:0");
+
+    lab.run("POST", vpn + "/snapshot/one/rollback");
+    lab.run("POST", vpn + "/clone", Map.of("newid", 900));
+
+    assertThat(lab.read("/nodes/pve-1/lxc/900/config").get("lxc")).isEqualTo(lines);
+    assertThat(lab.read(vpn + "/snapshot/one/config").get("lxc")).isNull();
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigText {
   private static final Pattern SECTION = Pattern.compile("\\[(?i:([a-z][a-z0-9_-]+))]\\s*");
-  private static final Pattern LINE = Pattern.compile("([a-z][a-z_.\\-]*\\d*):\\s*(.*?)\\s*");
+  private static final Pattern LINE = Pattern.compile("([a-z][a-z0-9_.\\-]*):\\s*(.*?)\\s*");
 
   /**
    * The name of a container's {@code env} in the config file (pve-container,

@@ -221,4 +221,71 @@ final class Layouts {
       return server != null && server.isRunning() && cluster.node(server.node()).isOnline();
     });
   }
+
+  /** The guests are promised twice the node's memory, and half of the node's memory is in use. */
+  static void homelab(Site site) {
+    var cluster = site.cluster();
+    var node = site.node("pve-1", "America/Chicago", Cpu.CORE_I5, 6, 16);
+    node.hardware().usb().add(new Hardware.Usb("046d:c52b", "1-3", "Unifying Receiver"));
+    node.hardware().pci().add(new Hardware.Pci("0000:01:00.0", "10de:1c82", "GeForce GTX 1050 Ti"));
+    site.local();
+    site.storage(
+        "local-lvm", "lvmthin", 800, "vgname", "pve", "thinpool", "data", "content", DISKS);
+    var tank = site.storage("tank", "dir", 4000, "path", "/mnt/tank/proxmox", "content", "backup");
+    Seeding.putSnippet(cluster, "pve-1", "local:snippets/gpu.sh", "#!/bin/sh\n");
+    Seeding.putSnippet(cluster, "pve-1", "local:snippets/docker.yaml", "#cloud-config\n");
+    var guests =
+        List.of(
+            site.vm(Shape.VM, "db", "pve-1", "local-lvm"),
+            site.container(Shape.CONTAINER, "wiki", "pve-1", "local-lvm"),
+            site.container(
+                102,
+                "media",
+                "pve-1",
+                "local-lvm",
+                "memory: 8192",
+                "mp0: /mnt/tank/media,mp=/media",
+                "dev0: /dev/dri/renderD128,gid=104"),
+            site.container(
+                103,
+                "files",
+                "pve-1",
+                "local-lvm",
+                "memory: 6144",
+                "mp0: /mnt/tank/files,mp=/srv",
+                "mp1: local-lvm:vm-103-disk-1,mp=/var/lib/index,backup=1,size=16G",
+                "lxc.idmap: u 0 100000 1000",
+                "lxc.idmap: u 1000 1000 1",
+                "lxc.idmap: u 1001 101001 64535",
+                "lxc.idmap: g 0 100000 65536"),
+            site.container(
+                104,
+                "vpn",
+                "pve-1",
+                "local-lvm",
+                "lxc.cgroup2.devices.allow: c 10:200 rwm",
+                "lxc.mount.entry: /dev/net/tun dev/net/tun none bind,create=file"),
+            site.vm(
+                105,
+                "desktop",
+                "pve-1",
+                "local-lvm",
+                "cpu: host",
+                "machine: q35",
+                "hostpci0: 0000:01:00.0,pcie=1",
+                "usb0: host=046d:c52b",
+                "hookscript: local:snippets/gpu.sh"),
+            site.vm(
+                106,
+                "docker",
+                "pve-1",
+                "local-lvm",
+                "memory: 8192",
+                "ide2: local-lvm:vm-106-cloudinit,media=cdrom",
+                "cicustom: user=local:snippets/docker.yaml",
+                "ipconfig0: ip=10.213.8.106/24,gw=10.213.8.1"));
+    // A VM with a PCI device takes all its memory when it starts.
+    guests.forEach(guest -> guest.memoryPercent(guest.config().has("hostpci0") ? 100 : 12));
+    site.job("nightly", tank, guests, "all", "1", "prune-backups", RETENTION);
+  }
 }

@@ -30,7 +30,13 @@ public enum Shape {
       3,
       "local-lvm",
       "nas",
-      Layouts::mixed);
+      Layouts::mixed),
+  HOMELAB(
+      "one overcommitted node with bind mounts, ID maps and a GPU",
+      1,
+      "local-lvm",
+      "tank",
+      Layouts::homelab);
 
   /** The VMID of the VM {@code db}. */
   public static final int VM = 100;

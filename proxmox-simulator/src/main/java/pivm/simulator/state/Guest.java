@@ -14,6 +14,7 @@ public final class Guest {
   private String node;
   private long startedMillis = -1;
   private int pid;
+  private int memoryPercent;
   private boolean paused;
   private boolean cooperative = true;
   private boolean full;
@@ -29,6 +30,7 @@ public final class Guest {
     this.vmid = vmid;
     this.config = config;
     this.node = node;
+    this.memoryPercent = 30 + vmid % 40;
   }
 
   public int vmid() {
@@ -262,6 +264,15 @@ public final class Guest {
   public long memory() {
     var memory = config.get("memory", "512");
     return Long.parseLong(memory.startsWith("current=") ? memory.substring(8) : memory) << 20;
+  }
+
+  /** How much of its memory the guest uses while it runs. */
+  public int memoryPercent() {
+    return memoryPercent;
+  }
+
+  public void memoryPercent(int percent) {
+    memoryPercent = percent;
   }
 
   /** The size of the boot disk or root file system in bytes; 0 if there is none. */

@@ -21,11 +21,11 @@ public final class Figures {
 
   /** Memory used by a running guest, in bytes. */
   static long memory(Guest guest) {
-    return guest.isRunning() ? guest.memory() * (30 + guest.vmid() % 40) / 100 : 0;
+    return guest.isRunning() ? guest.memory() * guest.memoryPercent() / 100 : 0;
   }
 
-  private static long memory(int vmid, Statistics.Report report) {
-    return report.isRunning() ? report.maxMemory() * (30 + vmid % 40) / 100 : 0;
+  private static long memory(Guest guest, Statistics.Report report) {
+    return report.isRunning() ? report.maxMemory() * guest.memoryPercent() / 100 : 0;
   }
 
   static double cpu(Guest guest) {
@@ -69,7 +69,7 @@ public final class Figures {
         node,
         guest -> {
           var report = cluster.statistics().of(guest.vmid());
-          return report == null ? 0 : memory(guest.vmid(), report);
+          return report == null ? 0 : memory(guest, report);
         });
   }
 
@@ -130,7 +130,7 @@ public final class Figures {
     var doc = status(cluster, guest).put("name", report.name()).put("status", report.status());
     doc.put("template", report.template() ? 1 : 0).put("uptime", report.uptime());
     doc.put("maxmem", report.maxMemory()).put("cpus", report.cpus());
-    return doc.put("mem", memory(guest.vmid(), report));
+    return doc.put("mem", memory(guest, report));
   }
 
   private static void balloon(Doc doc, Guest guest) {
@@ -173,7 +173,7 @@ public final class Figures {
    */
   private static Doc reportedStatus(
       Doc doc, Statistics.Report report, Guest guest, Cluster cluster) {
-    long memory = memory(guest.vmid(), report);
+    long memory = memory(guest, report);
     doc.put("name", report.name()).put("status", report.status());
     doc.put("template", report.template() ? 1 : 0);
     doc.put("maxcpu", report.cpus()).put("cpu", report.isRunning() ? current(guest) : 0);

@@ -81,6 +81,21 @@ public final class Power {
         });
   }
 
+  /**
+   * The second half of a reboot. If a VM can't start, its reboot succeeds nevertheless, because
+   * another task starts it (qemu-server, src/PVE/CLI/qm.pm {@code cleanup}).
+   */
+  static void startAgain(Cluster cluster, Guest guest, Task task) {
+    try {
+      start(cluster, guest, task, true);
+    } catch (ApiError refusal) {
+      if (guest.kind() == Kind.LXC) {
+        throw refusal;
+      }
+      startTask(cluster, guest, "root@pam");
+    }
+  }
+
   private static void checkStartable(Guest guest, boolean skipLock, String template) {
     if (!skipLock) {
       guest.checkLock();

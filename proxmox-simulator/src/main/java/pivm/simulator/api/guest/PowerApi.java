@@ -178,7 +178,7 @@ final class PowerApi {
                 task,
                 timeout,
                 kind == Kind.LXC,
-                () -> task.after(Pace.START_VM, t -> call.cluster().startProcess(guest))));
+                () -> Power.startAgain(call.cluster(), guest, task)));
   }
 
   private String reset(Call call) {

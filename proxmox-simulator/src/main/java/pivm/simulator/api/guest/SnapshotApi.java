@@ -94,7 +94,9 @@ final class SnapshotApi {
   }
 
   private Doc config(Call call) {
-    return Values.section(kind, existing(guest(call), call.need("snapname")));
+    Doc config = Values.section(kind, existing(guest(call), call.need("snapname")));
+    config.remove("lxc");
+    return config;
   }
 
   private static Map<String, String> existing(Guest guest, String name) {
