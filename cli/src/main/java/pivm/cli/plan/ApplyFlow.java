@@ -250,7 +250,7 @@ public final class ApplyFlow implements ApplyClient {
     checkAwaited(prepared);
     PlanningResult planned = prepared.planned();
     remarks(prepared);
-    if (shows && (!call.output().json() || ApplyExitCodes.ofPlan(planned).isPresent())) {
+    if (shows && (!call.output().json() || ApplyExitCodes.ofPlan(planned).isPresent() || lacksYes(planned))) {
       PlanPrinter.show(call, prepared);
     }
     UndoPrinter.show(call, manager.workspace(), prepared);
@@ -361,7 +361,11 @@ public final class ApplyFlow implements ApplyClient {
     return confirmed ? new PlanDecision.Run() : leave(ExitCode.UNCONFIRMED);
   }
 
-  private boolean skipsBlocked() {
+  /** True if the plan won't run, because nobody can be asked. */
+private boolean lacksYes(PlanningResult planned) {
+return asks && !planned.answered() && !planned.reviewed().runnable().isEmpty() && !call.parsed().has("--yes") && !new Prompt(call).present(); }
+
+private boolean skipsBlocked() {
     return call.parsed().has("--yes") || call.parsed().has("--skip-blocked");
   }
 
