@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A git repository and a user working in it. */
-record GitFolder(Path folder) {
+public record GitFolder(Path folder) {
 
-  static GitFolder in(Path folder) throws IOException, InterruptedException {
+  public static GitFolder in(Path folder) throws IOException, InterruptedException {
     var git = new GitFolder(Files.createDirectories(folder));
     git.run("init", "-q", "-b", "main");
     return git;
@@ -22,7 +22,7 @@ record GitFolder(Path folder) {
     Files.writeString(path, text);
   }
 
-  void commit(String message) throws IOException, InterruptedException {
+  public void commit(String message) throws IOException, InterruptedException {
     run("add", "-A");
     run("commit", "-q", "--allow-empty", "-m", message);
   }
@@ -31,7 +31,7 @@ record GitFolder(Path folder) {
     return run("rev-parse", "HEAD").strip();
   }
 
-  String run(String... words) throws IOException, InterruptedException {
+  public String run(String... words) throws IOException, InterruptedException {
     var command =
         new ArrayList<>(
             List.of(

@@ -20,7 +20,8 @@ import pivm.engine.ExitCode;
 import pivm.simulator.Simulation;
 
 /** Runs commands within this process and collects their output. */
-record InProcess(Path directory, Map<String, String> environment, Terminal terminal, String input) {
+public record InProcess(
+    Path directory, Map<String, String> environment, Terminal terminal, String input) {
 
   /** Moves the cursor up some lines and clears everything below. */
   private static final Pattern BACK = Pattern.compile("\u001b\\[(\\d+)A\u001b\\[J");
@@ -34,7 +35,7 @@ record InProcess(Path directory, Map<String, String> environment, Terminal termi
    *
    * @param more names and values of additional variables
    */
-  static Map<String, String> over(Simulation simulation, String... more) {
+  public static Map<String, String> over(Simulation simulation, String... more) {
     var all = new HashMap<String, String>();
     all.put("PIVM_ENDPOINT", simulation.endpoint());
     all.put("PIVM_TOKEN", simulation.token());
@@ -68,7 +69,7 @@ record InProcess(Path directory, Map<String, String> environment, Terminal termi
   }
 
   /** The result of a command. */
-  record Result(ExitCode exit, String out, String err) {
+  public record Result(ExitCode exit, String out, String err) {
 
     /** The final content of the terminal: results, then the remaining progress output. */
     String screen() {
@@ -85,7 +86,7 @@ record InProcess(Path directory, Map<String, String> environment, Terminal termi
     }
   }
 
-  Result run(String... args) {
+  public Result run(String... args) {
     var typed = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
     return run(typed, new ByteArrayOutputStream(), args);
   }
@@ -106,7 +107,7 @@ record InProcess(Path directory, Map<String, String> environment, Terminal termi
     return run(person, person.screen(), args);
   }
 
-  private Result run(InputStream in, ByteArrayOutputStream err, String... args) {
+  public Result run(InputStream in, ByteArrayOutputStream err, String... args) {
     var out = new ByteArrayOutputStream();
     var shell =
         new CommandEnvironment(

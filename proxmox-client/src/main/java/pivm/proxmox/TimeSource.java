@@ -2,6 +2,7 @@ package pivm.proxmox;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the current time and a way to wait, so that tests can use simulated time.
@@ -26,5 +27,15 @@ public interface TimeSource {
   /** Shifts {@link #system} for the whole process, so that several machines agree on the time. */
   static void correctSystem(Duration by) {
     SystemTime.CORRECTION_MILLIS.set(by.toMillis());
+  }
+
+  /**
+   * Replaces {@link #system} for this thread and those that it starts, so that whole commands can
+   * run on a simulated clock.
+   *
+   * @param simulated null to return to the system clock
+   */
+  static void simulateSystem(@Nullable TimeSource simulated) {
+    SystemTime.SIMULATED.set(simulated);
   }
 }

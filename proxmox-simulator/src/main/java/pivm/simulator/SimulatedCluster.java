@@ -259,6 +259,19 @@ public final class SimulatedCluster {
     }
   }
 
+  /** Lets a moment pass, for a command that waits for a task. */
+  void pause() {
+    if (!with(state -> state.time().follows())) {
+      change(state -> state.time().step());
+      return;
+    }
+    try {
+      Thread.sleep(Duration.ofMillis(20));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** A root shell on a node. */
   private final class Root extends Caller {
     Root(String node) {
@@ -285,15 +298,7 @@ public final class SimulatedCluster {
 
     @Override
     protected void pause() {
-      if (!with(state -> state.time().follows())) {
-        change(state -> state.time().step());
-        return;
-      }
-      try {
-        Thread.sleep(Duration.ofMillis(20));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+      SimulatedCluster.this.pause();
     }
   }
 

@@ -157,11 +157,21 @@ public final class Simulation implements AutoCloseable {
   private static Simulation start(Options options, SimulatedCluster.Builder builder)
       throws IOException {
     var start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    return start(options, builder, SimulatedTime.following(start, options.speed()));
+  }
+
+  /**
+   * Serves any cluster, on the given clock. The options' speed and numbers are ignored.
+   *
+   * @throws IOException if the address can't be used
+   */
+  public static Simulation start(
+      Options options, SimulatedCluster.Builder builder, SimulatedTime time) throws IOException {
     var secret = new java.util.UUID(0x5157_4d00_0000_4000L, options.seed()).toString();
     var cluster =
         builder
             .seed(options.seed())
-            .time(SimulatedTime.following(start, options.speed()))
+            .time(time)
             .token(TOKEN, secret)
             .user("root@pam", PASSWORD)
             .build();
@@ -352,11 +362,7 @@ public final class Simulation implements AutoCloseable {
 
     @Override
     protected void pause() {
-      try {
-        Thread.sleep(Duration.ofMillis(20));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+      cluster.pause();
     }
   }
 

@@ -250,7 +250,10 @@ public final class ApplyFlow implements ApplyClient {
     checkAwaited(prepared);
     PlanningResult planned = prepared.planned();
     remarks(prepared);
-    if (shows && (!call.output().json() || ApplyExitCodes.ofPlan(planned).isPresent() || lacksYes(planned))) {
+    if (shows
+        && (!call.output().json()
+            || ApplyExitCodes.ofPlan(planned).isPresent()
+            || lacksYes(planned))) {
       PlanPrinter.show(call, prepared);
     }
     UndoPrinter.show(call, manager.workspace(), prepared);
@@ -362,10 +365,15 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   /** True if the plan won't run, because nobody can be asked. */
-private boolean lacksYes(PlanningResult planned) {
-return asks && !planned.answered() && !planned.reviewed().runnable().isEmpty() && !call.parsed().has("--yes") && !new Prompt(call).present(); }
+  private boolean lacksYes(PlanningResult planned) {
+    return asks
+        && !planned.answered()
+        && !planned.reviewed().runnable().isEmpty()
+        && !call.parsed().has("--yes")
+        && !new Prompt(call).present();
+  }
 
-private boolean skipsBlocked() {
+  private boolean skipsBlocked() {
     return call.parsed().has("--yes") || call.parsed().has("--skip-blocked");
   }
 
