@@ -99,6 +99,21 @@ class LastReleaseTest {
     }
   }
 
+  @Test
+  void theKilledRunIsFinishedAfterOtherRunsAndOnlyOnce() throws Exception {
+    try (var release = EarlierRelease.open(RELEASE, folder)) {
+      InProcess pivm = release.pivm();
+      run(pivm, ExitCode.DONE, "snapshot 100 one --yes");
+      run(pivm, ExitCode.DONE, "snapshot 100 two --yes");
+      run(pivm, ExitCode.DONE, "guest set 100 memory=640");
+      run(pivm, ExitCode.DONE, "resume --yes");
+      assertThat(guest(release, 216)).isEqualTo("pve-1 running 512");
+      assertThat(guest(release, 100)).endsWith("768");
+      run(pivm, ExitCode.DONE, "guest set 215 memory=640");
+      assertThat(pivm.run("resume", "--yes").err()).contains("No interrupted run");
+    }
+  }
+
   /** Destroying 105 is approved, destroying 108 is declined, and destroying 111 is unanswered. */
   @Test
   void approvalsAndDeclinesStillCount() throws Exception {

@@ -20,6 +20,7 @@ import pivm.engine.manager.ActionHolds;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
+import pivm.engine.manager.order.EarlierRun;
 import pivm.engine.manager.order.InterruptedPlans;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.UnfinishedRuns;
@@ -93,14 +94,40 @@ public final class ResumeCommand implements Command {
       throws IOException, InterruptedException {
     var runs = new UnfinishedRuns(manager.context().store());
     var settling = new ApplyFlow(call, manager, Request.Reconcile.of(ResourceKinds.GUESTS));
-    UnfinishedRuns.Begun begun;
+    UnfinishedRuns.Begun recorded;
     try (Store.Held _ = turn(call, manager)) {
-      begun = runs.latest(manager.context().time().now());
+      recorded = runs.latest(manager.context().time().now());
     }
     manager.settle(settling);
-    if (begun == null) {
+    if (recorded != null) {
+      return finish(call, manager, recorded);
+    }
+    EarlierRun earlier =
+        EarlierRun.latest(runs.store(), manager.context().time().now(), manager.declared());
+    if (earlier == null) {
       return settling.nothingLeft();
     }
+    earlier
+        .lost()
+        .forEach(change ->
+            call.printReason(
+                "warning: an earlier release recorded too little to finish this, so repeat its command: "
+                    + PrintableText.line(change.sentence())));
+    UnfinishedRuns.Begun begun = earlier.begun();
+    if (begun != null) {
+      return finish(call, manager, begun);
+    }
+    EarlierRun.end(runs.store(), earlier.at());
+    return finish(call, manager);
+  }
+
+  private ExitCode finish(CommandCall call, ClusterManager manager, UnfinishedRuns.Begun begun)
+      throws IOException, InterruptedException {
+    var runs = new UnfinishedRuns(manager.context().store());
+    // Release 1.1 also held the guests whose sets follow an action.
+    SortedSet<Integer> followers = begun.guests();
+    followers.removeAll(begun.targets());
+    new ActionHolds(manager.answers()).release(followers);
     runs.unchecked(begun).stream()
         .filter(warned::add)
         .forEach(vmid ->
@@ -110,8 +137,11 @@ public final class ResumeCommand implements Command {
                     + " is done, but the run ended before it checked that the guest works: pivm guest show "
                     + vmid));
     Request rest = runs.rest(begun);
-    if (rest == null ? !begun.request().outdatesEntries() : isLeftToGit(manager, rest)) {
-      runs.end(begun.plan());
+    Request sets = runs.setsLeft(begun);
+    if (rest == null
+        ? sets == null && !begun.request().outdatesEntries()
+        : isLeftToGit(manager, rest)) {
+      runs.end(begun);
       return finish(call, manager);
     }
     boolean sameManifests =
@@ -146,6 +176,9 @@ public final class ResumeCommand implements Command {
         var start = new Request.Act(stopped, new GuestActionPlanner.Start());
         exit = ExitCode.of(List.of(exit, new ApplyFlow(call, own, start).apply()));
       }
+      if (exit == ExitCode.DONE && sets != null && !begun.request().equals(rest)) {
+        exit = new ApplyFlow(call, own, sets).apply();
+      }
       if (own.hasOutdatedEntries()) {
         call.printReason(
             "A guest can't be read, so it stays on hold. Try again later: pivm resume");
@@ -153,9 +186,9 @@ public final class ResumeCommand implements Command {
       }
       if (exit == ExitCode.DONE) {
         new ActionHolds(own.answers()).release(begun.guests());
-        runs.end(begun.plan());
+        runs.end(begun);
       }
-      if (rest != null || edited) {
+      if (rest != null || sets != null || edited) {
         return exit;
       }
     } catch (Overtaken overtaken) {

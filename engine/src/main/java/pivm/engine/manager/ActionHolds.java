@@ -42,7 +42,7 @@ public record ActionHolds(AnswerStore answers) {
       if (entry != null
           && (before == null || !before.isActive(entry, review.now()))
           && (approved.request() instanceof Request.Act act
-              ? ActionFollowUp.outdates(act.action(), entry)
+              ? act.vmids().contains(vmid) && ActionFollowUp.outdates(act.action(), entry)
               : edited.contains(vmid))) {
         holds.add(new Hold(vmid, review.now(), Hold.Cause.UNFINISHED, reason, Hold.entry(entry)));
       }

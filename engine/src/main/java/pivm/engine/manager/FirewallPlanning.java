@@ -1,6 +1,8 @@
 package pivm.engine.manager;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
@@ -47,6 +49,11 @@ record FirewallPlanning(PipelineContext context, DeclaredResources declared, Wor
         draft.plan().steps().stream().anyMatch(FirewallRequest::follows)
             ? add(FirewallRequest.following(inForce()), draft)
             : draft;
+  }
+
+  /** Lets maintained sets follow what has already happened to some guests. */
+  Pipeline.Addition updating(Set<Integer> members) {
+    return draft -> add(new FirewallRequest(inForce(), Map.of(), members), draft);
   }
 
   /**

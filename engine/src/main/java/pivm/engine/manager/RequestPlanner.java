@@ -99,6 +99,16 @@ final class RequestPlanner {
       case Request.DeleteVolumes delete ->
           PreparedPlan.of(
               delete, new VolumeRequests(parts.context(), declared).delete(delete, answers));
+      case Request.UpdateSets update ->
+          PreparedPlan.of(
+              update,
+              pipeline
+                  .with(firewall.updating(update.vmids()))
+                  .planDirectly(
+                      declared.guests(),
+                      new TreeSet<>(),
+                      (_, _) -> Planner.together(List.of()),
+                      answers.with(update.vmids())));
       case Request.Undo undo -> recovery().undo(undo, answers);
       case Request.UpdateContainers update ->
           updates(answers).guests(update, GuestType.LXC, update.vmids());

@@ -1,5 +1,8 @@
 package pivm.engine.model.plan;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.engine.model.inventory.Address;
@@ -18,6 +21,7 @@ public final class EarlierNames {
       Pattern.compile(
           "(cluster|interface|node|storage|image|leftover|plan|pool|backup job|metric server) (.+)");
   private static final Pattern STEP = Pattern.compile("(?:(\\d{1,9})|([^/]*))(?:/(.*))?");
+  private static final Pattern FIELD = Pattern.compile("(\\S+)(?: .* → (.*))?");
   private static final String REHEARSAL = "rehearsal ";
 
   private EarlierNames() {}
@@ -31,6 +35,20 @@ public final class EarlierNames {
             ChangeAction.of(parts.group(1)),
             parts.group(3) == null ? "" : parts.group(3))
         : new ChangeSummary(Subject.plain(sentence), ChangeAction.CHANGE, "");
+  }
+
+  /**
+   * Returns the new value of each field in a change; it is empty if it was too long to be stored.
+   */
+  public static Map<String, String> values(ChangeSummary change) {
+    var values = new LinkedHashMap<String, String>();
+    for (String part : change.values().split(", ", -1)) {
+      Matcher field = FIELD.matcher(part);
+      if (field.matches()) {
+        values.put(field.group(1), Objects.toString(field.group(2), ""));
+      }
+    }
+    return values;
   }
 
   /** Reads {@code lxc 210 proxy-01} or {@code node pve-1}. */
@@ -51,6 +69,10 @@ public final class EarlierNames {
     }
     Matcher other = OTHER.matcher(text);
     return other.matches() ? Subject.of(other.group(1), other.group(2)) : Subject.plain(text);
+  }
+
+  public static boolean isVm(Subject guest) {
+    return guest.text().startsWith("vm ");
   }
 
   /** Reads {@code 210/create}. For a step on anything but a guest, only its first word is known. */

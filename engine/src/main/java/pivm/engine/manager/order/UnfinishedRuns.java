@@ -15,7 +15,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.PreparedPlan;
@@ -23,11 +22,11 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
 import pivm.engine.manager.request.RequestForm;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
-import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
@@ -59,7 +58,7 @@ public record UnfinishedRuns(Store store) {
    * A run that has begun.
    *
    * @param request the request, limited to what the run's plan changes
-   * @param objects what the run acts on
+   * @param objects what the run acts on; empty for an {@link EarlierRun}
    * @param options the options that name manifests
    * @param found null if an earlier release recorded the run
    * @param stopped the guests that an earlier attempt at the same action has left stopped
@@ -76,7 +75,9 @@ public record UnfinishedRuns(Store store) {
 
     /** Only work on guests can be finished in part. */
     private Begun without(Set<Address> others) {
-      boolean whole = objects.stream().anyMatch(one -> !one.isGuest() && others.contains(one));
+      boolean whole =
+          !(request instanceof Request.Act)
+              && objects.stream().anyMatch(one -> !one.isGuest() && others.contains(one));
       List<Address> left = objects.stream().filter(one -> !whole && !others.contains(one)).toList();
       return new Begun(plan, at, request, left, directory, options, found, stopped);
     }
@@ -91,6 +92,13 @@ public record UnfinishedRuns(Store store) {
       fields.forEach(field -> keys.add(GuestValues.field(FieldSelection.key(field.path()))));
       Request less = all.only(all.requested().without(change.kind(), address.id(), keys));
       return new Begun(plan, at, less, objects, directory, options, rest, stopped);
+    }
+
+    /** Returns the guests that the request is about, without those whose sets merely follow. */
+    public SortedSet<Integer> targets() {
+      SortedSet<Integer> targets = guests();
+      targets.removeIf(vmid -> !request.targets(vmid));
+      return targets;
     }
 
     public SortedSet<Integer> guests() {
@@ -140,12 +148,12 @@ public record UnfinishedRuns(Store store) {
               one.request() instanceof Request.Act earlier && earlier.action().equals(act.action()))
           .forEach(one -> stopped.addAll(leftStopped(one)));
     }
+    Set<Address> taken = new HashSet<>(objects);
+    taken.removeIf(one -> one.isGuest() && !approved.request().targets(one.vmid()));
     change(before -> {
       var all = new ArrayList<>(before);
       all.replaceAll(one ->
-          onlySaves(approved.request()) && !onlySaves(one.request())
-              ? one
-              : one.without(new HashSet<>(objects)));
+          onlySaves(approved.request()) && !onlySaves(one.request()) ? one : one.without(taken));
       all.removeIf(one -> one.objects().isEmpty());
       if (rest != null && !objects.isEmpty()) {
         all.add(
@@ -180,6 +188,7 @@ public record UnfinishedRuns(Store store) {
           Request.Rebuild _,
           Request.Recreate _,
           Request.Resume _,
+          Request.UpdateSets _,
           Request.Rehearse _,
           Request.TryOut _,
           Request.RevertNetwork _,
@@ -228,6 +237,14 @@ public record UnfinishedRuns(Store store) {
   }
 
   /** Forgets a run that has nothing left to do. */
+  public void end(Begun begun) {
+    if (begun.objects().isEmpty()) {
+      EarlierRun.end(store, begun.at());
+    } else {
+      end(begun.plan());
+    }
+  }
+
   public void end(String plan) {
     if (all().stream().anyMatch(one -> one.plan().equals(plan))) {
       change(all -> all.stream().filter(one -> !one.plan().equals(plan)).toList());
@@ -244,43 +261,14 @@ public record UnfinishedRuns(Store store) {
     List<String> names = history.names(1);
     for (Begun begun : all().reversed()) {
       Run run = run(begun);
-      JournalRecord.RunEnded end = run == null ? null : run.ended();
-      boolean cutOff = end == null || Set.of("interrupted", "settled").contains(end.result());
+
       if (begun.at().plus(Answer.VALID).isAfter(now)
           && run != null
-          && (cutOff || run.id().equals(names.getFirst()))) {
+          && (run.wasCutOff() || run.id().equals(names.getFirst()))) {
         return begun;
       }
     }
-    return history.unfinished().reversed().stream()
-        .map(UnfinishedRuns::ofEarlierRelease)
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse(null);
-  }
-
-  /** Earlier releases only left the journal, which names the guests. */
-  private static @Nullable Begun ofEarlierRelease(Run run) {
-    JournalRecord.RunStarted start = run.started();
-    if (start == null || !start.steps().isEmpty()) {
-      return null;
-    }
-    List<Integer> guests =
-        start.summaries().stream().map(ChangeSummary::vmid).filter(vmid -> vmid != 0).toList();
-    Request request =
-        OrderRequests.only(
-            Request.Reconcile.of(ResourceKinds.GUESTS), RequestedFields.allOf(guests));
-    return guests.isEmpty()
-        ? null
-        : new Begun(
-            start.plan(),
-            start.at(),
-            request,
-            List.of(),
-            PlanRecord.ANYWHERE,
-            Map.of(),
-            null,
-            null);
+    return null;
   }
 
   private @Nullable Run run(Begun begun) {
@@ -304,7 +292,8 @@ public record UnfinishedRuns(Store store) {
       RequestedFields fields = all.fields().withoutGuests().and(all.fields().ofGuests(left));
       return fields.isEmpty() ? null : OrderRequests.only(all, fields);
     }
-    if (begun.guests().isEmpty()
+    if (begun.objects().isEmpty()
+        || (begun.guests().isEmpty() && !(request instanceof Request.Act))
         || (OrderRequests.only(request, begun.guests()) == null
             && !(request instanceof Request.ChangeOnce))) {
       return request;
@@ -312,6 +301,25 @@ public record UnfinishedRuns(Store store) {
     return left.isEmpty()
         ? null
         : Objects.requireNonNullElse(OrderRequests.only(request, left), request);
+  }
+
+  /** Returns the update of maintained sets that an action didn't get to; null if there is none. */
+  public @Nullable Request setsLeft(Begun begun) {
+    Run run = run(begun);
+    JournalRecord.RunStarted start = run == null ? null : run.started();
+    if (run == null
+        || start == null
+        || begun.targets().isEmpty()
+        || !(begun.request() instanceof Request.Act
+            || begun.request() instanceof Request.ChangeOnce)) {
+      return null;
+    }
+    // Another node's journal doesn't list the steps.
+    boolean open =
+        start.steps().isEmpty()
+            ? begun.objects().size() > begun.targets().size()
+            : undone(run).anyMatch(step -> step.is(FirewallOperation.class));
+    return open ? new Request.UpdateSets(begun.targets()) : null;
   }
 
   /** True if the journal shows that a run was to reboot its node, and hasn't done so. */
@@ -366,11 +374,13 @@ public record UnfinishedRuns(Store store) {
     JournalRecord.RunStarted start = run == null ? null : run.started();
     if (run == null || start == null || start.steps().isEmpty()) {
       // The run was on another node, whose journal says which guests are done.
-      return begun.guests();
+      return begun.targets();
     }
     return undone(run)
         .filter(step -> step.vmid() != 0 && begun.objects().contains(step.address()))
-        .filter(step -> !isSkippedCheck(step, run))
+        .filter(step -> begun.request().targets(step.vmid()) && !isSkippedCheck(step, run))
+        .filter(
+            step -> !(begun.request() instanceof Request.Act && step.is(FirewallOperation.class)))
         .map(StepId::vmid)
         .collect(Collectors.toCollection(TreeSet::new));
   }

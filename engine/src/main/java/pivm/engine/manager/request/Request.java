@@ -55,6 +55,22 @@ public sealed interface Request {
         "guests can only be handled one by one when they are changed, started, stopped or moved");
   }
 
+  /**
+   * True if the request is about this guest. Its plan may change others too, whose firewalls have
+   * sets that follow the targets' addresses.
+   */
+  default boolean targets(int vmid) {
+    return switch (this) {
+      case Act act -> act.vmids().contains(vmid);
+      case ChangeOnce change -> change.vmid() == vmid;
+      case Recreate recreate -> recreate.vmid() == vmid;
+      case Resume resume -> resume.vmid() == vmid;
+      case Restore restore -> restore.vmid() == vmid && restore.options().as() == null;
+      case UpdateSets _ -> false;
+      default -> true;
+    };
+  }
+
   /** True if this request takes precedence over other runs and can run without quorum. */
   default boolean urgent() {
     return this instanceof ShutDownCluster down && down.options().unattended();
@@ -235,6 +251,13 @@ public sealed interface Request {
 
   /** Finishes the restore or re-creation of a guest that was interrupted or has failed. */
   record Resume(int vmid) implements Request {}
+
+  /** Brings the addresses of some guests up to date in the firewall's maintained sets. */
+  record UpdateSets(SortedSet<Integer> vmids) implements Request {
+    public UpdateSets {
+      vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+  }
 
   /** One stage of a rebuild, for the guests of a lost cluster. */
   record Rebuild(RebuildPlanner stage) implements Request {}

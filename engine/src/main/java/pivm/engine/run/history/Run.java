@@ -118,6 +118,12 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
         : null;
   }
 
+  /** True if the run was killed or stopped, or hasn't ended. */
+  public boolean wasCutOff() {
+    JournalRecord.RunEnded end = ended();
+    return end == null || Set.of("interrupted", "settled").contains(end.result());
+  }
+
   /** Returns the calls with an unknown result, in the order in which they were sent. */
   public List<InFlight> inFlight() {
     Map<String, InFlight> open = new LinkedHashMap<>();
