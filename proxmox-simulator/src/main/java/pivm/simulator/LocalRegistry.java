@@ -22,6 +22,7 @@ public final class LocalRegistry implements AutoCloseable {
   private final HttpServer server;
   private final Map<String, String> indexes = new ConcurrentHashMap<>();
   private final List<String> requests = new CopyOnWriteArrayList<>();
+  private volatile List<String> challenges = List.of("Bearer realm=\"REALM\",service=\"test\"");
   private volatile int refusal;
   private volatile @Nullable String login;
 
@@ -68,11 +69,16 @@ public final class LocalRegistry implements AutoCloseable {
                        {"digest": "%s", "platform": {"os": "linux", "architecture": "amd64"}}]}
         """
             .formatted(digest(arm), digest(amd));
-    indexes.put(tag, index);
-    indexes.put(digest(index), index);
     indexes.put(digest(amd), "{\"layers\": []}");
-    return digest(index);
+    return publish(tag, index);
   }
+
+  /** Publishes the text of an index, and returns its digest. */
+  public String publish(String tag, String index) {
+    indexes.put(tag, index); indexes.put(digest(index), index); return digest(index); }
+
+  /** Sets the {@code WWW-Authenticate} headers; {@code REALM} stands for the address of the tokens. */
+  public void challenge(List<String> headers) { challenges = List.copyOf(headers); }
 
   public static String digest(String content) {
     return "sha256:" + Digests.sha256(content);
@@ -99,9 +105,7 @@ public final class LocalRegistry implements AutoCloseable {
     } else if (name.equals("token")) {
       send(exchange, Objects.equals(login, authorization) ? 200 : 403, "{\"token\": \"granted\"}");
     } else if (!"Bearer granted".equals(authorization)) {
-      exchange
-          .getResponseHeaders()
-          .add("WWW-Authenticate", "Bearer realm=\"http://" + host() + "/token\",service=\"test\"");
+      challenges.forEach(one -> exchange.getResponseHeaders().add("WWW-Authenticate", one.replace("REALM", "http://" + host() + "/token")));
       send(exchange, 401, "{}");
     } else {
       requests.add(exchange.getRequestMethod());

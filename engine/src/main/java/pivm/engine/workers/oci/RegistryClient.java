@@ -7,6 +7,7 @@ import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,7 +54,7 @@ public final class RegistryClient {
    * @param hash the digest of the body
    */
   private record Reply(
-      URI address, int status, String digest, String challenge, String body, String hash) {
+      URI address, int status, String digest, @Nullable BearerChallenge challenge, String body, String hash) {
     Json.Obj json() throws IOException {
       try {
         return JsonText.read(body).asObject();
@@ -80,16 +81,20 @@ public final class RegistryClient {
     if (manifest.has("layers")) {
       return pinned.digest();
     }
-    for (Json.Obj one : manifest.get("manifests").objects()) {
-      Json.Obj platform = one.get("platform").asObject();
-      if (platform.text("os", "").equals("linux")
-          && platform.text("architecture", "").equals(architecture)
-          && List.of("", "v1", "v8").contains(platform.text("variant", ""))
-          && one.text("digest", "").matches(ImageReference.DIGEST)) {
-        return one.text("digest", "");
-      }
-    }
-    throw new IOException(pinned.tagged() + " has no image for linux/" + architecture);
+    // An entry without a platform suits any, but an exact match comes first.
+    return manifest.get("manifests").objects().stream()
+        .filter(one -> one.get("platform") instanceof Json.Obj platform ? suits(platform, architecture) : !one.has("artifactType"))
+        .sorted(Comparator.comparing(one -> !(one.get("platform") instanceof Json.Obj)))
+        .map(one -> one.text("digest", ""))
+        .filter(digest -> digest.matches(ImageReference.DIGEST))
+        .findFirst()
+        .orElseThrow(() -> new IOException(pinned.tagged() + " has no image for linux/" + architecture));
+  }
+
+  private static boolean suits(Json.Obj platform, String architecture) {
+    return platform.text("os", "").equals("linux")
+        && platform.text("architecture", "").equals(architecture)
+        && List.of("", "v1", "v8").contains(platform.text("variant", ""));
   }
 
   private Reply manifest(String method, ImageReference image, String version) throws IOException {
@@ -136,19 +141,19 @@ public final class RegistryClient {
         });
   }
 
-  private @Nullable String grant(ImageReference image, String challenge, @Nullable String login)
+  private @Nullable String grant(ImageReference image, @Nullable BearerChallenge challenge, @Nullable String login)
       throws IOException {
-    if (!challenge.toLowerCase(Locale.ROOT).startsWith("bearer ")) {
+    if (challenge == null) {
       return login;
     }
-    String realm = parameter(challenge, "realm");
+    String realm = challenge.parameter("realm");
     if (!realm.startsWith("https://") && !isLoopback(image.registry())) {
       throw new IOException(image.registry() + " asks for a login at an unencrypted address");
     }
-    String scope = parameter(challenge, "scope");
+    String scope = challenge.parameter("scope");
     String query =
         "service="
-            + URLEncoder.encode(parameter(challenge, "service"), StandardCharsets.UTF_8)
+            + URLEncoder.encode(challenge.parameter("service"), StandardCharsets.UTF_8)
             + "&scope="
             + URLEncoder.encode(
                 scope.isEmpty() ? "repository:" + image.repository() + ":pull" : scope,
@@ -159,10 +164,6 @@ public final class RegistryClient {
     return "Bearer " + answer.text("token", answer.text("access_token", ""));
   }
 
-  private static String parameter(String challenge, String name) {
-    Matcher found = Pattern.compile("(?i)\\b" + name + "=\"([^\"]*)\"").matcher(challenge);
-    return found.find() ? Objects.requireNonNull(found.group(1)) : "";
-  }
 
   private static boolean isLoopback(@Nullable String authority) {
     return authority != null && authority.matches("(localhost|127\\.0\\.0\\.1)(:\\d+)?");
@@ -198,8 +199,8 @@ public final class RegistryClient {
         return new Reply(
             address,
             status,
-            header(connection, "Docker-Content-Digest"),
-            header(connection, "WWW-Authenticate"),
+            Objects.requireNonNullElse(connection.getHeaderField("Docker-Content-Digest"), ""),
+            BearerChallenge.in(connection.getHeaderFields()),
             body,
             "sha256:" + TextDigest.of(body, 32));
       }
@@ -246,7 +247,4 @@ public final class RegistryClient {
     return https;
   }
 
-  private static String header(HttpURLConnection connection, String name) {
-    return Objects.requireNonNullElse(connection.getHeaderField(name), "");
-  }
 }
