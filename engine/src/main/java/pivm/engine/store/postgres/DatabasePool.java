@@ -1,5 +1,6 @@
 package pivm.engine.store.postgres;
 
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -8,6 +9,8 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -72,6 +75,9 @@ final class DatabasePool {
       // That is what the URL means to libpq; the driver would ignore the certificate.
       all.replace("sslmode", "require", "verify-ca");
     }
+    if (all.get("sslcert") instanceof String certificate) {
+      all.put("pemKeyAlgorithm", keyAlgorithm(certificate));
+    }
     all.put("targetServerType", servers > 1 ? "primary" : "any");
     all.put("connectTimeout", CONNECT_SECONDS);
 
@@ -87,6 +93,16 @@ final class DatabasePool {
         + all.entrySet().stream()
             .map(one -> one.getKey() + "=" + encode(one.getValue()))
             .collect(Collectors.joining("&", "?", ""));
+  }
+
+  /** Unlike libpq, the driver takes every client key for an RSA key unless it is told otherwise. */
+  private static String keyAlgorithm(String certificate) {
+    try (var file = new FileInputStream(certificate)) {
+      return CertificateFactory.getInstance("X.509").generateCertificate(file).getPublicKey().getAlgorithm();
+    } catch (IOException | CertificateException unreadable) {
+      // The driver reports this if the server asks for a certificate.
+      return "RSA";
+    }
   }
 
   private static String encode(Object value) {
