@@ -1,5 +1,7 @@
 package pivm.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +28,7 @@ import pivm.simulator.config.Kind;
  */
 record EarlierRelease(Path folder, Simulation simulation, Json.Obj origin, Duration shift)
     implements AutoCloseable {
-  private static final Path STORED = Path.of("src/test/resources/pivm/released");
+  static final Path STORED = Path.of("src/test/resources/pivm/released");
 
   private static final String REPOSITORY = "infra.bundle";
 
@@ -63,6 +65,7 @@ record EarlierRelease(Path folder, Simulation simulation, Json.Obj origin, Durat
         release.take(stored.relativize(file), file);
       }
     }
+    origin.list("calls").forEach(call -> release.send(String.valueOf(call.asText())));
     if (Files.exists(folder.resolve(REPOSITORY))) {
       release.follow();
     }
@@ -100,6 +103,21 @@ record EarlierRelease(Path folder, Simulation simulation, Json.Obj origin, Durat
     } else {
       Files.writeString(copy, here(now(Files.readString(file))));
     }
+  }
+
+  /** Sends a call such as {@code POST /cluster/sdn/zones zone=lab&type=simple}. */
+  private void send(String call) {
+    String[] words = call.strip().split("[ &=]", -1);
+    SimRequest request = SimRequest.of(words[0], words[1]);
+    for (int i = 2; i < words.length; i += 2) {
+      request = request.with(words[i], words[i + 1]);
+    }
+    assertThat(simulation.cluster().handle(request.root()).isOk()).as(call).isTrue();
+  }
+
+  /** Returns the id of a stored plan, by its name in {@code release.json}. */
+  String plan(String name) {
+    return here(origin.get("plans").asObject().text(name, ""));
   }
 
   private void addPools() {

@@ -4,23 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.state.Guest;
 
-/** Whatever was waiting, approved, scheduled or interrupted in release def09b44 continues. */
+/** Whatever was waiting, approved, scheduled or interrupted in the last releases continues. */
 @Tag("long")
 class LastReleaseTest {
-  private static final String RELEASE = "def09b44";
-  private static final String OPEN_PLAN = "8b47e3ca23e5";
-  private static final String APPROVED_PLAN = "f91427a983c2";
-  private static final String SCHEDULED_PLAN = "455097b53cd2";
+  static final List<String> RELEASES = List.of("def09b44", "c8b6b7b86");
 
   @TempDir Path folder;
 
@@ -71,9 +71,10 @@ class LastReleaseTest {
         .out();
   }
 
-  @Test
-  void aChangeThatWaitsForAHoldCountsAsBlocked() throws Exception {
-    try (var release = EarlierRelease.open(RELEASE, folder)) {
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void aChangeThatWaitsForAHoldCountsAsBlocked(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
       InProcess pivm = release.pivm();
       assertThat(pivm.run("plan", "103").out()).contains("held by human:root");
       assertThat(summary(pivm, 103).integer("blocked")).isEqualTo(1);
@@ -84,9 +85,10 @@ class LastReleaseTest {
   }
 
   /** The run was killed while it started 215, before it created 216. */
-  @Test
-  void theKilledRunIsFinished() throws Exception {
-    try (var release = EarlierRelease.open(RELEASE, folder)) {
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void theKilledRunIsFinished(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
       InProcess pivm = release.pivm();
       assertThat(run(pivm, ExitCode.DONE, "history")).contains("not ended", "ct100", "vm109");
       assertThat(run(pivm, ExitCode.DONE, "why 100 memory"))
@@ -101,7 +103,7 @@ class LastReleaseTest {
 
   @Test
   void theKilledRunIsFinishedAfterOtherRunsAndOnlyOnce() throws Exception {
-    try (var release = EarlierRelease.open(RELEASE, folder)) {
+    try (var release = EarlierRelease.open("def09b44", folder)) {
       InProcess pivm = release.pivm();
       run(pivm, ExitCode.DONE, "snapshot 100 one --yes");
       run(pivm, ExitCode.DONE, "snapshot 100 two --yes");
@@ -115,16 +117,17 @@ class LastReleaseTest {
   }
 
   /** Destroying 105 is approved, destroying 108 is declined, and destroying 111 is unanswered. */
-  @Test
-  void approvalsAndDeclinesStillCount() throws Exception {
-    try (var release = EarlierRelease.open(RELEASE, folder)) {
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void approvalsAndDeclinesStillCount(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
       InProcess pivm = release.pivm();
       assertThat(run(pivm, ExitCode.DONE, "approve"))
           .contains(
               "Declined by root: destroy with its disks: lxc 108",
               "destroy with its disks: vm 105");
       run(pivm, ExitCode.UNCONFIRMED, "apply 108 111 --yes");
-      run(typing(release, "vm111\nn\n"), ExitCode.DONE, "approve 3ee86fc855a9");
+      run(typing(release, "vm111\nn\n"), ExitCode.DONE, "approve " + release.plan("unanswered"));
 
       run(pivm, ExitCode.DONE, "apply 105 111 --yes");
       assertThat(guest(release, 105) + ", " + guest(release, 111)).isEqualTo("gone, gone");
@@ -134,9 +137,10 @@ class LastReleaseTest {
   }
 
   /** A person has approved {@code "restart": "allowed"} in the entry of 109. */
-  @Test
-  void theStandingApprovalStillCounts() throws Exception {
-    try (var release = EarlierRelease.open(RELEASE, folder)) {
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void theStandingApprovalStillCounts(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
       release
           .simulation()
           .cluster()
@@ -151,37 +155,39 @@ class LastReleaseTest {
     }
   }
 
-  @Test
-  void anAssistantAppliesItsApprovedPlanAndWaitsWithItsOpenPlan() throws Exception {
-    try (var release = EarlierRelease.open(RELEASE, folder)) {
-      assertThat(applyAsAssistant(release, OPEN_PLAN)).contains("needs: person");
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void anAssistantAppliesItsApprovedPlanAndWaitsWithItsOpenPlan(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      assertThat(applyAsAssistant(release, release.plan("open"))).contains("needs: person");
       assertThat(guest(release, 102)).isEqualTo("pve-3 stopped 512");
-      assertThat(run(typing(release, "yes\n"), ExitCode.DONE, "approve " + OPEN_PLAN))
+      assertThat(run(typing(release, "yes\n"), ExitCode.DONE, "approve " + release.plan("open")))
           .contains("ct102", "640");
 
-      String answer = applyAsAssistant(release, APPROVED_PLAN);
+      String answer = applyAsAssistant(release, release.plan("approved"));
       assertThat(guest(release, 106)).as(answer).isEqualTo("pve-1 running 896");
     }
   }
 
-  /** The shutdown of 107 was scheduled for 26 hours and 5 minutes after the last run. */
-  @Test
-  void anAssistantsScheduledPlanStartsAtItsTime() throws Exception {
-    try (var release = EarlierRelease.open(RELEASE, folder.resolve("early"))) {
+  /** The shutdown of 107 was scheduled for a little over 26 hours after the last run. */
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void anAssistantsScheduledPlanStartsAtItsTime(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder.resolve("early"))) {
       run(release.pivm(), ExitCode.DONE, "assistant run-scheduled");
-      assertThat(run(release.pivm(), ExitCode.DONE, "approve"))
-          .contains(release.here(SCHEDULED_PLAN));
+      assertThat(run(release.pivm(), ExitCode.DONE, "approve")).contains(release.plan("scheduled"));
       assertThat(guest(release, 107)).isEqualTo("pve-2 running 2048");
     }
-    try (var release = EarlierRelease.open(RELEASE, folder, Duration.ofHours(26).plusMinutes(30))) {
+    try (var release = EarlierRelease.open(name, folder, Duration.ofHours(26).plusMinutes(30))) {
       run(release.pivm(), ExitCode.DONE, "assistant run-scheduled");
       assertThat(guest(release, 107)).isEqualTo("pve-2 stopped 2048");
     }
   }
 
-  @Test
-  void theScheduledMaintenanceKeepsItsApproval() throws Exception {
-    try (var release = EarlierRelease.open(RELEASE, folder)) {
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void theScheduledMaintenanceKeepsItsApproval(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
       InProcess inWindow = release.pivm("PIVM_RAILS_MAINTENANCE_WINDOW", "hourly");
       assertThat(inWindow.run("node", "maintenance", "pve-2", "--cancel", "--dry-run").err())
           .contains("pve-2", "root")
@@ -197,7 +203,7 @@ class LastReleaseTest {
   /** The process was killed after it had moved 103 from pve-1, and before it moved 100. */
   @Test
   void theInterruptedMaintenanceIsFinishedAndEnded() throws Exception {
-    try (var release = EarlierRelease.open(RELEASE + "-maintenance", folder)) {
+    try (var release = EarlierRelease.open("def09b44-maintenance", folder)) {
       InProcess pivm = release.pivm();
       assertThat(run(pivm, ExitCode.DONE, "history")).contains("not ended");
       assertThat(run(pivm, ExitCode.DONE, "nodes")).contains("pve-1 is out of service");
@@ -210,6 +216,18 @@ class LastReleaseTest {
       InProcess.Result ended = pivm.confirmed("node", "maintenance", "pve-1", "--end", "--yes");
       assertThat(guest(release, 100)).as("%s", ended).isEqualTo("pve-1 running 768");
       assertThat(guest(release, 103)).isEqualTo("pve-1 running 2048");
+    }
+  }
+
+  @Test
+  void theApprovedRemovalOfABackupJobStillCountsAndImportedObjectsStayInSync() throws Exception {
+    try (var release = EarlierRelease.open("c8b6b7b86", folder)) {
+      assertThat(run(release.pivm(), ExitCode.DONE, "apply backup-jobs --yes"))
+          .contains("weekly removed");
+      run(
+          release.pivm(),
+          ExitCode.DONE,
+          "plan backup-jobs storages sdn node-options --detailed-exitcode");
     }
   }
 }

@@ -25,6 +25,7 @@ import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
+import pivm.simulator.shape.Shape;
 
 /**
  * Commands still have the exit codes, JSON keys and types, and metrics of the last release. See
@@ -44,7 +45,7 @@ class ReleasedJsonTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"a4ee483", "0c6aeb82", "def09b44", "def09b44-maintenance"})
+  @ValueSource(strings = {"a4ee483", "0c6aeb82", "def09b44", "def09b44-maintenance", "c8b6b7b86"})
   void commandsKeepTheirKeysAndTypes(String name) throws Exception {
     try (var release = EarlierRelease.open(name, folder)) {
       check(name, release.pivm("PASSWORD", "simulated"));
@@ -66,6 +67,17 @@ class ReleasedJsonTest {
   }
 
   @Test
+  void commandsForTheDatacenterKeepTheirKeysAndTypes() throws Exception {
+    try (var simulation = Simulation.start(Simulation.Options.standard(), Shape.CEPH)) {
+      SafeFile.write(folder.resolve(ResourceKinds.GUESTS.path()), "[]");
+      simulation
+          .cluster()
+          .loadFirewall("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -p tcp\n");
+      check("datacenter", InProcess.asPerson(folder, simulation));
+    }
+  }
+
+  @Test
   void setupKeepsItsKeysAndTypes() throws Exception {
     for (String made : List.of("etc/systemd/system", "etc/default", "var/lib", "var/log")) {
       Files.createDirectories(folder.resolve("machine").resolve(made));
@@ -79,9 +91,12 @@ class ReleasedJsonTest {
     List<String> lines =
         Files.readAllLines(RELEASED).stream().filter(line -> line.startsWith(prefix)).toList();
     assertThat(lines).isNotEmpty();
+    if (!LAUNCHER.isEmpty() && lines.stream().noneMatch(line -> line.endsWith(":"))) {
+      return;
+    }
 
     for (String line : lines) {
-      int colon = line.lastIndexOf(':');
+      int colon = (line + " ").indexOf(": ");
       String command = line.substring(prefix.length(), colon);
       InProcess.Result result = answer(pivm, command + " --json");
       if (LAUNCHER.isEmpty()) {
@@ -90,7 +105,7 @@ class ReleasedJsonTest {
         assertThat(typedKeys(result).stream().filter(one -> keys.contains(key(one))).toList())
             .as("%s: %s", command, result.err())
             .containsExactlyInAnyOrderElementsOf(released);
-      } else {
+      } else if (line.endsWith(":")) {
         String keys = String.join(" ", typedKeys(result));
         replace(line, prefix + command + ": " + keys);
       }

@@ -75,10 +75,17 @@ public final class LocalRegistry implements AutoCloseable {
 
   /** Publishes the text of an index, and returns its digest. */
   public String publish(String tag, String index) {
-    indexes.put(tag, index); indexes.put(digest(index), index); return digest(index); }
+    indexes.put(tag, index);
+    indexes.put(digest(index), index);
+    return digest(index);
+  }
 
-  /** Sets the {@code WWW-Authenticate} headers; {@code REALM} stands for the address of the tokens. */
-  public void challenge(List<String> headers) { challenges = List.copyOf(headers); }
+  /**
+   * Sets the {@code WWW-Authenticate} headers; {@code REALM} stands for the address of the tokens.
+   */
+  public void challenge(List<String> headers) {
+    challenges = List.copyOf(headers);
+  }
 
   public static String digest(String content) {
     return "sha256:" + Digests.sha256(content);
@@ -105,7 +112,10 @@ public final class LocalRegistry implements AutoCloseable {
     } else if (name.equals("token")) {
       send(exchange, Objects.equals(login, authorization) ? 200 : 403, "{\"token\": \"granted\"}");
     } else if (!"Bearer granted".equals(authorization)) {
-      challenges.forEach(one -> exchange.getResponseHeaders().add("WWW-Authenticate", one.replace("REALM", "http://" + host() + "/token")));
+      challenges.forEach(one ->
+          exchange
+              .getResponseHeaders()
+              .add("WWW-Authenticate", one.replace("REALM", "http://" + host() + "/token")));
       send(exchange, 401, "{}");
     } else {
       requests.add(exchange.getRequestMethod());

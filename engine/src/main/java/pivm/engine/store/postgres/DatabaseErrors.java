@@ -8,7 +8,8 @@ import pivm.engine.store.StoreUnavailable;
 
 /** Explains the errors of PostgreSQL and its driver. */
 final class DatabaseErrors {
-  private static final String UNREADABLE_KEY = "needs a client key, but sslkey can't be used (%s); only its owner may have access, and it must be in the format PKCS #8: openssl pkey -in OLD -out NEW";
+  private static final String UNREADABLE_KEY =
+      "needs a client key, but sslkey can't be used (%s); only its owner may have access, and it must be in the format PKCS #8: openssl pkey -in OLD -out NEW";
 
   static StoreUnavailable explain(DatabaseAddress address, SQLException error) {
     SQLException cause = error.getCause() instanceof SQLException inner ? inner : error;
@@ -23,7 +24,10 @@ final class DatabaseErrors {
       said = "unknown host";
     }
     // Poolers report a refused login as a violation of the protocol.
-    String known = said.matches(".*(private key|SSL key file).*") ? UNREADABLE_KEY : problem(said.contains("authentication") ? "28000" : state);
+    String known =
+        said.matches(".*(private key|SSL key file).*")
+            ? UNREADABLE_KEY
+            : problem(said.contains("authentication") ? "28000" : state);
     boolean away = known == null && state.matches("08.*|57P.*|25P0[34]|55000");
     String problem =
         known != null

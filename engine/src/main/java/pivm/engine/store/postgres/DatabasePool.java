@@ -98,7 +98,10 @@ final class DatabasePool {
   /** Unlike libpq, the driver takes every client key for an RSA key unless it is told otherwise. */
   private static String keyAlgorithm(String certificate) {
     try (var file = new FileInputStream(certificate)) {
-      return CertificateFactory.getInstance("X.509").generateCertificate(file).getPublicKey().getAlgorithm();
+      return CertificateFactory.getInstance("X.509")
+          .generateCertificate(file)
+          .getPublicKey()
+          .getAlgorithm();
     } catch (IOException | CertificateException unreadable) {
       // The driver reports this if the server asks for a certificate.
       return "RSA";

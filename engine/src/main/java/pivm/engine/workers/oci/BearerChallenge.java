@@ -15,7 +15,9 @@ record BearerChallenge(Map<String, String> parameters) {
   private static final Pattern PART =
       Pattern.compile("([^\\s,=]++)(?:\\s*+=\\s*+(?:\"((?:[^\"\\\\]++|\\\\.)*+)\"|([^\\s,]*+)))?");
 
-  /** Returns null if there is none. A server may offer several schemes, in one header or in several. */
+  /**
+   * Returns null if there is none. A server may offer several schemes, in one header or in several.
+   */
   static @Nullable BearerChallenge in(Map<String, List<String>> headers) {
     return headers.entrySet().stream()
         .filter(header -> "WWW-Authenticate".equalsIgnoreCase(header.getKey()))

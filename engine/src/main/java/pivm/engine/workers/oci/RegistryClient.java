@@ -9,12 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.http.OutgoingHttp;
 import pivm.engine.kinds.image.WebAddresses;
@@ -54,7 +51,12 @@ public final class RegistryClient {
    * @param hash the digest of the body
    */
   private record Reply(
-      URI address, int status, String digest, @Nullable BearerChallenge challenge, String body, String hash) {
+      URI address,
+      int status,
+      String digest,
+      @Nullable BearerChallenge challenge,
+      String body,
+      String hash) {
     Json.Obj json() throws IOException {
       try {
         return JsonText.read(body).asObject();
@@ -83,12 +85,16 @@ public final class RegistryClient {
     }
     // An entry without a platform suits any, but an exact match comes first.
     return manifest.get("manifests").objects().stream()
-        .filter(one -> one.get("platform") instanceof Json.Obj platform ? suits(platform, architecture) : !one.has("artifactType"))
+        .filter(one ->
+            one.get("platform") instanceof Json.Obj platform
+                ? suits(platform, architecture)
+                : !one.has("artifactType"))
         .sorted(Comparator.comparing(one -> !(one.get("platform") instanceof Json.Obj)))
         .map(one -> one.text("digest", ""))
         .filter(digest -> digest.matches(ImageReference.DIGEST))
         .findFirst()
-        .orElseThrow(() -> new IOException(pinned.tagged() + " has no image for linux/" + architecture));
+        .orElseThrow(
+            () -> new IOException(pinned.tagged() + " has no image for linux/" + architecture));
   }
 
   private static boolean suits(Json.Obj platform, String architecture) {
@@ -141,7 +147,8 @@ public final class RegistryClient {
         });
   }
 
-  private @Nullable String grant(ImageReference image, @Nullable BearerChallenge challenge, @Nullable String login)
+  private @Nullable String grant(
+      ImageReference image, @Nullable BearerChallenge challenge, @Nullable String login)
       throws IOException {
     if (challenge == null) {
       return login;
@@ -163,7 +170,6 @@ public final class RegistryClient {
             .json();
     return "Bearer " + answer.text("token", answer.text("access_token", ""));
   }
-
 
   private static boolean isLoopback(@Nullable String authority) {
     return authority != null && authority.matches("(localhost|127\\.0\\.0\\.1)(:\\d+)?");
@@ -246,5 +252,4 @@ public final class RegistryClient {
     }
     return https;
   }
-
 }

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.model.settings.DatabaseAddress;
 
 class ClientCertificateTest {
-  private static final String CERTIFICATES = """
+  private static final String CERTIFICATES =
+      """
       set -e
       umask 077
       new() { name=$1; shift; openssl req -x509 -nodes -subj "/O=$name/CN=pivm" -keyout $name.key -out $name.crt -newkey "$@"; }
@@ -26,13 +27,16 @@ class ClientCertificateTest {
 
   private static void logIn(TestDatabase database, String name) {
     Path files = database.server().folder().resolve(name);
-    String url = database.url(database.server().port()) + "?sslmode=require&sslcert=%s.crt&sslkey=%<s.key".formatted(files);
+    String url =
+        database.url(database.server().port())
+            + "?sslmode=require&sslcert=%s.crt&sslkey=%<s.key".formatted(files);
     database.open(DatabaseAddress.parse(url), TestDatabase.KEY).requireWritable();
   }
 
   @Test
   void keysOfEachAlgorithmLogInAndAnOldFormatIsExplained() {
-    try (var server = new TestServer(); var database = new TestDatabase(server)) {
+    try (var server = new TestServer();
+        var database = new TestDatabase(server)) {
       server.stop();
       TestServer.finish(server.shell(CERTIFICATES));
       server.start();

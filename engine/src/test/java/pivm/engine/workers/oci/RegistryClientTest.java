@@ -19,11 +19,13 @@ class RegistryClientTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {
-    "Bearer realm='REALM'|Basic realm='other'",
-    "Basic realm='other'|Bearer realm='REALM'",
-    "Basic realm='no Bearer realm=here', bearer service=test, Realm = 'REALM'",
-    "Negotiate, Bearer realm='REALM', Basic realm='other'"})
+  @ValueSource(
+      strings = {
+        "Bearer realm='REALM'|Basic realm='other'",
+        "Basic realm='other'|Bearer realm='REALM'",
+        "Basic realm='no Bearer realm=here', bearer service=test, Realm = 'REALM'",
+        "Negotiate, Bearer realm='REALM', Basic realm='other'"
+      })
   void theBearerChallengeIsFoundAmongOthers(String headers) throws IOException {
     try (var registry = new LocalRegistry()) {
       registry.challenge(List.of(headers.replace('\'', '"').split("\\|")));
@@ -33,16 +35,19 @@ class RegistryClientTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {
-    "{RIGHT}",
-    "{WRONG, 'platform': {'os': 'linux', 'architecture': 'arm64'}}, {RIGHT}",
-    "{WRONG, 'artifactType': 'application/spdx+json'}, {RIGHT}",
-    "{WRONG}, {RIGHT, 'platform': {'os': 'linux', 'architecture': 'amd64'}}"})
+  @ValueSource(
+      strings = {
+        "{RIGHT}",
+        "{WRONG, 'platform': {'os': 'linux', 'architecture': 'arm64'}}, {RIGHT}",
+        "{WRONG, 'artifactType': 'application/spdx+json'}, {RIGHT}",
+        "{WRONG}, {RIGHT, 'platform': {'os': 'linux', 'architecture': 'amd64'}}"
+      })
   void anImageWithoutAPlatformIsTakenUnlessAnotherMatches(String entries) throws IOException {
     String right = LocalRegistry.digest("right");
-    String index = ("{'manifests': [" + entries + "]}")
-        .replace("RIGHT", "'digest': '" + right + "'")
-        .replace("WRONG", "'digest': '" + LocalRegistry.digest("wrong") + "'");
+    String index =
+        ("{'manifests': [" + entries + "]}")
+            .replace("RIGHT", "'digest': '" + right + "'")
+            .replace("WRONG", "'digest': '" + LocalRegistry.digest("wrong") + "'");
     try (var registry = new LocalRegistry()) {
       String digest = registry.publish("1", index.replace('\'', '"'));
       assertThat(client.digestFor(image(registry).at(digest), "amd64")).isEqualTo(right);
