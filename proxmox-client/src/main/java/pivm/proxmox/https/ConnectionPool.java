@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionPool implements AutoCloseable {
   private static final long KEEP_NANOS = Duration.ofSeconds(4).toNanos();
   private static final int REQUESTS = 99;
+
+  /** A reserved connection is replaced this early, so that it has requests left for a lock-out. */
+  private static final int RESERVED_REQUESTS = 20;
 
   /**
    * An answer has about ten short header lines; the reason phrase may contain a long error message.
@@ -83,11 +87,20 @@ final class ConnectionPool implements AutoCloseable {
   private final Deque<Connection> idle = new ArrayDeque<>();
   private final AtomicReference<@Nullable FutureTask<Connection>> ahead = new AtomicReference<>();
   private volatile boolean quickExchange = true;
+  private boolean reserved;
 
   ConnectionPool(Endpoint endpoint, TlsConnector tls, HttpsSettings settings) {
     this.endpoint = endpoint;
     this.tls = tls;
     this.settings = settings;
+  }
+
+  /** Returns an empty pool for the same endpoint, for a single thread. */
+  ConnectionPool reserved() {
+    var own = new ConnectionPool(endpoint, tls, settings);
+    own.quickExchange = quickExchange;
+    own.reserved = true;
+    return own;
   }
 
   Endpoint endpoint() {
@@ -105,7 +118,7 @@ final class ConnectionPool implements AutoCloseable {
   Connection forRead() throws IOException {
     for (Connection pooled = poll(); pooled != null; pooled = poll()) {
       if (pooled.isFresh()) {
-        return pooled;
+        return reserved && pooled.requests >= RESERVED_REQUESTS ? renewed(pooled) : pooled;
       }
       pooled.close();
     }
@@ -129,6 +142,22 @@ final class ConnectionPool implements AutoCloseable {
     if (ahead.compareAndSet(null, begun)) {
       Thread.ofPlatform().daemon().name("connecting").start(begun);
     }
+  }
+
+  /** Never waits for the replacement, because a firewall may drop it. */
+  private Connection renewed(Connection old) {
+    FutureTask<Connection> begun = ahead.get();
+    if (begun == null) {
+      openAhead();
+    } else if (begun.isDone()) {
+      ahead.set(null);
+      if (begun.state() == Future.State.SUCCESS && begun.resultNow().isFresh()) {
+        old.close();
+        return begun.resultNow();
+      }
+      discard(begun);
+    }
+    return old;
   }
 
   private static Connection awaitConnection(FutureTask<Connection> begun) throws IOException {

@@ -63,6 +63,10 @@ public final class HttpsProxmox implements Proxmox {
 
   @Override
   public Response answer(ApiCall call) {
+    if (OpenConnections.reservation() != null) {
+      // Calls that can't connect may hold all permits.
+      return withSession(call);
+    }
     try {
       permits.acquire();
     } catch (InterruptedException interrupted) {

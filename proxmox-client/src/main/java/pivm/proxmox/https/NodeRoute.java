@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import pivm.proxmox.OpenConnections;
 
 /**
  * The nodes that can receive calls. All calls use the same node until it fails, so connections are
@@ -14,6 +15,8 @@ final class NodeRoute implements AutoCloseable {
   private final HttpsSettings settings;
   private final List<ConnectionPool> nodes = new CopyOnWriteArrayList<>();
   private final Map<Set<CertificateFingerprint>, TlsConnector> trust = new ConcurrentHashMap<>();
+  private final Map<OpenConnections.Reservation, ConnectionPool> reserved =
+      new ConcurrentHashMap<>();
   private final int named;
   private volatile int current;
 
@@ -45,7 +48,27 @@ final class NodeRoute implements AutoCloseable {
   }
 
   ConnectionPool first() {
-    return nodes.get(current);
+    OpenConnections.Reservation work = OpenConnections.reservation();
+    if (work == null) {
+      return nodes.get(current);
+    }
+    return reserved.computeIfAbsent(
+        work,
+        _ -> {
+          ConnectionPool own = nodes.get(current).reserved();
+          work.atEnd(() -> {
+            reserved.remove(work);
+            own.close();
+          });
+          return own;
+        });
+  }
+
+  private int position(ConnectionPool node) {
+    int shared = nodes.indexOf(node);
+    return shared >= 0
+        ? shared
+        : nodes.stream().map(ConnectionPool::endpoint).toList().indexOf(node.endpoint());
   }
 
   int size() {
@@ -57,7 +80,8 @@ final class NodeRoute implements AutoCloseable {
    * switched nodes.
    */
   ConnectionPool after(ConnectionPool failed) {
-    int at = nodes.indexOf(failed);
+    reserved.values().remove(failed);
+    int at = position(failed);
     int next = (at + 1) % nodes.size();
     if (current == at) {
       current = next;
@@ -70,7 +94,7 @@ final class NodeRoute implements AutoCloseable {
    * certificate, the user must be told.
    */
   boolean isNamed(ConnectionPool node) {
-    return nodes.indexOf(node) < named;
+    return position(node) < named;
   }
 
   @Override

@@ -202,6 +202,32 @@ class HttpsProxmoxTest {
   }
 
   @Test
+  void aReservedConnectionOutlastsALockOutThatMovesOtherCallsOn() throws Exception {
+    var first = new ScriptedServer(_ -> ScriptedServer.data("1"));
+    try (var second = new ScriptedServer(_ -> ScriptedServer.data("2"));
+        var proxmox =
+            new HttpsProxmox(
+                first
+                    .settings()
+                    .withTime(new Patient())
+                    .withEndpoints(List.of(first.node(), second.node())))) {
+      String answer =
+          OpenConnections.reserved(() -> {
+            proxmox.call(READ);
+            // Open connections stay.
+            first.close();
+            Thread.startVirtualThread(() -> proxmox.call(WRITE)).join();
+            for (int i = 0; i < 30; i++) {
+              proxmox.call(READ);
+            }
+            return proxmox.call(WRITE).asText();
+          });
+      assertThat(answer).isEqualTo("1");
+      assertThat(proxmox.call(READ).asText()).isEqualTo("2");
+    }
+  }
+
+  @Test
   void aWriteThatNeverLeftIsTriedAtTheNextEndpoint() {
     try (var server = new ScriptedServer(request -> ScriptedServer.data("null"))) {
       HttpsSettings settings =

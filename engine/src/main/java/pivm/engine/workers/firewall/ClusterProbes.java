@@ -79,8 +79,11 @@ public record ClusterProbes(
     }
     int online = members(context).size();
     all.add(
-        Probe.vital(
-            "the cluster's other members (corosync)", () -> members(context).size() >= online));
+        new Probe(
+            "the cluster's other members (corosync)",
+            () -> members(context).size() >= online,
+            null,
+            false));
     return all;
   }
 

@@ -22,6 +22,7 @@ import pivm.engine.observe.GuestLocation;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.engine.workers.firewall.EditSender.Stopped;
+import pivm.proxmox.OpenConnections;
 import pivm.proxmox.ProxmoxException;
 
 /** One step: sends its edits, tries new connections, and then keeps or reverts the change. */
@@ -56,6 +57,19 @@ final class GuardedChange {
    * @param writers limits how many steps read and write at once
    */
   WorkEnd run(Probe.Source probes, Semaphore writers) throws InterruptedException {
+    List<Probe> all;
+    writers.acquire();
+    try {
+      all = probes.of(work, context);
+    } finally {
+      writers.release();
+    }
+    return all.isEmpty() || work.wayBack() == WayBack.TIMER
+        ? change(all, writers)
+        : OpenConnections.reserved(() -> change(all, writers));
+  }
+
+  private WorkEnd change(List<Probe> probes, Semaphore writers) throws InterruptedException {
     List<Probe> working;
     String stopped;
     writers.acquire();
@@ -67,7 +81,7 @@ final class GuardedChange {
             : WorkEnd.refused(
                 subject() + " was changed by somebody else after the plan was made; plan again");
       }
-      working = new ArrayList<>(probes.of(work, context));
+      working = new ArrayList<>(probes);
       working.removeAll(new HashSet<>(new ProbeRunner(context, false).failing(working)));
       if (!working.isEmpty()) {
         context.mark(WORKED + working.stream().map(Probe::name).collect(Collectors.joining("; ")));

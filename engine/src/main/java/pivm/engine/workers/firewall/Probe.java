@@ -13,8 +13,14 @@ import pivm.engine.run.work.WorkContext;
  * @param name journals store it: {@code port 22 of pve-1}
  * @param planned true if the plan said that it closes; only asked if it fails. Null if no plan may
  *     close it
+ * @param connects false if it asks Proxmox about other machines' connections
  */
-public record Probe(String name, Callable<Boolean> works, @Nullable BooleanSupplier planned) {
+public record Probe(
+    String name, Callable<Boolean> works, @Nullable BooleanSupplier planned, boolean connects) {
+  public Probe(String name, Callable<Boolean> works, @Nullable BooleanSupplier planned) {
+    this(name, works, planned, true);
+  }
+
   /** Finds the connections that an operation may close. */
   public interface Source {
     List<Probe> of(FirewallOperation operation, WorkContext context);

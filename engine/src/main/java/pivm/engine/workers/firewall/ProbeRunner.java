@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
@@ -19,7 +20,7 @@ final class ProbeRunner {
   private static final Duration INTERVAL = Duration.ofSeconds(13);
 
   /** Proxmox closes a connection that has been idle for five seconds. */
-  private static final Duration KEEP_ALIVE = Duration.ofSeconds(1);
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(2);
 
   private static final int AT_ONCE = 32;
 
@@ -68,7 +69,9 @@ final class ProbeRunner {
   List<Probe> failing(List<Probe> probes) throws InterruptedException {
     try (var threads = Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
       List<Future<Boolean>> results =
-          probes.stream().map(one -> threads.submit(one.works())).toList();
+          probes.stream()
+              .map(one -> one.connects() ? threads.submit(one.works()) : askHere(one))
+              .toList();
       threads.shutdown();
       while (!threads.awaitTermination(KEEP_ALIVE.toMillis(), TimeUnit.MILLISECONDS) && keepsOpen) {
         nodeTime();
@@ -81,6 +84,13 @@ final class ProbeRunner {
       }
       return failing;
     }
+  }
+
+  /** Only this thread has the connection that outlasts a lock-out. */
+  private static Future<Boolean> askHere(Probe probe) {
+    var answer = new FutureTask<>(probe.works());
+    answer.run();
+    return answer;
   }
 
   private static boolean worked(Future<Boolean> result) throws InterruptedException {
