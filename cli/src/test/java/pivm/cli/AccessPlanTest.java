@@ -154,7 +154,7 @@ class AccessPlanTest extends AccessFixture {
               "KEPT ",
               "BROKEN anna@pve can back up db-101: group ops: PVEVMAdmin on /pool/shop",
               "BROKEN anna@pve can't start and stop db-102: no deciding entry allows it",
-              "UNKNOWN group:opps doesn't exist");
+              "UNKNOWN nothing matches group:opps");
     }
   }
 

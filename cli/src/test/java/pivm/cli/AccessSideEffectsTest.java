@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.ExitCode;
 import pivm.engine.model.access.AccessState;
 import pivm.proxmox.ApiCall;
@@ -245,5 +250,24 @@ class AccessSideEffectsTest extends GrantingFixture {
                 .grant(new Access.Entry("/", "user", "gone@pve", "Administrator", true)));
     declare("users", "{'id': 'gone@pve'}");
     assertThat(pivm("plan")).contains("Let gone@pve become administrator");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/", "/vms", "/pool/shop", "/vms/300"})
+  void thePrintedCodesStillWorkAfterTheRestHasRun(String path) throws IOException {
+    guests("{" + NEW_GUEST + ", 'pool': 'shop'}");
+    declare("storages", NAS);
+    declare("pools", "{'id': 'lab'}");
+    declare("permissions", "{'path': '" + path + "', 'user': 'maria@pve', 'roles': 'PVEAuditor'}");
+    String first = text(here().run("apply", "--yes"));
+    assertThat(first).containsIgnoringCase("give maria@pve more access");
+    List<String> again = new ArrayList<>(List.of("apply", "--yes"));
+    Pattern.compile("--confirm (\\S+)")
+        .matcher(first)
+        .results()
+        .map(one -> one.group(1))
+        .distinct()
+        .forEach(code -> again.addAll(List.of("--confirm", code)));
+    applied(here().run(again.toArray(String[]::new)));
   }
 }

@@ -257,4 +257,16 @@ class ConnectionPromisesTest extends CollectionsFixture {
     SafeFile.write(folder.resolve("cluster/permissions.json"), "{\"promises\": [7]}");
     assertThat(pivm("health", "--no-outages")).contains("db is open for tcp 5432", "a promise is");
   }
+
+  @Test
+  void aHoldThatKeepsASetFromFollowingIsNamed() throws IOException {
+    String db = existing(202, "'firewall': ['IN PostgreSQL(ACCEPT) -source @web']");
+    guests(db);
+    applied(here().run("apply", "--yes"));
+    pivm("guest", "hold", "202");
+    guests(db + "," + existing(201, "'net0': 'name=eth0,bridge=vmbr0,firewall=1,ip=10.0.0.9/24'"));
+    assertThat(pivm("apply", "web", "--yes"))
+        .containsPattern("needs another change, which is blocked: lxc 202 db[^.]*hold")
+        .doesNotContain("change the rules");
+  }
 }

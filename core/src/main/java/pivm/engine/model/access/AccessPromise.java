@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.PromiseResult;
 import pivm.proxmox.config.WordList;
 
 /**
@@ -88,6 +91,20 @@ public record AccessPromise(
   public static boolean concernStorages(List<String> lines) {
     return lines.stream()
         .anyMatch(line -> problem(line) == null && parse(line).question().isAboutStorage());
+  }
+
+  /**
+   * Returns why the promise, or a part of it, says nothing about a cluster. A missing holder only
+   * makes "only" stricter, and breaks "always".
+   */
+  public List<String> whyEmpty(AccessState state, Inventory inventory) {
+    return Stream.concat(
+            Stream.of(question.target()).filter(_ -> !question.hasObject(state, inventory)),
+            named.stream()
+                .filter(one -> form == Form.NEVER && !state.exists(one))
+                .map(AccessHolder::word))
+        .map(PromiseResult::unmatched)
+        .toList();
   }
 
   boolean names(AccessHolder holder, AccessState state) {

@@ -61,7 +61,8 @@ public final class AccessPromiseCheck {
       var objects =
           new AccessObjects(
               AccessQuestion.paths(promise.question().target(), inventory), inventory);
-      results.add(new AccessPromiseCheck(promise, evaluator, inventory, objects, now).result());
+      results.add(
+          new AccessPromiseCheck(promise, evaluator, inventory, objects, now).result(inventory));
     }
     return results;
   }
@@ -81,7 +82,7 @@ public final class AccessPromiseCheck {
         : null;
   }
 
-  private PromiseResult result() {
+  private PromiseResult result(Inventory inventory) {
     var found = new LinkedHashMap<Breach, List<AccessHolder>>();
     holders()
         .forEach(holder ->
@@ -99,22 +100,12 @@ public final class AccessPromiseCheck {
                   .collect(Collectors.joining("; "))
               + (found.size() > 3 ? "; and more" : ""));
     }
-    // A misspelled name would make "never" true for ever.
-    String doubt =
-        !state.gaps().isEmpty()
-            ? AccessGap.describe(state.gaps())
-            : promise.named().stream()
-                .filter(one -> promise.form() == AccessPromise.Form.NEVER && !state.exists(one))
-                .map(one -> one.word() + " doesn't exist")
-                .collect(Collectors.joining(", "));
-    return doubt.isEmpty()
-        ? new PromiseResult(
-            PromiseResult.Kind.ACCESS,
-            promise.text(),
-            PromiseResult.Status.KEPT,
-            selected.isEmpty() ? "no guest matches " + promise.question().target() : "")
-        : new PromiseResult(
-            PromiseResult.Kind.ACCESS, promise.text(), PromiseResult.Status.UNKNOWN, doubt);
+    return PromiseResult.unbroken(
+        PromiseResult.Kind.ACCESS,
+        promise.text(),
+        state.gaps().isEmpty()
+            ? promise.whyEmpty(state, inventory)
+            : List.of(AccessGap.describe(state.gaps())));
   }
 
   /** Returns everybody who could break the promise. */

@@ -91,6 +91,27 @@ public record AccessQuestion(String action, String target) {
         .toList();
   }
 
+  /** False if the target selects no guest, or is the path of something that doesn't exist. */
+  boolean hasObject(AccessState state, Inventory inventory) {
+    if (!target.startsWith("/")) {
+      return !paths(target, inventory).isEmpty();
+    }
+    String name = AccessPaths.name(target);
+    String last = name.substring(name.indexOf('/') + 1);
+    return name.isEmpty()
+        || switch (AccessPaths.kind(target)) {
+          case "vms" -> inventory.guest(AccessPaths.vmid(target)) != null;
+          case "nodes" -> inventory.node(name) != null;
+          case "storage" -> inventory.storage(name) != null;
+          case "pool" -> state.pools().containsKey(name);
+          case "access" ->
+              name.matches("groups|realm")
+                  || (name.startsWith("groups/") && state.groups().contains(last))
+                  || (name.startsWith("realm/") && state.realms().containsKey(last));
+          default -> true;
+        };
+  }
+
   public boolean isAboutStorage() {
     return target.startsWith("/storage/");
   }

@@ -1,11 +1,12 @@
 package pivm.engine.model.manifest;
 
+import java.util.List;
 import java.util.Locale;
 
 /**
  * Whether a promise holds now.
  *
- * @param finding what breaks it, or why that is unknown; for a kept promise, empty or a remark
+ * @param finding what breaks it, or why that is unknown; empty for a kept promise
  */
 public record PromiseResult(Kind kind, String promise, Status status, String finding) {
   /** What a promise is about. */
@@ -24,6 +25,21 @@ public record PromiseResult(Kind kind, String promise, Status status, String fin
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  /**
+   * Returns the result for a promise that nothing is known to break.
+   *
+   * @param doubts why that proves nothing, such as {@link #unmatched} names
+   */
+  public static PromiseResult unbroken(Kind kind, String promise, List<String> doubts) {
+    return new PromiseResult(
+        kind, promise, doubts.isEmpty() ? Status.KEPT : Status.UNKNOWN, String.join(", ", doubts));
+  }
+
+  /** A misspelt or outdated name would make a promise true for ever. */
+  public static String unmatched(String name) {
+    return "nothing matches " + name;
   }
 
   public boolean isKept() {

@@ -7,12 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.firewall.Pieces;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.manifest.PromiseResult;
 
 /** Finds the connections that contradict a promise. */
 public final class BrokenConnections {
@@ -55,13 +57,19 @@ public final class BrokenConnections {
                 .toList());
   }
 
-  /** Returns why a promise says nothing about a cluster; null if it does. */
-  public static @Nullable String whyEmpty(ConnectionPromise promise, ClusterNetwork network) {
+  /** Returns why a promise says nothing about a cluster; empty if it does. */
+  public static List<String> whyEmpty(ConnectionPromise promise, ClusterNetwork network) {
     Party from = Party.of(promise.from(), network);
     Party to = Party.of(promise.to(), network);
     return from.isEmpty() || to.isEmpty()
-        ? "nothing matches " + (from.isEmpty() ? from : to).word()
-        : from.hosts().isEmpty() && to.hosts().isEmpty() ? "neither end is a guest or node" : null;
+        ? Stream.of(from, to)
+            .filter(Party::isEmpty)
+            .map(end -> PromiseResult.unmatched(end.word()))
+            .distinct()
+            .toList()
+        : from.hosts().isEmpty() && to.hosts().isEmpty()
+            ? List.of("neither end is a guest or node")
+            : List.of();
   }
 
   /**

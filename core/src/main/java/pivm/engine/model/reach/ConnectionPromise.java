@@ -52,9 +52,9 @@ public record ConnectionPromise(
 
   /** Checks the promise against one state. */
   public PromiseResult check(ClusterNetwork network) {
-    String empty = BrokenConnections.whyEmpty(this, network);
-    if (empty != null) {
-      return result(PromiseResult.Status.UNKNOWN, empty);
+    List<String> empty = BrokenConnections.whyEmpty(this, network);
+    if (!empty.isEmpty()) {
+      return PromiseResult.unbroken(PromiseResult.Kind.CONNECTION, text, empty);
     }
     List<BrokenConnections.Breach> breaches = BrokenConnections.of(this, null, network);
     if (breaches.isEmpty()) {

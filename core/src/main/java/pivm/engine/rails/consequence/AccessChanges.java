@@ -4,7 +4,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -154,19 +156,21 @@ final class AccessChanges {
       }
       line.with(AccessLine.OWN, AccessLine.texts(own));
     }
+    // Each changed guest has its own question, which must not depend on the others.
+    BitSet apart = AccessObjects.without(changed, objects.setOf(created));
+    var paths = new LinkedHashMap<List<String>, List<String>>();
+    change
+        .privileges()
+        .forEach((privileges, set) ->
+            paths.put(privileges, objects.paths(AccessObjects.without(set, apart))));
+    Consequence.Approval approval =
+        approval(change.wider(), change.administrator(), holders, paths);
     // Whoever sees a guest sees its questions, so those name nobody.
-    String words =
-        !change.wider()
-            ? "reduce your own or PIVM's access"
-            : !guests.isEmpty()
-                ? "give those listed under Access more privileges on the changed guests"
-                : change.administrator() ? "let {} become administrator" : "give {} more access";
+    String words = "grant the privileges listed under Access";
     return line.asking(
-        Consequence.Approval.of(words, words)
-            .about(
-                change.wider() ? "wider-access" : "own-access",
-                change.administrator(),
-                digest(change, holders, objects, changed)));
+        change.wider() && !guests.isEmpty()
+            ? new Consequence.Approval(words, words, approval.facts())
+            : approval);
   }
 
   private boolean runsPlan(AccessHolder holder) {
@@ -174,16 +178,23 @@ final class AccessChanges {
         || plan.request().actor().people().contains(holder.id());
   }
 
-  /** Each changed guest has its own question, which must not depend on the others. */
-  private static String digest(
-      AccessChange change, List<AccessHolder> holders, AccessObjects objects, BitSet changed) {
+  /**
+   * @param paths where each set of privileges is gained or lost
+   */
+  static Consequence.Approval approval(
+      boolean wider,
+      boolean administrator,
+      List<AccessHolder> holders,
+      Map<List<String>, List<String>> paths) {
     var digest = new TextDigest();
     holders.forEach(holder -> digest.add(holder.word() + " "));
-    change
-        .privileges()
-        .forEach((privileges, set) ->
-            digest.add(privileges + " " + objects.paths(AccessObjects.without(set, changed))));
-    return digest.hex(16);
+    paths.forEach((privileges, its) -> digest.add(privileges + " " + its));
+    String words =
+        !wider
+            ? "reduce your own or PIVM's access"
+            : administrator ? "let {} become administrator" : "give {} more access";
+    return Consequence.Approval.of(words, words)
+        .about(wider ? "wider-access" : "own-access", administrator, digest.hex(16));
   }
 
   private static AccessLine line(

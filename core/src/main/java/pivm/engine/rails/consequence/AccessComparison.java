@@ -3,6 +3,7 @@ package pivm.engine.rails.consequence;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -32,7 +33,9 @@ public final class AccessComparison implements ClusterComparison {
 
   @Override
   public boolean concerns(Step step, Inventory before) {
-    return changesAccess(step) || changesSelection(step);
+    return changesAccess(step)
+        || changesSelection(step)
+        || step.operation() instanceof Operation.Destroy;
   }
 
   /** True if the permissions have to be read. Names and tags only matter to promises. */
@@ -42,11 +45,12 @@ public final class AccessComparison implements ClusterComparison {
             .filter(step -> step.operation() instanceof Operation.Destroy)
             .map(Step::vmid)
             .collect(Collectors.toSet());
-    return steps.stream()
-        .anyMatch(step ->
-            changesAccess(step)
-                || (changesSelection(step)
-                    && (!promises.isEmpty() || destroyed.contains(step.vmid()))));
+    return (!destroyed.isEmpty() && !promises.isEmpty())
+        || steps.stream()
+            .anyMatch(step ->
+                changesAccess(step)
+                    || (changesSelection(step)
+                        && (!promises.isEmpty() || destroyed.contains(step.vmid()))));
   }
 
   /** True if a step writes a user, role, permission or the like, or changes a pool's storages. */
@@ -141,6 +145,30 @@ public final class AccessComparison implements ClusterComparison {
         ? AccessHolder.text(
             holders(one).stream().filter(holder -> who.contains(holder.word())).toList())
         : one.subject();
+  }
+
+  /**
+   * The question about a grant covers all that is gained, so it stays the same when the plan's
+   * changes to guests have run without it.
+   */
+  @Override
+  public Consequence.Approval approval(Consequence one, Step cause) {
+    if (cause.onGuest()
+        || !data(one).has("changes")
+        || one.involved().stream().noneMatch(Address::isGuest)) {
+      return ClusterComparison.super.approval(one, cause);
+    }
+    var gains = new LinkedHashMap<List<String>, List<String>>();
+    for (Json change : data(one).list("changes")) {
+      gains.put(
+          change.asObject().list("privileges").stream().map(Json::asText).toList(),
+          change.asObject().list("paths").stream().map(Json::asText).toList());
+    }
+    return AccessChanges.approval(
+        one.direction() == Consequence.Direction.WIDER,
+        data(one).flag(ADMINISTRATOR),
+        holders(one),
+        gains);
   }
 
   private static Json.Obj data(Consequence one) {

@@ -5,9 +5,11 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import pivm.engine.model.access.AccessGap;
 import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.AccessObjects;
+import pivm.engine.model.access.AccessPaths;
 import pivm.engine.model.access.AccessPromise;
 import pivm.engine.model.access.AccessPromiseCheck;
 import pivm.engine.model.access.AccessQuestion;
@@ -24,7 +26,9 @@ record AccessPromiseChanges(AccessPlan plan) {
     for (String line : plan.request().desired().promises().access()) {
       String obstacle = AccessPromiseCheck.obstacle(line, state);
       if (obstacle == null) {
-        found.addAll(broken(AccessPromise.parse(line)));
+        AccessPromise promise = AccessPromise.parse(line);
+        found.addAll(broken(promise));
+        emptied(promise).ifPresent(found::add);
       }
       if (obstacle != null || !state.gaps().isEmpty()) {
         found.addAll(unknown(line, obstacle == null ? AccessGap.describe(state.gaps()) : obstacle));
@@ -46,6 +50,21 @@ record AccessPromiseChanges(AccessPlan plan) {
         .toList();
   }
 
+  private Optional<Consequence> emptied(AccessPromise promise) {
+    return UncheckedPromise.emptied(
+            promise.text(),
+            () -> promise.whyEmpty(plan.was().state(), plan.before()),
+            promise.whyEmpty(plan.will().state(), plan.after()))
+        .map(one ->
+            new AccessLine("promise", Consequence.Direction.UNKNOWN, one.finding())
+                .with("promise", Json.of(promise.text()))
+                .causedBy(
+                    AccessQuestion.paths(promise.question().target(), plan.before()).stream()
+                        .filter(path -> AccessPaths.vmid(path) != 0)
+                        .toList())
+                .asking(one.approval()));
+  }
+
   private List<Consequence> unknown(String line, String reason) {
     List<String> guests =
         AccessPromise.problem(line) == null
@@ -57,7 +76,7 @@ record AccessPromiseChanges(AccessPlan plan) {
             new AccessLine(
                     "promise",
                     Consequence.Direction.UNKNOWN,
-                    "\"" + line + "\" can't be checked: " + reason)
+                    new UncheckedPromise(line, reason).finding())
                 .with("promise", Json.of(line))
                 .causedBy(guests)
                 .asking(

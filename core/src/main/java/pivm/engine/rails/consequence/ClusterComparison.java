@@ -1,6 +1,7 @@
 package pivm.engine.rails.consequence;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import pivm.engine.model.inventory.Inventory;
@@ -49,6 +50,11 @@ interface ClusterComparison {
             .map(this::extent)
             .toList();
     return _ -> all;
+  }
+
+  /** Returns what has to be approved for one of a consequence's causes. */
+  default Consequence.Approval approval(Consequence one, Step cause) {
+    return Objects.requireNonNull(one.approval());
   }
 
   /** Names those of an extent's {@code who} that one change affects. */

@@ -1,9 +1,11 @@
 package pivm.engine.rails.consequence;
 
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import pivm.engine.model.inventory.Address;
@@ -18,6 +20,7 @@ public final class ClusterConsequences {
       List.of(new ConnectionComparison(), new AccessComparison());
 
   private final SequencedMap<Consequence, CauseSearch.Causes> found = new LinkedHashMap<>();
+  private final IdentityHashMap<Consequence, ClusterComparison> sources = new IdentityHashMap<>();
 
   /**
    * @param steps in the order in which they run
@@ -34,6 +37,7 @@ public final class ClusterConsequences {
             after == null ? PredictedState.after(request.inventory(), steps, request.now()) : after;
         var search = new CauseSearch(comparison, request, steps);
         for (Consequence one : comparison.compare(request, steps, after)) {
+          sources.put(one, comparison);
           found.put(
               one,
               one.waits()
@@ -70,6 +74,12 @@ public final class ClusterConsequences {
     return found.getOrDefault(one, CauseSearch.Causes.NONE).uncertain().contains(step.unit())
         ? " together with other changes"
         : "";
+  }
+
+  /** Returns what has to be approved for one of the causes of any consequence. */
+  public Consequence.Approval approval(Consequence one, Step cause) {
+    ClusterComparison source = sources.get(one);
+    return source == null ? Objects.requireNonNull(one.approval()) : source.approval(one, cause);
   }
 
   public List<Consequence> all() {

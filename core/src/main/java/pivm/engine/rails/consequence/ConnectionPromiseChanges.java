@@ -2,8 +2,8 @@ package pivm.engine.rails.consequence;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.Services;
 import pivm.engine.model.inventory.Subject;
@@ -29,26 +29,27 @@ final class ConnectionPromiseChanges {
   }
 
   private static List<Consequence> of(ConnectionPromise promise, ConnectionPlan plan) {
-    String unknown = whyUnknown(promise, plan);
-    if (unknown != null) {
-      return List.of(unchecked(promise, PROMISE, unknown));
+    Optional<UncheckedPromise> unknown = unknown(promise, plan);
+    if (unknown.isPresent()) {
+      return List.of(unchecked(unknown.get(), PROMISE));
     }
     List<Consequence> all = new ArrayList<>(breaches(promise, plan));
     new PromiseGaps(promise, plan)
         .reasons(PROMISE)
-        .forEach((changed, reason) -> all.add(unchecked(promise, changed, reason)));
+        .forEach((changed, reason) ->
+            all.add(unchecked(new UncheckedPromise(promise.text(), reason), changed)));
     return all;
   }
 
   /** A promise may name any guest, so seeing the changed one isn't enough to read this line. */
-  private static Consequence unchecked(ConnectionPromise promise, Subject changed, String reason) {
+  private static Consequence unchecked(UncheckedPromise promise, Subject changed) {
     return new Consequence(
         changed,
         Consequence.Topic.CONNECTION,
         Direction.UNKNOWN,
-        "\"" + promise.text() + "\" can't be checked: " + reason,
+        promise.finding(),
         0,
-        Approval.of("leave a promise unchecked").about("unchecked", promise.text()),
+        promise.approval(),
         new Consequence.Detail(
             Stream.of(PROMISE, changed).map(Subject::address).distinct().toList(),
             Json.object().build(),
@@ -92,13 +93,16 @@ final class ConnectionPromiseChanges {
         .toList();
   }
 
-  private static @Nullable String whyUnknown(ConnectionPromise promise, ConnectionPlan plan) {
+  private static Optional<UncheckedPromise> unknown(
+      ConnectionPromise promise, ConnectionPlan plan) {
     String unread = plan.after().state().unread().get(FirewallScope.CLUSTER);
-    String empty = BrokenConnections.whyEmpty(promise, plan.after());
     return unread != null
-        ? "the cluster's firewall is unknown (" + unread + ")"
-        : empty != null && BrokenConnections.whyEmpty(promise, plan.before()) == null
-            ? empty + " any more"
-            : null;
+        ? Optional.of(
+            new UncheckedPromise(
+                promise.text(), "the cluster's firewall is unknown (" + unread + ")"))
+        : UncheckedPromise.emptied(
+            promise.text(),
+            () -> BrokenConnections.whyEmpty(promise, plan.before()),
+            BrokenConnections.whyEmpty(promise, plan.after()));
   }
 }

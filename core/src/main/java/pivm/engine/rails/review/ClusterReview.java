@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Rail;
@@ -26,6 +28,7 @@ final class ClusterReview {
 
   private ClusterConsequences possible;
   private @Nullable AccessOrder order;
+  private @Nullable ClusterConsequences whole;
 
   ClusterReview(ReviewRequest request) {
     this.request = request;
@@ -35,15 +38,17 @@ final class ClusterReview {
   /**
    * Compares the cluster before and after the steps that aren't blocked yet.
    *
+   * @param known the verdicts so far
    * @return the verdicts that block further steps, one for each change and reason
    */
-  List<Verdict> refusals(List<Step> steps) {
+  List<Verdict> refusals(List<Step> steps, List<Verdict> known) {
     possible = new ClusterConsequences(request, order(steps).sorted());
     var verdicts = new LinkedHashMap<String, Verdict>();
     for (Consequence one : possible.all()) {
       Consequence.Refusal refusal = one.refusal();
       if (refusal != null) {
         prevented.add(one);
+        Advice advice = advice(one, refusal, known);
         for (Step step : possible.causes(one)) {
           verdicts.putIfAbsent(
               step.unit() + " " + refusal.effect(),
@@ -52,13 +57,39 @@ final class ClusterReview {
                       step.id(),
                       request.subject(step),
                       "would " + refusal.effect() + possible.reservation(one, step))
-                  .advising(refusal.advice()));
+                  .advising(advice));
         }
       }
     }
     return verdicts.isEmpty()
         ? order(steps).unsafe().stream().map(this::unordered).toList()
         : List.copyOf(verdicts.values());
+  }
+
+  /** If the whole plan would be harmless, the fault lies with what blocks its other changes. */
+  private Advice advice(Consequence refused, Consequence.Refusal refusal, List<Verdict> known) {
+    List<Step> all = request.plan().steps();
+    Set<String> related =
+        all.stream()
+            .filter(step ->
+                step.vmid() == 0
+                    ? ClusterConsequences.concern(List.of(step), request.inventory())
+                    : refused.involved().contains(Address.guest(step.vmid())))
+            .map(Step::id)
+            .collect(Collectors.toSet());
+    Verdict cause =
+        known.stream()
+            .filter(
+                one -> one.isBlocked() && one.rail() != Rail.WINDOW && related.contains(one.step()))
+            .findFirst()
+            .orElse(null);
+    if (cause == null) {
+      return refusal.advice();
+    }
+    whole = whole == null ? new ClusterConsequences(request, all) : whole;
+    return whole.all().stream().anyMatch(one -> refusal.equals(one.refusal()))
+        ? refusal.advice()
+        : Advice.of("it needs another change, which is blocked: " + cause.message());
   }
 
   private Verdict unordered(Step step) {

@@ -2,12 +2,12 @@ package pivm.engine.rails.review;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -116,7 +116,7 @@ final class ConsequenceReview {
   void ask(Function<Step, List<PendingStep>> questions, List<Verdict> verdicts) {
     caused.forEach((step, consequences) -> {
       List<PendingStep> pending = questions.apply(step);
-      Object[] facts = consequences.stream().map(ConsequenceReview::facts).sorted().toArray();
+      Object[] facts = consequences.stream().map(one -> facts(one, step)).sorted().toArray();
       List<DestructiveAction> actions =
           actions(step, consequences).stream().map(one -> one.about(facts)).toList();
       if (!step.onGuest()) {
@@ -145,18 +145,19 @@ final class ConsequenceReview {
 
   private List<DestructiveAction> actions(Step step, Set<Consequence> consequences) {
     var guests = new LinkedHashMap<String, List<String>>();
+    var reservations = new HashMap<String, String>();
     for (Consequence one : consequences) {
-      Consequence.Approval words = Objects.requireNonNull(one.approval());
-      guests
-          .computeIfAbsent(
-              (step.onGuest() && one.vmid() == step.vmid() ? words.own() : words.others())
-                  + cluster.reservation(one, step),
-              _ -> new ArrayList<>())
-          .add(cluster.subject(one, step));
+      Consequence.Approval words = cluster.approval(one, step);
+      String effect = step.onGuest() && one.vmid() == step.vmid() ? words.own() : words.others();
+      guests.computeIfAbsent(effect, _ -> new ArrayList<>()).add(cluster.subject(one, step));
+      reservations.merge(
+          effect, cluster.reservation(one, step), (first, next) -> first.isEmpty() ? next : first);
     }
     List<ObjectOperation.Risk> risks = new ArrayList<>();
     guests.forEach((effect, subjects) ->
-        risks.add(new ObjectOperation.Risk(effect, some(subjects.stream().distinct().toList()))));
+        risks.add(
+            new ObjectOperation.Risk(
+                effect + reservations.get(effect), some(subjects.stream().distinct().toList()))));
     if (step.operation() instanceof ObjectOperation write) {
       return write.withRisks(risks).description().destroys();
     }
@@ -169,12 +170,8 @@ final class ConsequenceReview {
             DestructiveAction.Kind.WORSEN, step.onGuest() ? words : words + ", by changing"));
   }
 
-  private static String facts(Consequence one) {
-    return one.vmid()
-        + " "
-        + one.topic().word()
-        + " "
-        + Objects.requireNonNull(one.approval()).facts();
+  private String facts(Consequence one, Step step) {
+    return one.vmid() + " " + one.topic().word() + " " + cluster.approval(one, step).facts();
   }
 
   private static String some(List<String> subjects) {

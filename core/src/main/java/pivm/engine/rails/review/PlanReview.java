@@ -355,7 +355,7 @@ final class PlanReview {
    * @return true if more steps are blocked now, so that the review must be repeated
    */
   private boolean blockRefusedConsequences() {
-    return !plan.steps().isEmpty() && forced.addAll(cluster.refusals(possibleSteps()));
+    return !plan.steps().isEmpty() && forced.addAll(cluster.refusals(possibleSteps(), verdicts));
   }
 
   /** Drops snapshot and backup steps if the changes that they were added for won't be made. */
