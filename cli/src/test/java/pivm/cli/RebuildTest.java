@@ -1006,4 +1006,15 @@ class RebuildTest {
     done(inManifests().run("gitops", "run", "--once"));
     assertThat(listed("/pools")).contains("later");
   }
+
+  @Test
+  void theGuestsOfAnOvercommittedNodeAllStartAgain() throws IOException {
+    declare(Shape.HOMELAB, _ -> {});
+    lose(List.of("pve-1"), "tank");
+    InProcess.Result result = rebuild(asRoot());
+    assertThat(result.toString()).doesNotContain("must stay free");
+    assertThat(guests(fresh, Guest::isRunning))
+        .as(result.toString())
+        .contains(100, 101, 103, 105, 106);
+  }
 }

@@ -149,7 +149,8 @@ final class SetupParts {
   private void tree(@Nullable String storage, List<InstallPart> parts) throws IOException {
     SequencedSet<String> folders = new java.util.LinkedHashSet<>();
     List<InstallPart> files = new ArrayList<>();
-    for (ManifestTree.Item item : ManifestTree.items(call.shell(), storage)) {
+    for (ManifestTree.Item item :
+        ManifestTree.items(call.shell(), storage, layout.at(layout.install()))) {
       for (Path above = Path.of(item.name()).getParent();
           above != null;
           above = above.getParent()) {

@@ -40,7 +40,7 @@ public final class InitCommand implements Command {
     var created = new ArrayList<String>();
     boolean hasManifest = Files.exists(folder.resolve(ManifestTree.GUESTS));
     String storage = hasManifest ? null : new StorageQuestion(call).answer();
-    for (ManifestTree.Item item : ManifestTree.items(call.shell(), storage)) {
+    for (ManifestTree.Item item : ManifestTree.items(call.shell(), storage, folder)) {
       // The scripts are written only for an installation, because they expect the program to be
       // next to them.
       if (!item.executable()) {

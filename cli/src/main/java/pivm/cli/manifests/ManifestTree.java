@@ -9,6 +9,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.manifest.edit.SectionEditor;
+import pivm.engine.model.settings.SettingKey;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.VariablesFile;
 import pivm.engine.text.ManifestFormatter;
 import pivm.engine.workspace.GuestManifests;
 import pivm.proxmox.json.Json;
@@ -61,6 +65,28 @@ public final class ManifestTree {
       items.addAll(below(shell, shell.shipped().resolve(folder)));
     }
     return items;
+  }
+
+  /**
+   * Returns all files for a folder. Containers rarely use the memory that they are allowed, so a
+   * new folder counts the memory in use. One that has manifests already keeps its basis.
+   */
+  public static List<Item> items(CommandEnvironment shell, @Nullable String storage, Path folder)
+      throws IOException {
+    boolean fresh = !Files.exists(folder.resolve(GUESTS));
+    return items(shell, storage).stream()
+        .map(item -> fresh && item.name().equals("variables.json") ? countingUse(item) : item)
+        .toList();
+  }
+
+  private static Item countingUse(Item settings) {
+    SettingKey key = SettingKeys.RAM_BASIS;
+    VariablesFile file = VariablesFile.read(settings.name(), settings.text());
+    return !file.findings().isEmpty() || file.entries().containsKey(key.path())
+        ? settings
+        : text(
+            settings.name(),
+            SectionEditor.set(settings.text(), key.section(), key.name(), Json.of("used")));
   }
 
   private static List<Item> below(CommandEnvironment shell, Path folder) throws IOException {

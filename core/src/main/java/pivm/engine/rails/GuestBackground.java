@@ -3,6 +3,7 @@ package pivm.engine.rails;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -19,8 +20,10 @@ public record GuestBackground(
     SortedMap<Integer, Preflight> preflights,
     SortedMap<Integer, FormerGuestRecord> former,
     SortedMap<Integer, Duration> backupTimes,
-    SortedMap<Integer, Instant> made) {
+    SortedMap<Integer, Instant> made,
+    Map<Integer, FormerMemory> memory) {
   public GuestBackground {
+    memory = Map.copyOf(memory);
     preflights = Collections.unmodifiableSortedMap(new TreeMap<>(preflights));
     former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
     backupTimes = Collections.unmodifiableSortedMap(new TreeMap<>(backupTimes));

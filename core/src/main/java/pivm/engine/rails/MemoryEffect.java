@@ -23,31 +23,59 @@ public record MemoryEffect(String node, @Nullable Long bytes, long total, @Nulla
   public static MemoryEffect of(Step step, ProjectedCluster before) {
     ProjectedGuest guest = before.guest(step.vmid());
     String node = before.node(step);
+    if (starts(step)) {
+      return start(
+          step, step.operation().makesGuest() ? null : guest, node, before.kept(step.vmid()));
+    }
     return switch (step.operation()) {
-      case Operation.Start _ -> start(step, guest, node);
-      case Work work when work.has(Trait.STARTS_GUEST) -> start(step, guest, node);
+      case Work work when work.has(Trait.STARTS_GUEST) -> start(step, guest, node, 0);
       case Operation.Shutdown _, Operation.Stop _ -> stop(step, guest, node, before);
       case Operation.Reboot _ -> reboot(step, guest, node);
-      case Operation.SetHa ha when ha.starts() -> start(step, guest, node);
+
       case Operation.Configure configure -> configure(step, configure, guest, node);
       case Operation.Migrate migrate -> migrate(migrate, guest, node, before);
       default -> new MemoryEffect(node, Math.max(0, step.memory()), 0, null);
     };
   }
 
-  private static MemoryEffect start(Step step, @Nullable ProjectedGuest guest, String node) {
-    if (guest == null) {
-      return atLeast(step, node, null, 0);
+  /**
+   * True if the guest runs after the step. A creation only takes memory if it is a live restore.
+   */
+  public static boolean starts(Step step) {
+    return switch (step.operation()) {
+      case Operation.Start _ -> true;
+      case Operation.SetHa ha -> ha.starts();
+      case Operation.Create create -> create.restores() && step.memory() > 0;
+      default -> false;
+    };
+  }
+
+  /** True if the step stops a guest that runs. */
+  public static boolean stops(Step step) {
+    return step.operation().stopsGuest() || step.operation() instanceof Operation.Rollback;
+  }
+
+  private static MemoryEffect start(
+      Step step, @Nullable ProjectedGuest guest, String node, long kept) {
+    if (guest != null && guest.running()) {
+      return new MemoryEffect(node, 0L, 0, null);
     }
-    return guest.running()
-        ? new MemoryEffect(node, 0L, 0, null)
-        : atLeast(step, node, guest.next(), guest.held());
+    MemoryEffect whole = atLeast(step, node, guest == null ? null : guest.next(), 0);
+    Long bytes = whole.bytes();
+    return bytes == null
+        ? whole
+        : new MemoryEffect(node, Math.max(0, bytes - kept), whole.total(), null);
+  }
+
+  /** Returns the memory that the guest has on the node after a step that adds some. */
+  public long afterwards() {
+    return Math.max(total, bytes == null ? 0 : bytes);
   }
 
   private static MemoryEffect stop(
       Step step, @Nullable ProjectedGuest guest, String node, ProjectedCluster before) {
     Long current = guest == null || !guest.running() ? null : guest.current();
-    long released = current == null || before.startsAgain(step) ? 0 : current;
+    long released = current == null || before.keepsMemory(step) ? 0 : current;
     return new MemoryEffect(node, -released, 0, null);
   }
 

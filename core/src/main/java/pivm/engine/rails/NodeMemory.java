@@ -44,6 +44,25 @@ public sealed interface NodeMemory {
       };
     }
 
+    /**
+     * True if the node would be no fuller than it once was. Its total may differ slightly, because
+     * each kernel reserves a different amount for itself.
+     */
+    public boolean fitsAsBefore(long added, long formerlyAllocated, long formerTotal) {
+      return formerTotal > 0
+          && total >= formerTotal / 100 * 98
+          && committed() + added <= formerlyAllocated;
+    }
+
+    /** Names the setting behind the refusal of an allocation, as the end of a sentence. */
+    public String setting(long refused, RailPolicy policy) {
+      return holds(used + refused - promised(policy.ramBasis()), policy)
+          ? "; to count only the "
+              + SpelledNumbers.memory(used)
+              + " in use, set rails.ramBasis to 'used'"
+          : " (rails.ramHeadroomPercent, rails.ramBasis)";
+    }
+
     /** True if this allocation leaves as much memory free as the policy requires. */
     public boolean holds(long promised, RailPolicy policy) {
       return fits(promised, total, policy.ramHeadroomPercent());

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.Inventory;
@@ -18,6 +19,7 @@ import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription.Trait;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.move.MoveChecker;
 import pivm.engine.rails.prediction.PredictedState;
 import pivm.proxmox.GuestType;
@@ -43,6 +45,7 @@ public final class ProjectedCluster {
   private final Map<String, Long> added = new TreeMap<>();
   private final Map<String, List<Freed>> freed = new TreeMap<>();
 
+  private final Map<Integer, Long> kept = new HashMap<>();
   private final PredictedState state;
   private @Nullable AddressUse addresses;
   private @Nullable MoveChecker moves;
@@ -166,11 +169,29 @@ public final class ProjectedCluster {
 
   /** True if the plan starts the guest again after that step. */
   public boolean startsAgain(Step step) {
+    return later(step).anyMatch(one -> one.operation() instanceof Operation.Start);
+  }
+
+  /** True if the guest runs on the same node again after that step, so its memory stays its own. */
+  public boolean keepsMemory(Step step) {
+    return later(step)
+        .takeWhile(one -> !(one.operation() instanceof Operation.Migrate))
+        .anyMatch(one -> MemoryEffect.starts(one) && one.node().equals(step.node()));
+  }
+
+  private Stream<Step> later(Step step) {
     List<Step> steps = plan().steps();
-    int at = steps.indexOf(step);
-    return steps.subList(at + 1, steps.size()).stream()
-        .anyMatch(
-            later -> later.vmid() == step.vmid() && later.operation() instanceof Operation.Start);
+    return steps.subList(steps.indexOf(step) + 1, steps.size()).stream()
+        .filter(one -> one.vmid() == step.vmid());
+  }
+
+  /** Reserves memory for a guest that the plan has stopped, until it is started again. */
+  public void keep(int vmid, long bytes) {
+    kept.put(vmid, bytes);
+  }
+
+  long kept(int vmid) {
+    return kept.getOrDefault(vmid, 0L);
   }
 
   /** Adds the effects of a step. */
@@ -187,12 +208,27 @@ public final class ProjectedCluster {
     // is stopped
     // again.
     boolean passing = step.operation() instanceof Work work && work.has(Trait.STARTS_GUEST);
-    free(memory.node(), step, passing ? bytes : -bytes);
+    free(memory.node(), step, passing ? bytes : counted(step, -bytes));
     String left = memory.leaves();
     if (left != null) {
-      free(left, step, bytes);
+      free(left, step, counted(step, bytes));
+    }
+    ProjectedGuest guest = guest(step.vmid());
+    Long current = guest == null || !guest.running() ? null : guest.current();
+    if (current != null && MemoryEffect.stops(step) && keepsMemory(step)) {
+      keep(step.vmid(), current);
+    } else if (MemoryEffect.starts(step)) {
+      kept.remove(step.vmid());
     }
     project(step);
+  }
+
+  /** If only memory in use counts, a guest can't release more than it uses. */
+  private long counted(Step step, long released) {
+    ObservedGuest guest = inventory().guest(step.vmid());
+    return guest != null && request.policy().ramBasis() == RailPolicy.RamBasis.USED
+        ? Math.min(released, guest.usedMemory())
+        : released;
   }
 
   private void free(String node, Step step, long bytes) {
@@ -217,24 +253,20 @@ public final class ProjectedCluster {
       } else if (step.operation().makesGuest()) {
         guests.put(vmid, ProjectedGuest.created(after, memoryOfNew(step, source)));
       } else if (known != null) {
-        guests.put(vmid, (vmid == step.vmid() ? withMemory(step, known) : known).as(after));
+        guests.put(vmid, (vmid == step.vmid() ? withMemory(step, known, after) : known).as(after));
       }
     }
   }
 
-  private ProjectedGuest withMemory(Step step, ProjectedGuest guest) {
+  private static ProjectedGuest withMemory(Step step, ProjectedGuest guest, ObservedGuest after) {
     return switch (step.operation()) {
       case Operation.Start _, Operation.Reboot _ -> guest.started();
-      case Operation.Shutdown _, Operation.Stop _ -> guest.holding(retainedMemory(step, guest));
+      case Operation.Rollback _ when after.config() != null ->
+          guest.withMemory(guest.current(), GuestMemory.next(after));
       case Operation.SetHa ha when ha.starts() -> guest.started();
       case Operation.Configure configure -> configured(step, configure, guest);
       default -> guest;
     };
-  }
-
-  private long retainedMemory(Step step, ProjectedGuest guest) {
-    Long current = guest.current();
-    return guest.running() && current != null && startsAgain(step) ? current : guest.held();
   }
 
   private static ProjectedGuest configured(
@@ -250,6 +282,10 @@ public final class ProjectedCluster {
   private static @Nullable Long memoryOfNew(Step step, @Nullable ProjectedGuest source) {
     if (step.operation() instanceof Operation.Create create) {
       Setting memory = create.parameters().get("memory");
+      if (memory == null && create.restores()) {
+        // Only the step that starts it knows the memory in its backup.
+        return null;
+      }
       return memory == null ? GuestMemory.parse(null) : GuestMemory.set(memory);
     }
     return source == null ? null : source.next();

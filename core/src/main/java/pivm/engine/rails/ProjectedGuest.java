@@ -12,18 +12,16 @@ import pivm.proxmox.GuestType;
  * @param ours true if this plan creates it
  * @param current memory currently allocated to it; null if unknown
  * @param next memory allocated to it after its next start; null if unknown
- * @param held memory that stays reserved while the guest is stopped, because this plan starts it
- *     again
  */
 public record ProjectedGuest(
-    ObservedGuest state, boolean ours, @Nullable Long current, @Nullable Long next, long held) {
+    ObservedGuest state, boolean ours, @Nullable Long current, @Nullable Long next) {
 
   static ProjectedGuest of(ObservedGuest guest) {
-    return new ProjectedGuest(guest, false, GuestMemory.current(guest), GuestMemory.next(guest), 0);
+    return new ProjectedGuest(guest, false, GuestMemory.current(guest), GuestMemory.next(guest));
   }
 
   static ProjectedGuest created(ObservedGuest guest, @Nullable Long memory) {
-    return new ProjectedGuest(guest, true, memory, memory, 0);
+    return new ProjectedGuest(guest, true, memory, memory);
   }
 
   public GuestType type() {
@@ -60,18 +58,14 @@ public record ProjectedGuest(
   }
 
   ProjectedGuest as(ObservedGuest predicted) {
-    return new ProjectedGuest(predicted, ours, current, next, held);
+    return new ProjectedGuest(predicted, ours, current, next);
   }
 
   ProjectedGuest started() {
-    return new ProjectedGuest(state, ours, next, next, 0);
-  }
-
-  ProjectedGuest holding(long keeps) {
-    return new ProjectedGuest(state, ours, current, next, keeps);
+    return new ProjectedGuest(state, ours, next, next);
   }
 
   ProjectedGuest withMemory(@Nullable Long now, @Nullable Long later) {
-    return new ProjectedGuest(state, ours, now, later, held);
+    return new ProjectedGuest(state, ours, now, later);
   }
 }

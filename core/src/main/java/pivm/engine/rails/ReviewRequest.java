@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -66,7 +67,8 @@ public record ReviewRequest(
         List.of(),
         List.of(),
         new GuestOverrides(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), List.of()),
-        new GuestBackground(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>()),
+        new GuestBackground(
+            new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), Map.of()),
         new ConnectionAccess(null, null, new TreeSet<>(), null),
         new ReviewTime(now, WindowState.NONE));
   }
@@ -95,7 +97,11 @@ public record ReviewRequest(
     return with(draft ->
         draft.background =
             new GuestBackground(
-                gathered, background.former(), background.backupTimes(), background.made()));
+                gathered,
+                background.former(),
+                background.backupTimes(),
+                background.made(),
+                background.memory()));
   }
 
   public ReviewRequest withGiven(List<Answer> confirmations) {
@@ -175,20 +181,41 @@ public record ReviewRequest(
   public ReviewRequest withFormer(SortedMap<Integer, FormerGuestRecord> known) {
     return with(draft ->
         draft.background =
-            new GuestBackground(preflights(), known, background.backupTimes(), background.made()));
+            new GuestBackground(
+                preflights(),
+                known,
+                background.backupTimes(),
+                background.made(),
+                background.memory()));
   }
 
   public ReviewRequest withBackupTimes(SortedMap<Integer, Duration> known) {
     return with(draft ->
         draft.background =
-            new GuestBackground(preflights(), background.former(), known, background.made()));
+            new GuestBackground(
+                preflights(), background.former(), known, background.made(), background.memory()));
   }
 
   public ReviewRequest withMade(SortedMap<Integer, Instant> known) {
     return with(draft ->
         draft.background =
             new GuestBackground(
-                preflights(), background.former(), background.backupTimes(), known));
+                preflights(),
+                background.former(),
+                background.backupTimes(),
+                known,
+                background.memory()));
+  }
+
+  public ReviewRequest withFormerMemory(Map<Integer, FormerMemory> known) {
+    return with(draft ->
+        draft.background =
+            new GuestBackground(
+                preflights(),
+                background.former(),
+                background.backupTimes(),
+                background.made(),
+                known));
   }
 
   /** Replaces the readings. */

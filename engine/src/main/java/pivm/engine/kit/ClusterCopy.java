@@ -7,8 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -120,16 +122,19 @@ final class ClusterCopy {
       }
     }
     List<String> online = new ArrayList<>();
+    var memory = new TreeMap<String, Long>();
     for (Json.Obj entry : proxmox.call(ApiCall.get("/nodes")).objects()) {
       String node = entry.text("node", "");
       nodes.add(new KitSummary.Member(node, addresses.getOrDefault(node, "")));
       if ("online".equals(entry.text("status"))) {
         online.add(node);
+        Optional.ofNullable(entry.integer("maxmem")).ifPresent(bytes -> memory.put(node, bytes));
       } else {
         draft.unread(
             "the network of " + node + " and the state of its guests: the node isn't online");
       }
     }
+    draft.files().put(Kit.MEMORY, RecordCodec.COMMON.json(memory));
     nodes.sort(Comparator.comparing(KitSummary.Member::name));
     if (online.isEmpty()) {
       throw unreadable("no node is online");

@@ -32,6 +32,7 @@ import pivm.proxmox.json.JsonText;
 /** The contents of a recovery kit: a tar archive, encrypted with age for the offline key. */
 public record Kit(KitSummary summary, KitFiles files) {
   static final String GUESTS = "guests.json";
+  static final String MEMORY = "memory.json";
   private static final String OLDER = "Try another copy, or an older kit.";
 
   /**
@@ -144,6 +145,11 @@ public record Kit(KitSummary summary, KitFiles files) {
   /** Returns the guests, declared or not, by VMID. */
   public List<KeptGuest> guests() {
     return RecordCodec.COMMON.list(KeptGuest.class, files.json(GUESTS));
+  }
+
+  /** Returns the memory that a node had, in bytes; null if it is unknown, as in earlier kits. */
+  public @Nullable Long memory(String node) {
+    return files.json(MEMORY).asObject().integer(node);
   }
 
   /**

@@ -29,6 +29,7 @@ public final class NodeStore implements Store {
           "assistant-edits",
           "consents",
           "declared",
+          "former-memory",
           "gitops",
           "given-ids",
           "given-addresses",

@@ -268,7 +268,7 @@ public record DesiredGuest(
 
   /** Returns a copy with the setup replaced. */
   public DesiredGuest withSetup(GuestSetup other) {
-    return with(settings, other);
+    return with(settings, other, node);
   }
 
   /**
@@ -290,10 +290,15 @@ public record DesiredGuest(
   }
 
   public DesiredGuest withSettings(SequencedMap<String, Setting> values) {
-    return with(values, setup);
+    return with(values, setup, node);
   }
 
-  private DesiredGuest with(SequencedMap<String, Setting> values, @Nullable GuestSetup other) {
+  public DesiredGuest on(String home) {
+    return with(settings, setup, home);
+  }
+
+  private DesiredGuest with(
+      SequencedMap<String, Setting> values, @Nullable GuestSetup other, @Nullable String home) {
     return new DesiredGuest(
         place,
         type,
@@ -307,7 +312,7 @@ public record DesiredGuest(
         defaultStorage,
         cloudInitDrive,
         power,
-        node,
+        home,
         nodePolicy,
         pool,
         ha,

@@ -148,7 +148,8 @@ public final class NodePlacement {
                     + free(memory, after)
                     + " % free, but "
                     + policy.ramHeadroomPercent()
-                    + " % of its memory must stay free");
+                    + " % of its memory must stay free"
+                    + memory.setting(after, policy));
           }
         }
       }

@@ -216,6 +216,14 @@ final class PlanReview {
       steps.add(reviewStep(step, situation));
     }
     plan = ProtectedPlan.with(plan, steps);
+    if (steps.stream().anyMatch(step -> step.operation().stopsGuest())) {
+      plan =
+          plan.withChanges(
+              plan.changes().stream()
+                  .map(one ->
+                      one.withMomentary(RamRail.noReturn(one.about().address().vmid(), situation)))
+                  .toList());
+    }
     if (verdicts.stream()
         .anyMatch(one -> one.step() == null && one.stopsRun() && one.rail() != Rail.PLAN)) {
       for (Step step : steps) {
@@ -314,6 +322,11 @@ final class PlanReview {
                   "won't be stopped, because "
                       + start.id()
                       + ", which would start it again, is blocked"));
+          // The next pass doesn't reach the start, so its reasons would be lost.
+          verdicts.stream()
+              .filter(
+                  one -> one.isBlocked() && start.id().equals(one.step()) && !forced.contains(one))
+              .forEach(forced::add);
           found = true;
         }
       }

@@ -11,6 +11,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.FreshReadings;
 import pivm.engine.rails.GuestDisk;
@@ -70,6 +71,11 @@ final class StepRecheck {
               step.id(),
               step.id() + " was not allowed when the plan was reviewed; it is not run"));
     }
+    boolean down = isDownForThisRun();
+    if (down) {
+      // The review has judged what it needs. A refusal now would turn a restart into an outage.
+      situation.keep(step.vmid(), Long.MAX_VALUE);
+    }
     List<Verdict> results = new ArrayList<>();
     var rights = new RightsRail(false);
     for (RailRule rule : step.onGuest() ? Rails.rules(rights, true) : Rails.workRules(rights)) {
@@ -83,12 +89,27 @@ final class StepRecheck {
     worse.removeIf(this::isApproved);
     worse.addAll(ConsequenceReview.recheck(reviewed, step, facts));
     windowed(worse);
+    worse.removeIf(one -> down && (one.rail() == Rail.WINDOW || one.rail() == Rail.MAINTENANCE));
     unbound(worse);
     snapshots(worse);
     if (worse.isEmpty() && step.onGuest()) {
       memory(ledger, worse);
     }
     return List.copyOf(worse);
+  }
+
+  /** True if this run has stopped the step's guest, and has yet to start it again. */
+  private boolean isDownForThisRun() {
+    ObservedGuest before = reviewed.request().inventory().guest(step.vmid());
+    if (before == null || !before.running()) {
+      return false;
+    }
+    List<Step> own =
+        reviewed.plan().steps().stream().filter(one -> one.vmid() == step.vmid()).toList();
+    // A rollback stops its guest even if it then fails.
+    return own.stream().takeWhile(one -> !one.id().equals(step.id())).anyMatch(MemoryEffect::stops)
+        && own.stream()
+            .anyMatch(one -> MemoryEffect.starts(one) && !facts.done().contains(one.id()));
   }
 
   /**
@@ -229,7 +250,14 @@ final class StepRecheck {
 
   /** Reserves memory, taking into account what other running steps have reserved. */
   private void memory(MemoryLedger ledger, List<Verdict> worse) {
-    MemoryEffect effect = MemoryEffect.of(step, situation);
+    // A restart's growth is checked while the container still runs.
+    MemoryEffect effect =
+        MemoryEffect.of(
+            step.operation() instanceof Operation.Shutdown down
+                    && RestartSteps.begins(step.id(), down)
+                ? step.with(new Operation.Reboot(down.type(), down.vmid(), down.timeoutSeconds()))
+                : step,
+            situation);
     Long bytes = effect.bytes();
     if (bytes != null && bytes <= 0) {
       return;
@@ -246,7 +274,12 @@ final class StepRecheck {
     String refusal =
         ledger.reserve(
             new MemoryLedger.Claim(
-                step.id(), step.vmid(), effect.node(), bytes, Math.max(1, effect.total())),
+                step.id(),
+                step.vmid(),
+                effect.node(),
+                bytes,
+                Math.max(1, effect.total()),
+                reviewed.request().background().memory().get(step.vmid())),
             reading,
             facts.begun(),
             reviewed.request().policy());

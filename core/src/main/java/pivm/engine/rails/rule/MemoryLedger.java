@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.FormerMemory;
 import pivm.engine.rails.NodeMemory;
 
 /**
@@ -30,7 +31,16 @@ public final class MemoryLedger {
    * @param total the guest's total memory afterwards: if the statistics show this amount, they
    *     include the step
    */
-  public record Claim(String step, int vmid, String node, long bytes, long total) {}
+  public record Claim(
+      String step, int vmid, String node, long bytes, long total, @Nullable FormerMemory former) {
+    public Claim(String step, int vmid, String node, long bytes, long total) {
+      this(step, vmid, node, bytes, total, null);
+    }
+
+    private boolean isReturn(NodeMemory.Known reading, long inFlight) {
+      return former != null && former.covers(reading, Math.max(bytes, total), inFlight + bytes);
+    }
+  }
 
   private static final class Reservation {
     final Claim claim;
@@ -70,8 +80,11 @@ public final class MemoryLedger {
     if (!(reading instanceof NodeMemory.Known known)) {
       return RamRail.unknown(reading);
     }
-    long promised = known.promised(policy.ramBasis()) + inFlight(known, begun);
-    if (claim.bytes() > 0 && !known.holds(promised + claim.bytes(), policy)) {
+    long inFlight = inFlight(known, begun);
+    long promised = known.promised(policy.ramBasis()) + inFlight;
+    if (claim.bytes() > 0
+        && !known.holds(promised + claim.bytes(), policy)
+        && !claim.isReturn(known, inFlight)) {
       return RamRail.refusal(claim.step(), known, promised, claim.bytes(), policy).message();
     }
     byNode.computeIfAbsent(claim.node(), _ -> new ArrayList<>()).add(new Reservation(claim));

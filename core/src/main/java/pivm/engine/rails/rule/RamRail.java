@@ -3,12 +3,16 @@ package pivm.engine.rails.rule;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.FormerMemory;
 import pivm.engine.rails.MemoryEffect;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.ProjectedGuest;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.SpelledNumbers;
@@ -34,7 +38,7 @@ public final class RamRail implements RailRule {
                       + " is unknown, so PIVM can't check that it fits")
               .advising("grant VM.Audit to read its configuration"));
     }
-    return bytes <= 0 ? tooLarge(step, before) : List.of(judge(step, effect.node(), bytes, before));
+    return bytes <= 0 ? tooLarge(step, before) : List.of(judge(step, effect, bytes, before));
   }
 
   /**
@@ -74,7 +78,9 @@ public final class RamRail implements RailRule {
         .orElseGet(() -> before.node(step));
   }
 
-  private static Verdict judge(Step step, String node, long bytes, ProjectedCluster before) {
+  private static Verdict judge(
+      Step step, MemoryEffect effect, long bytes, ProjectedCluster before) {
+    String node = effect.node();
     return switch (before.memory(node)) {
       case NodeMemory.Unknown unknown -> Verdict.blocked(Rail.RAM, step.id(), unknown(unknown));
       case NodeMemory.Known memory -> {
@@ -85,6 +91,12 @@ public final class RamRail implements RailRule {
               .with(new VerdictDetail.Headroom(node));
         }
         long credit = credit(node, before);
+        FormerMemory former = before.request().background().memory().get(step.vmid());
+        if (former != null
+            && former.covers(memory, effect.afterwards(), before.added(node) - credit + bytes)) {
+          yield Verdict.allowed(Rail.RAM, step.id(), node + " gets no fuller than it was before")
+              .with(new VerdictDetail.Headroom(node));
+        }
         yield memory.holds(promised - credit + bytes, policy)
             ? Verdict.allowed(
                     Rail.RAM,
@@ -97,6 +109,37 @@ public final class RamRail implements RailRule {
             : refusal(step.id(), memory, promised - credit, bytes, policy);
       }
     };
+  }
+
+  /**
+   * Warns if this rail would refuse to start a guest that the plan leaves stopped; otherwise null.
+   *
+   * @param after the cluster after the whole plan
+   */
+  public static @Nullable String noReturn(int vmid, ProjectedCluster after) {
+    ObservedGuest was = after.inventory().guest(vmid);
+    ProjectedGuest guest = after.guest(vmid);
+    if (was == null || !was.running() || guest == null || guest.running() || guest.template()) {
+      return null;
+    }
+    NodeMemory.Known memory = after.memory(guest.node()).known();
+    Long next = guest.next();
+    if (memory == null || next == null) {
+      return null;
+    }
+    RailPolicy policy = after.request().policy();
+    long had = memory.running().getOrDefault(vmid, 0L);
+    long added = after.added(memory.node());
+    long credit = credit(memory.node(), after);
+    boolean asBefore = next <= had && added + next <= Math.max(had, credit);
+    return asBefore
+            || memory.holds(memory.promised(policy.ramBasis()) + added - credit + next, policy)
+        ? null
+        : "warning: PIVM won't start it again until "
+            + memory.node()
+            + " has room for its "
+            + SpelledNumbers.memory(next)
+            + " of memory (rails.ramHeadroomPercent)";
   }
 
   private static long credit(String node, ProjectedCluster before) {
@@ -170,6 +213,7 @@ public final class RamRail implements RailRule {
         .advising(
             "another "
                 + SpelledNumbers.memory(after - limit)
-                + " is needed; give the guest less memory, choose another node, or stop other guests on this node");
+                + " is needed; give the guest less memory, choose another node, or stop other guests on this node"
+                + memory.setting(after, policy));
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -503,6 +504,10 @@ public final class Pipeline {
                 ? null
                 : ConnectionFacts.uses(context, plan.steps(), inventory, desired))
         .withFormer(new FormerGuests(context.store()).of(plan))
+        .withFormerMemory(
+            plan.steps().stream().anyMatch(Step::onGuest)
+                ? new FormerMemories(context.store()).read(inventory, context.time().now())
+                : Map.of())
         .withIdentity(context.connection().user());
   }
 

@@ -170,6 +170,8 @@ public final class PlanApplier implements AutoCloseable {
               stop,
               held);
       new DueSetups(pipelineContext.store()).expect(planned.reviewed().runnable());
+      new FormerMemories(pipelineContext.store())
+          .expect(planned.reviewed().runnable(), planned.inventory(), pipelineContext.time().now());
       return new Executor(commit).run(planned.reviewed(), context, listener);
     }
   }

@@ -1,6 +1,7 @@
 package pivm.engine.manager.rebuild;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +22,15 @@ import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.kinds.guest.restore.RebuildPlanner;
 import pivm.engine.kit.Kit;
 import pivm.engine.manager.DeclaredResources;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RebuildOperation;
+import pivm.engine.rails.FormerMemory;
+import pivm.engine.rails.GuestMemory;
 import pivm.engine.report.NameList;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -131,6 +136,37 @@ final class FormerCluster {
 
   @Nullable String firewall(int vmid) {
     return kit == null ? null : kit.clusterFile("firewall/" + vmid + ".fw");
+  }
+
+  /**
+   * Returns the memory of the guests that were running. A node that replaces several must be as
+   * large as all of them together.
+   */
+  List<FormerMemory> memory(Inventory seen, Instant now) {
+    if (kit == null) {
+      return List.of();
+    }
+    List<FormerMemory> all = new ArrayList<>();
+    for (String node : seen.nodes().keySet()) {
+      var guests = new TreeMap<Integer, Long>();
+      var replaced = new TreeMap<String, Long>();
+      for (Kit.KeptGuest one : kept.values()) {
+        ObservedGuest back = seen.guest(one.vmid());
+        if (one.running() && back != null && back.node().equals(node)) {
+          Long bytes = GuestMemory.parse(kit.config(one).get("memory"));
+          Long total = kit.memory(one.node());
+          if (bytes != null && total != null) {
+            guests.put(one.vmid(), bytes);
+            replaced.put(one.node(), total);
+          }
+        }
+      }
+      long allocated = guests.values().stream().reduce(0L, Long::sum);
+      long total = replaced.values().stream().reduce(0L, Long::sum);
+      guests.forEach(
+          (vmid, bytes) -> all.add(new FormerMemory(vmid, node, bytes, allocated, total, now)));
+    }
+    return all;
   }
 
   boolean hadFirewall() {

@@ -1,6 +1,7 @@
 package pivm.engine.manager.rebuild;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.guest.restore.RebuildPlanner;
+import pivm.engine.manager.pipeline.FormerMemories;
 import pivm.engine.manager.rebuild.LostGuest.State;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.dependency.Dependencies;
@@ -44,7 +46,7 @@ import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
 /** Brings restored guests up to their entries, and starts those that were running. */
-record GuestStart(Stages stages) {
+record GuestStart(Stages stages, FormerCluster former) {
   private static final Pattern ISO = Pattern.compile("(?:file=)?([\\w.-]+:iso/[^,]+).*");
   private static final String STOPPED = "not started: ";
 
@@ -94,6 +96,9 @@ record GuestStart(Stages stages) {
   void start(IntFunction<List<String>> withheld) throws InterruptedException {
     StartOrder order = StartOrder.of(entries());
     Inventory seen = stages.observe(restored());
+    Instant begun = stages.manager().context().time().now();
+    new FormerMemories(stages.manager().context().store())
+        .add(former.memory(seen, begun), seen, begun);
     var ranks = new TreeMap<Integer, Integer>();
     restored()
         .forEach(vmid ->

@@ -68,7 +68,7 @@ public final class Rebuild {
     stages = new Stages(manager, client, record);
     former = new FormerCluster(opened, manager.declared());
     kit = Optional.ofNullable(opened).map(one -> new KitStages(stages, one));
-    guests = new GuestStart(stages);
+    guests = new GuestStart(stages, former);
   }
 
   /**

@@ -172,16 +172,12 @@ public final class FreeMemory {
     if (memory == null) {
       return false;
     }
-    long after = memory.committed();
+    long added = 0;
     for (int vmid : vmids) {
       ObservedGuest guest = seen.guest(vmid);
-      after += guest == null || memory.running().containsKey(vmid) ? 0 : guest.maxMemory();
+      added += guest == null || memory.running().containsKey(vmid) ? 0 : guest.maxMemory();
     }
-    // The node's total memory may differ slightly, because each kernel reserves a different amount
-    // for itself.
-    return record.memory() > 0
-        && memory.total() >= record.memory() / 100 * 98
-        && after <= record.allocated();
+    return memory.fitsAsBefore(added, record.allocated(), record.memory());
   }
 
   private static Inventory observe(List<Integer> vmids, WorkContext context) {

@@ -103,9 +103,7 @@ public final class RecreationPlanner {
               + entry.subject()
               + " that the manifest declares; use another vmid in its entry");
     }
-    KindPlanner.Fragment creation =
-        new GuestPlanner()
-            .plan(new DesiredState(List.of(withPasswords(entry, old))), without(vmid), options);
+    KindPlanner.Fragment creation = creation(withPasswords(entry, old), old, ties.unfinished());
     if (!creation.obstacles().isEmpty() || creation.steps().isEmpty()) {
       return Planner.assemble(
           List.of(),
@@ -175,6 +173,17 @@ public final class RecreationPlanner {
         inventory.unknown(),
         basis,
         List.of("recreate " + vmid));
+  }
+
+  /** If no node has room for one more guest, it takes its own place again. */
+  private KindPlanner.Fragment creation(
+      DesiredGuest entry, @Nullable ObservedGuest old, @Nullable UnfinishedRestore earlier) {
+    KindPlanner.Fragment planned =
+        new GuestPlanner().plan(new DesiredState(List.of(entry)), without(vmid), options);
+    String home = old != null ? old.node() : earlier == null ? null : earlier.home();
+    return planned.obstacles().isEmpty() || entry.node() != null || home == null
+        ? planned
+        : creation(entry.on(home), old, earlier);
   }
 
   /** An import leaves out the values with passwords, so only the guest itself has them. */

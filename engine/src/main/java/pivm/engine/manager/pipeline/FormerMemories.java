@@ -1,0 +1,110 @@
+package pivm.engine.manager.pipeline;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.FormerMemory;
+import pivm.engine.rails.MemoryEffect;
+import pivm.engine.rails.NodeMemory;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.Store;
+import pivm.proxmox.json.Json;
+
+/** Remembers the memory that guests give up, so that a later run can give it back. */
+public record FormerMemories(Store store) {
+
+  private static final String DOCUMENT = "former-memory";
+
+  /** How long the memory of a guest that has been moved, shrunk or destroyed is remembered. */
+  private static final Duration KEPT = Duration.ofDays(7);
+
+  /** Returns the memory that may still be given back, by VMID. */
+  Map<Integer, FormerMemory> read(Inventory inventory, Instant now) {
+    return valid(store.read(DOCUMENT), inventory, now);
+  }
+
+  private static Map<Integer, FormerMemory> valid(Json document, Inventory inventory, Instant now) {
+    var all = new TreeMap<Integer, FormerMemory>();
+    for (FormerMemory one : RecordCodec.COMMON.list(FormerMemory.class, document)) {
+      ObservedGuest guest = inventory.guest(one.vmid());
+      if (one.since().plus(KEPT).isAfter(now) || (guest != null && !guest.running())) {
+        all.put(one.vmid(), one);
+      }
+    }
+    return all;
+  }
+
+  /** Call this before the steps run, so that it outlasts a kill. */
+  void expect(List<Step> steps, Inventory inventory, Instant now) {
+    Set<Integer> vmids =
+        steps.stream()
+            .filter(FormerMemories::mayRelease)
+            .map(Step::vmid)
+            .collect(Collectors.toSet());
+    if (vmids.isEmpty()) {
+      return;
+    }
+    List<FormerMemory> found = new ArrayList<>();
+    for (NodeMemory memory : NodeMemory.all(inventory).values()) {
+      if (memory instanceof NodeMemory.Known node) {
+        long allocated = node.committed();
+        node.running()
+            .forEach((vmid, bytes) -> {
+              if (vmids.contains(vmid)) {
+                found.add(new FormerMemory(vmid, node.node(), bytes, allocated, node.total(), now));
+              }
+            });
+      }
+    }
+    add(found, inventory, now);
+  }
+
+  private static boolean mayRelease(Step step) {
+    return MemoryEffect.stops(step)
+        || step.memory() < 0
+        || step.effect() == ChangeEffect.RESTART
+        || step.operation() instanceof Operation.Migrate
+        || (step.operation() instanceof Operation.SetHa ha && ha.stops());
+  }
+
+  /**
+   * Guests that leave one by one can return in any order, so each gets its node's highest level.
+   */
+  public void add(List<FormerMemory> more, Inventory inventory, Instant now) {
+    if (more.isEmpty()) {
+      return;
+    }
+    store.change(
+        DOCUMENT,
+        document -> {
+          Map<Integer, FormerMemory> all = valid(document, inventory, now);
+          Map<String, Long> highest =
+              Stream.concat(all.values().stream(), more.stream())
+                  .collect(
+                      Collectors.toMap(FormerMemory::node, FormerMemory::allocated, Math::max));
+          for (FormerMemory one : more) {
+            all.put(
+                one.vmid(),
+                new FormerMemory(
+                    one.vmid(),
+                    one.node(),
+                    one.bytes(),
+                    highest.getOrDefault(one.node(), 0L),
+                    one.total(),
+                    one.since()));
+          }
+          return RecordCodec.COMMON.json(List.copyOf(all.values()));
+        });
+  }
+}
