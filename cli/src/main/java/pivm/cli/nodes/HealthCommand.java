@@ -86,7 +86,11 @@ public final class HealthCommand implements Command {
           return outages.show(null, seen);
         }
       }
-      health = of(call, seen, new ConditionReader(connection.proxmox()).read(seen));
+      health =
+          of(
+              call,
+              configured == null ? seen : seen.withGuests(configured.guests()),
+              new ConditionReader(connection.proxmox()).read(seen));
       Workspace manifests = followed.actingWorkspace(call);
       promises = PromiseReport.read(manifests, connection, seen, TimeSource.system().now());
       backups =

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
@@ -40,6 +42,27 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
     List<GuestDisk> disks = new ArrayList<>(of(config));
     disks.addAll(among(config, (key, _) -> isUnused(key)));
     return disks;
+  }
+
+  /**
+   * Returns the disk with the operating system: the first in a VM's boot order, or else its first
+   * own disk. Returns null if there is none.
+   */
+  public static @Nullable GuestDisk system(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    if (config == null) {
+      return null;
+    }
+    List<GuestDisk> disks =
+        of(config).stream()
+            .filter(disk -> disk.key.matches("rootfs|(scsi|virtio|sata|ide)\\d+"))
+            .toList();
+    return Stream.of(
+            (config.value("boot") + ";" + config.value("bootdisk") + ";rootfs").split("[=;,]"))
+        .flatMap(key -> disks.stream().filter(disk -> disk.key.equals(key)))
+        .findFirst()
+        .or(() -> disks.stream().filter(disk -> disk.belongsTo(guest.vmid())).findFirst())
+        .orElse(null);
   }
 
   private static List<GuestDisk> among(GuestConfig config, BiPredicate<String, String> wanted) {
@@ -85,6 +108,16 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
   /** True if the disk is a path on the host and not a volume that Proxmox manages. */
   public boolean isPath() {
     return volume().startsWith("/");
+  }
+
+  /** True for a volume that the guest uses, but doesn't own. */
+  public boolean isForeignTo(int vmid) {
+    return setting instanceof DiskSetting.Attach && new VolumeName(volume(), "").isForeignTo(vmid);
+  }
+
+  /** True if the disk's data is destroyed with the guest. */
+  public boolean belongsTo(int vmid) {
+    return !isPath() && !isForeignTo(vmid);
   }
 
   /** True if {@code vzdump} includes the disk. */

@@ -1,11 +1,17 @@
 package pivm.engine.report;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanReport.StepLine;
 import pivm.engine.report.plan.PlanReport.StepState;
@@ -21,38 +27,115 @@ public final class NodeScript {
   /** The commands for one guest on one node. */
   private record CommandGroup(String node, int vmid, List<String> commands) {}
 
-  /** Returns the script. Blocked steps are left out. */
+  /** A subshell ends at the first failure, without closing the shell that it is pasted into. */
+  private static final String BEGIN = "(\nset -euo pipefail\n";
+
+  private static final String END = ")\n";
+
+  private final Map<String, StepLine> steps = new HashMap<>();
+
+  /** The groups in a round only depend on those of earlier rounds. */
+  private final List<SequencedMap<String, CommandGroup>> rounds = new ArrayList<>();
+
+  private final Map<String, Integer> roundOfStep = new HashMap<>();
+  private final Map<String, Integer> roundOfGroup = new HashMap<>();
+
+  /** Returns the script, in an order that the plan allows. Blocked steps are left out. */
   public static String of(PlanReport report) {
-    SequencedMap<String, SequencedMap<List<String>, List<CommandGroup>>> nodes =
-        new LinkedHashMap<>();
-    for (CommandGroup group : works(report.steps())) {
-      nodes
-          .computeIfAbsent(group.node(), _ -> new LinkedHashMap<>())
-          .computeIfAbsent(shape(group), _ -> new ArrayList<>())
-          .add(group);
-    }
-    var text = new StringBuilder();
-    nodes.forEach((node, shapes) -> {
-      text.append("# on ").append(node).append('\n');
-      shapes.forEach((shape, works) -> write(text, shape, works));
-    });
-    return text.toString();
+    return new NodeScript(report.steps()).text();
   }
 
-  private static List<CommandGroup> works(List<StepLine> steps) {
-    SequencedMap<String, CommandGroup> works = new LinkedHashMap<>();
-    for (StepLine line : steps) {
+  private NodeScript(List<StepLine> lines) {
+    var stages = new TreeMap<Integer, List<StepLine>>();
+    for (StepLine line : lines) {
       if (line.state() != StepState.BLOCKED) {
-        String node = line.step().node();
-        int vmid = line.step().vmid();
-        works
-            .computeIfAbsent(
-                node + " " + vmid, _ -> new CommandGroup(node, vmid, new ArrayList<>()))
-            .commands()
-            .addAll(line.command().lines().toList());
+        steps.put(line.id(), line);
+        stages.computeIfAbsent(line.step().stage(), _ -> new ArrayList<>()).add(line);
       }
     }
-    return List.copyOf(works.values());
+    for (List<StepLine> stage : stages.values()) {
+      int first = rounds.size();
+      stage.forEach(line -> place(line, first));
+    }
+  }
+
+  /** Adds a step after those that it waits for, and returns its round. */
+  private int place(StepLine line, int first) {
+    Integer known = roundOfStep.putIfAbsent(line.id(), first);
+    if (known != null) {
+      return known;
+    }
+    int round = first;
+    for (String id : line.after()) {
+      StepLine earlier = steps.get(id);
+      if (earlier != null) {
+        round =
+            Math.max(round, place(earlier, first) + (group(earlier).equals(group(line)) ? 0 : 1));
+      }
+    }
+    round = roundOfGroup.merge(group(line), round, Math::max);
+    roundOfStep.put(line.id(), round);
+    if (round == rounds.size()) {
+      rounds.add(new LinkedHashMap<>());
+    }
+    rounds
+        .get(round)
+        .computeIfAbsent(
+            group(line), _ -> new CommandGroup(node(line), line.step().vmid(), new ArrayList<>()))
+        .commands()
+        .addAll(line.command().lines().map(NodeScript::strict).toList());
+    return round;
+  }
+
+  private static String group(StepLine line) {
+    return node(line) + " " + line.step().vmid();
+  }
+
+  /** A guest's return from maintenance starts on the node that took it in. */
+  private static String node(StepLine line) {
+    return line.step().operation() instanceof DrainOperation.OfGuest move
+            && move.action() == DrainOperation.Action.RETURN
+            && !move.other().isEmpty()
+        ? move.other()
+        : line.step().node();
+  }
+
+  /** {@code set -e} ignores a failure on the left of {@code &&}. */
+  private static String strict(String command) {
+    return command.matches("[^'\"#]* && [^'\"#]*") ? command + " || exit" : command;
+  }
+
+  private String text() {
+    var text = new StringBuilder();
+    List<String> nodes = new ArrayList<>();
+    for (var round : rounds) {
+      byNodeAndShape(round.values())
+          .forEach((node, shapes) -> {
+            if (nodes.isEmpty() || !nodes.getLast().equals(node)) {
+              text.append(nodes.isEmpty() ? "" : END).append("# on " + node + "\n").append(BEGIN);
+              nodes.add(node);
+            }
+            shapes.forEach((shape, groups) -> write(text, shape, groups));
+          });
+    }
+    text.append(nodes.isEmpty() ? "" : END);
+    return nodes.size() > 1 && rounds.size() > 1
+        ? "# Run each block on its node, and only if those above it have succeeded.\n"
+            + BEGIN
+            + text
+            + END
+        : text.toString();
+  }
+
+  private static Map<String, Map<List<String>, List<CommandGroup>>> byNodeAndShape(
+      Collection<CommandGroup> groups) {
+    return groups.stream()
+        .filter(group -> !group.commands().isEmpty())
+        .collect(
+            Collectors.groupingBy(
+                CommandGroup::node,
+                LinkedHashMap::new,
+                Collectors.groupingBy(NodeScript::shape, LinkedHashMap::new, Collectors.toList())));
   }
 
   /** Returns the commands, with a shell variable in place of the VMID. */
@@ -80,6 +163,4 @@ public final class NodeScript {
     shape.forEach(command -> text.append("  ").append(command).append('\n'));
     text.append("done\n");
   }
-
-  private NodeScript() {}
 }

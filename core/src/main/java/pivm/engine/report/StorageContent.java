@@ -47,6 +47,8 @@ public record StorageContent(String storage, List<Item> items, List<String> unre
     COPY("replica or leftover"),
     SNAPSHOT("in a snapshot"),
     IN_USE("in use"),
+    /** The disk has no guest, but the tool that made it may need it. */
+    EXTERNAL("made by another tool"),
     /** Something that might use the disk can't be read, or is being changed. */
     UNKNOWN("unknown"),
     /** The volume isn't a disk. */
@@ -163,6 +165,9 @@ public record StorageContent(String storage, List<Item> items, List<String> unre
             .toList();
     if (own.isEmpty()) {
       ObservedGuest guest = seen.guest(vmid);
+      if (guest == null && seen.wouldShow(vmid) && new VolumeName(volume, "").isOfAnotherTool()) {
+        return Use.EXTERNAL;
+      }
       boolean certain =
           all.unread().isEmpty()
               && seen.wouldShow(vmid)

@@ -26,11 +26,17 @@ class NodeScriptTest {
         .isEqualTo(
             """
             # on pve-1
+            (
+            set -euo pipefail
             for id in 301 302 512; do
               pct start $id
             done
+            )
             # on pve-2
+            (
+            set -euo pipefail
             qm destroy 109 --destroy-unreferenced-disks 0 --purge 1
+            )
             """);
   }
 

@@ -54,6 +54,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.AttachmentReader;
+import pivm.engine.observe.ConfigReading;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.run.history.RunChanges;
@@ -115,7 +116,8 @@ record RecoveryRequests(
   private FormerTies ties(int vmid) {
     return new FormerTies(
         guest -> AttachmentReader.of(parts.context().proxmox(), guest),
-        parts.unfinishedRestores().of(vmid));
+        parts.unfinishedRestores().of(vmid),
+        guest -> ConfigReading.rawLines(parts.context().proxmox(), guest));
   }
 
   /**

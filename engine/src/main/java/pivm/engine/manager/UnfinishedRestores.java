@@ -145,7 +145,9 @@ record UnfinishedRestores(Store store, TimeSource time) {
     List<Operation> rest = new ArrayList<>();
     for (Step step : steps.subList(making == null ? 0 : steps.indexOf(making) + 1, steps.size())) {
       // The manifest describes the remaining steps of a re-creation.
-      if (options != null || step.operation() instanceof ReattachOperation) {
+      if (options != null
+          || step.operation() instanceof ReattachOperation
+          || step.id().endsWith("/" + UnfinishedRestore.ATTACH)) {
         rest.add(step.operation());
       }
     }
@@ -193,6 +195,7 @@ record UnfinishedRestores(Store store, TimeSource time) {
 
   private static boolean hasTies(UnfinishedRestore open) {
     return open.pool() != null
+        || (open.options() == null && !open.rest().isEmpty())
         || open.rest().stream().anyMatch(ReattachOperation.class::isInstance);
   }
 

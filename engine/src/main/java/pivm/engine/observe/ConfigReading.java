@@ -1,11 +1,16 @@
 package pivm.engine.observe;
 
+import java.util.List;
 import java.util.TreeMap;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /** Completes a guest's configuration with the parts that require a second API call. */
-final class ConfigReading {
+public final class ConfigReading {
 
   private ConfigReading() {}
 
@@ -21,5 +26,17 @@ final class ConfigReading {
     var values = new TreeMap<>(config.values());
     values.put(GuestConfig.RAW, lines);
     return new GuestConfig(config.type(), values, config.pending(), config.digest());
+  }
+
+  /** Reads a container's raw LXC settings; none for a VM, or for a guest that couldn't be read. */
+  public static List<String> rawLines(Proxmox proxmox, ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return config == null || guest.type() != GuestType.LXC
+        ? List.of()
+        : withRawLines(config, proxmox.call(ApiCall.get(guest.path() + "/config")))
+            .values()
+            .getOrDefault(GuestConfig.RAW, "")
+            .lines()
+            .toList();
   }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ExclusiveDisks;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
@@ -171,7 +172,9 @@ final class UsesReading {
       String section,
       String key,
       String value) {
-    for (String volume : VolumeUses.volumes(key, value)) {
+    List<String> named = VolumeUses.volumes(key, value);
+    String disk = named.isEmpty() ? ExclusiveDisks.volume(place.type(), key, value) : null;
+    for (String volume : disk == null ? named : List.of(disk)) {
       uses.add(new VolumeUses.Use(place.vmid(), subject, place.node(), key, section, volume));
     }
   }

@@ -119,7 +119,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
   private @Nullable String path(ClusterHealth.Risk risk) {
     return switch (risk.cause()) {
       case OFFLINE, NO_QUORUM -> null;
-      case DISK_FULL, REPLICATION_FAILED ->
+      case DISK_FULL, REPLICATION_FAILED, DISK_USED_TWICE ->
           overview.view().planned().inventory().guests().values().stream()
               .filter(guest -> guest.subject().equals(risk.subject()))
               .map(ObservedGuest::vmid)

@@ -41,7 +41,8 @@ public record ClusterHealth(
     SERVICE_FAILED,
     TASK_STUCK,
     REBOOT_PENDING,
-    REPLICATION_FAILED
+    REPLICATION_FAILED,
+    DISK_USED_TWICE
   }
 
   /**
@@ -99,6 +100,7 @@ public record ClusterHealth(
     }
     inventory.guests().values().forEach(guest -> disk(guest, risks));
     conditions.replication().forEach(job -> replication(job, inventory, now, risks));
+    risks.addAll(ExclusiveDisks.risks(inventory));
     stuck(conditions, limits, now, risks);
     var guests = inventory.guests().values().stream().filter(guest -> !guest.template()).toList();
     return new ClusterHealth(

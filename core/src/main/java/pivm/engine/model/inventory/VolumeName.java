@@ -23,6 +23,12 @@ public record VolumeName(String id, String node) {
       Pattern.compile(
           "[^:]+:(?:backup/vzdump-(?:qemu|lxc|openvz)-|backup/(?:vm|ct)/|(?!(?:iso|vztmpl|import|snippets|backup)/)(?:.*/)?(?:vm|subvol|base|basevol)-)(\\d{1,9})[-/].*");
 
+  private static final Pattern IN_FOLDER =
+      Pattern.compile("[^:]+:(?:\\d+/[^/]+/)?(\\d{1,9})/[^/]+");
+  private static final Pattern LUN = Pattern.compile("[^:]+:(?:\\d+\\.\\d+\\.\\d+\\.\\S+|lun\\d+)");
+  private static final Pattern OF_PROXMOX =
+      Pattern.compile("(?:vm|subvol|base|basevol)-\\d+-(?:disk-|state-|fleece-|cloudinit).*");
+
   /**
    * @throws IllegalArgumentException if the text doesn't name a volume
    */
@@ -47,6 +53,26 @@ public record VolumeName(String id, String node) {
   public int owner() {
     Matcher name = (FOLDER.matcher(id).matches() ? FOLDER : OWNER).matcher(id);
     return name.matches() ? Integer.parseInt(name.group(1)) : 0;
+  }
+
+  /** Like {@link #owner}, but also for a file of any name in a guest's folder. */
+  public int diskOwner() {
+    Matcher folder = IN_FOLDER.matcher(id);
+    return folder.matches() ? Integer.parseInt(folder.group(1)) : owner();
+  }
+
+  /** True for another VMID's disk and for an iSCSI LUN. Neither is destroyed with the guest. */
+  public boolean isForeignTo(int vmid) {
+    int owner = diskOwner();
+    return owner == 0 ? LUN.matcher(id).matches() : owner != vmid;
+  }
+
+  /**
+   * True for a disk that Proxmox didn't name, such as {@code vm-9999-pvc-1f}. The tool that made it
+   * may attach it to any guest at any time.
+   */
+  public boolean isOfAnotherTool() {
+    return !isBackup() && owner() != 0 && !OF_PROXMOX.matcher(file()).matches();
   }
 
   /**

@@ -62,6 +62,18 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
       return volume.equals(other) || lastPart(volume).equals(lastPart(other));
     }
 
+    /** True if the guest has the volume now, or after its next start. */
+    public boolean isAttached() {
+      return section.isEmpty() && !key.startsWith("unused");
+    }
+
+    /** True if this is the data that another guest reaches by a volume or path on its node. */
+    public boolean isSame(String other, String otherNode, Inventory inventory) {
+      return (volume.equals(other)
+              || (volume.startsWith("/") != other.startsWith("/") && names(other)))
+          && (node.equals(otherNode) || ExclusiveDisks.isOnAllNodes(other, inventory));
+    }
+
     private static String lastPart(String volume) {
       Matcher part = volume.startsWith("/") ? PART.matcher(volume) : null;
       return part != null && part.matches()

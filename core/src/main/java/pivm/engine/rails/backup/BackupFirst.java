@@ -93,7 +93,7 @@ public final class BackupFirst {
     var config = guest.config();
     if (config != null) {
       GuestDisk.withUnused(config).stream()
-          .filter(disk -> !disk.isPath())
+          .filter(disk -> disk.belongsTo(guest.vmid()))
           .filter(disk -> GuestDisk.isUnused(disk.key()) || !disk.inBackup())
           .forEach(disk -> notBackedUp.add(disk.key()));
     }

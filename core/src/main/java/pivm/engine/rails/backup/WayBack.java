@@ -140,6 +140,12 @@ public record WayBack(
         costs.add(disk.key() + " shrinks back to " + SpelledNumbers.size(before));
       }
     }
+    then.stream()
+        .filter(disk -> disk.isForeignTo(guest.vmid()))
+        .forEach(disk ->
+            costs.add(
+                "%s (%s) isn't its own, but its data is rolled back too"
+                    .formatted(disk.key(), disk.volume())));
     return costs;
   }
 

@@ -23,6 +23,7 @@ import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.rule.AddressRail;
+import pivm.engine.rails.rule.AttachedVolumes;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.DestructiveRail;
 import pivm.engine.rails.rule.DiskKeeperRail;
@@ -109,11 +110,13 @@ public final class Rails {
   }
 
   /**
-   * True if the plan removes, renames or rolls back volumes. The inventory must then contain all
-   * guests that use those volumes ({@link pivm.engine.model.inventory.VolumeUses}).
+   * True if the plan attaches, removes, renames or rolls back volumes. The inventory must then
+   * contain all guests that use those volumes ({@link pivm.engine.model.inventory.VolumeUses}).
    */
-  public static boolean needUses(List<Step> steps) {
-    return steps.stream().anyMatch(step -> SharedVolumes.concern(step.operation()))
+  public static boolean needUses(List<Step> steps, Inventory inventory) {
+    return steps.stream()
+            .anyMatch(step ->
+                SharedVolumes.concern(step.operation()) || AttachedVolumes.concern(step, inventory))
         // They tell whether the snapshot from before a move includes the disk's new volume.
         || (steps.stream().anyMatch(step -> step.operation() instanceof Operation.DeleteSnapshot)
             && steps.stream().anyMatch(step -> step.operation() instanceof VolumeDeletion));

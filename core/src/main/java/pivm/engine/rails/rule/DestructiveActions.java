@@ -51,7 +51,12 @@ public final class DestructiveActions {
   /** Returns the destructive actions of a step; empty if there are none. */
   public static List<DestructiveAction> of(Step step, ProjectedCluster before) {
     List<DestructiveAction> own =
-        Stream.concat(ofItself(step, before).stream(), MovedPartners.actions(step, before).stream())
+        Stream.of(
+                ofItself(step, before),
+                MovedPartners.actions(step, before),
+                AttachedVolumes.actions(step, before),
+                SharedVolumes.actions(step, before))
+            .flatMap(List::stream)
             .toList();
     List<DestructiveAction> pending =
         PendingRemovals.of(step, before).stream().map(DestructiveActions::pending).toList();

@@ -1,18 +1,23 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.inventory.VolumeUses.Use;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -48,6 +53,73 @@ public final class SharedVolumes {
 
   /** Returns the reason why a step would harm another guest; null if no problem is known. */
   static @Nullable Verdict obstacle(Step step, ProjectedCluster before) {
+    Verdict found = AttachedVolumes.obstacle(step, before);
+    if (found == null) {
+      found = ofAnotherOwner(step, before);
+    }
+    return found != null ? found : usedByAnother(step, before);
+  }
+
+  /** Proxmox renames all disks of a new template, whoever owns them. */
+  private static @Nullable Verdict ofAnotherOwner(Step step, ProjectedCluster before) {
+    boolean template = step.operation() instanceof Operation.ConvertToTemplate;
+    String grown =
+        step.operation() instanceof Operation.Resize resize && resize.type() == GuestType.LXC
+            ? resize.disk()
+            : null;
+    if (!template && grown == null) {
+      return null;
+    }
+    return foreign(step, before)
+        .filter(disk -> template || disk.key().equals(grown))
+        .map(disk ->
+            Verdict.blocked(
+                    Rail.DESTRUCTIVE,
+                    step.id(),
+                    before.subject(step),
+                    "doesn't own its %s (%s), which Proxmox %s"
+                        .formatted(
+                            disk.key(),
+                            disk.volume(),
+                            template
+                                ? "would rename and make read-only"
+                                : "therefore won't enlarge"))
+                .advising(template ? "detach it first" : "enlarge it through its owner"))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Moving another owner's volume leaves that owner with outdated data. */
+  static List<DestructiveAction> actions(Step step, ProjectedCluster before) {
+    return step.operation() instanceof Operation.MoveDisk move
+        ? foreign(step, before)
+            .filter(disk -> disk.key().equals(move.disk()))
+            .map(disk ->
+                new DestructiveAction(
+                        DestructiveAction.Kind.DETACH,
+                        "replace "
+                            + disk.volume()
+                            + " (another owner's volume) with a copy that is destroyed with the guest")
+                    .about(disk.volume()))
+            .toList()
+        : List.of();
+  }
+
+  /** A predicted clone still has the names of its source's volumes, so it is left out. */
+  private static Stream<GuestDisk> foreign(Step step, ProjectedCluster before) {
+    int vmid = step.vmid();
+    return Stream.ofNullable(before.predicted(vmid))
+        .filter(Objects::nonNull)
+        .flatMap(guest -> GuestDisk.of(guest).stream())
+        .filter(disk -> disk.isForeignTo(vmid))
+        .filter(_ ->
+            (before.inventory().guest(vmid) != null && !before.wasDestroyed(vmid))
+                || before.plan().steps().stream()
+                    .noneMatch(
+                        one -> one.vmid() == vmid && one.operation() instanceof Operation.Clone));
+  }
+
+  private static @Nullable Verdict usedByAnother(Step step, ProjectedCluster before) {
     VolumeUses uses = before.inventory().uses();
     if (uses == null || !concern(step.operation())) {
       return null;
@@ -99,6 +171,18 @@ public final class SharedVolumes {
       case Operation.HandOver handOver -> named(List.of(handOver.disk()), config, own);
       case Operation.Configure configure ->
           named(configure.delete().stream().filter(GuestDisk::isUnused).toList(), config, own);
+      case Operation.Rollback rollback -> {
+        List<Use> held =
+            uses.by(vmid).stream()
+                .filter(use ->
+                    use.section().equals(rollback.name())
+                        && new VolumeName(use.volume(), "").isForeignTo(vmid))
+                .toList();
+        yield own.or(use ->
+            use.isAttached()
+                && held.stream()
+                    .anyMatch(one -> use.isSame(one.volume(), one.node(), before.inventory())));
+      }
       default -> own;
     };
   }

@@ -49,7 +49,7 @@ class SharedVolumesTest {
     var step =
         new Step(
             "210/it", new TreeSet<>(), operation, "pve-01", ChangeEffect.NONE, 0, new TreeSet<>());
-    return Rails.needUses(List.of(step));
+    return Rails.needUses(List.of(step), new World().inventory());
   }
 
   @ParameterizedTest

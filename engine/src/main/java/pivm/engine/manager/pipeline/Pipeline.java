@@ -396,7 +396,9 @@ public final class Pipeline {
     orderedPlan = whole.plan();
     detailed = whole.inventory();
     Inventory inventory =
-        Rails.needUses(orderedPlan.steps()) ? context.observer().withUses(detailed) : detailed;
+        Rails.needUses(orderedPlan.steps(), detailed)
+            ? context.observer().withUses(detailed)
+            : detailed;
     if (Rails.needAddresses(orderedPlan, inventory)) {
       inventory = context.observer().withAddresses(inventory);
       orderedPlan = orderedPlan.withUnknown(both(orderedPlan.unknown(), inventory.unknown()));

@@ -277,7 +277,7 @@ final class RailGuard implements StepGuard {
     if (guest != null) {
       needs = needs.and(PlanningNeeds.snapshotsOf(new TreeSet<>(List.of(vmid))));
     }
-    if (Rails.needUses(List.of(step))) {
+    if (Rails.needUses(List.of(step), current)) {
       current = context.observer().withUses(current);
     }
     current = needs.isEmpty() ? current : context.observer().details(current, needs);

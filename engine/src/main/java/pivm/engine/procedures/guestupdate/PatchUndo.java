@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -85,14 +86,25 @@ final class PatchUndo {
     }
   }
 
-  /** Returns why Proxmox would refuse the rollback; null if no reason is known. */
+  /** Returns why the rollback must not be tried; null if no reason is known. */
   private @Nullable String obstacle(String name, Inventory seen) {
     List<WayBack> ways = WayBack.of(guest.vmid(), seen);
     return Objects.requireNonNullElse(ways, List.<WayBack>of()).stream()
         .filter(way -> way.snapshot().name().equals(name))
-        .flatMap(way -> way.obstacles().stream())
+        .flatMap(way -> Stream.concat(way.obstacles().stream(), foreignDisks(way, seen)))
         .findFirst()
         .orElse(null);
+  }
+
+  /** A manifest's approval only covers the guest's own data. */
+  private Stream<String> foreignDisks(WayBack way, Inventory seen) {
+    return Stream.ofNullable(seen.guest(guest.vmid()))
+        .filter(Objects::nonNull)
+        .flatMap(one -> WayBack.disks(way.snapshot(), one).stream())
+        .filter(disk -> disk.isForeignTo(guest.vmid()))
+        .map(disk ->
+            "%s isn't its own, and would be rolled back too; to do that: pivm rollback %d"
+                .formatted(disk.volume(), guest.vmid()));
   }
 
   private boolean runsUnderHa(@Nullable ObservedGuest seen) {

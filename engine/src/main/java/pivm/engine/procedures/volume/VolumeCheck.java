@@ -158,6 +158,10 @@ record VolumeCheck(VolumeSurvey survey, Found found) {
       return "it is the base of a linked clone";
     }
     ObservedGuest guest = seen().guest(owner());
+    if (guest == null && found.name().isOfAnotherTool()) {
+      return "another tool, such as Kubernetes, made it and may still need it; delete it there, or run this on %s: pvesm free %s"
+          .formatted(found.node(), found.volume().id());
+    }
     if (guest == null) {
       return found.storage().shared() && !survey.wasDestroyedHere(owner(), found.volume().created())
           ? "this cluster has no record of a guest "

@@ -16,10 +16,12 @@ import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.MemoryKeys;
 import pivm.engine.model.manifest.edit.ManifestWriter;
+import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PercentEscapes;
@@ -120,7 +122,7 @@ public final class GuestImport {
    * container's image, pinned so that no newer one is a difference.
    */
   static Entry forManifest(ObservedGuest guest, Cluster cluster, Form form) {
-    Entry plain = withoutPasswords(entry(guest, cluster, form));
+    Entry plain = withIgnoredKeys(entry(guest, cluster, form), guest);
     ImageReference image = ImageMark.imageOf(guest.config());
     if (image == null || !plain.json().has("hostname")) {
       return plain;
@@ -131,7 +133,7 @@ public final class GuestImport {
         plain.json().with("template", Json.of(ImageReference.PREFIX + image.text())), notes);
   }
 
-  private static Entry withoutPasswords(Entry whole) {
+  private static Entry withIgnoredKeys(Entry whole, ObservedGuest guest) {
     Json.Obj all = whole.json().get("options").asObject();
     Json.Obj options = all;
     List<Json> ignored = new ArrayList<>();
@@ -144,12 +146,30 @@ public final class GuestImport {
             "its "
                 + key
                 + " seems to hold a password, so the entry ignores it; only the guest and its backups have it");
+      } else if (isMovedByAnotherTool(key, guest)) {
+        options = options.without(key);
+        ignored.add(Json.of(key));
+        notes.add(
+            "its "
+                + key
+                + " is a volume that another tool may move between guests, so the entry ignores it");
       }
     }
     return ignored.isEmpty()
         ? whole
         : new Entry(
             whole.json().with("options", options).with("ignore", Json.array(ignored)), notes);
+  }
+
+  private static boolean isMovedByAnotherTool(String key, ObservedGuest guest) {
+    String value = guest.value(key);
+    if (value == null || !GuestDisk.isDisk(guest.type(), key)) {
+      return false;
+    }
+    GuestDisk disk = GuestDisk.read(guest.type(), key, value);
+    return disk.isForeignTo(guest.vmid())
+        && new VolumeName(disk.volume(), "").isOfAnotherTool()
+        && !disk.equals(GuestDisk.system(guest));
   }
 
   private Entry entry(Cluster cluster, Form form) {

@@ -17,6 +17,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.config.DiskValue;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
@@ -77,7 +78,10 @@ public final class GuestRemoval {
         .values()
         .forEach((name, text) -> {
           GuestKey key = GuestKeys.of(observed.type()).find(name);
-          if (key != null && key.holdsVolume() && owned(key, text)) {
+          if (key != null
+              && key.holdsVolume()
+              && owned(key, text)
+              && !GuestDisk.read(observed.type(), name, text).isForeignTo(observed.vmid())) {
             disks.add(new FieldChange(name, text, null, ChangeEffect.NONE, ""));
           }
         });

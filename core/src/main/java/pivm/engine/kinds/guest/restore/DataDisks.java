@@ -3,9 +3,10 @@ package pivm.engine.kinds.guest.restore;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import pivm.engine.kinds.guest.compare.BootOrder;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -14,19 +15,16 @@ final class DataDisks {
 
   private DataDisks() {}
 
-  /** Data disks by key: a container's mount points, or a VM's disks except the boot disk. */
+  /**
+   * Its own data disks by key: a container's mount points, or a VM's disks except the boot disk.
+   */
   static NavigableMap<String, DiskSetting.Attach> of(ObservedGuest guest) {
     NavigableMap<String, DiskSetting.Attach> disks = all(guest);
-    if (guest.type() == GuestType.QEMU && !disks.isEmpty()) {
-      GuestConfig config = guest.config();
-      String order = config == null ? null : config.value("boot");
-      String system =
-          BootOrder.devices(order == null ? "" : order).stream()
-              .filter(disks::containsKey)
-              .findFirst()
-              .orElse(disks.firstKey());
-      disks.remove(system);
+    GuestDisk system = GuestDisk.system(guest);
+    if (system != null) {
+      disks.remove(system.key());
     }
+    disks.values().removeIf(disk -> new VolumeName(disk.volume(), "").isForeignTo(guest.vmid()));
     return disks;
   }
 

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.guest.restore;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,6 +45,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.backup.LastBackup;
+import pivm.engine.rails.prediction.PredictedState;
 import pivm.engine.rails.restore.RightsAfterDestruction;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -103,7 +105,21 @@ public final class RecreationPlanner {
               + entry.subject()
               + " that the manifest declares; use another vmid in its entry");
     }
-    KindPlanner.Fragment creation = creation(withPasswords(entry, old), old, ties.unfinished());
+    var foreign = ForeignVolumes.of(withPasswords(entry, old), old, ties);
+    DesiredGuest fresh = foreign.remainingEntry();
+    UnfinishedRestore earlier = ties.unfinished();
+    String home = old != null ? old.node() : earlier == null ? null : earlier.home();
+    if (home != null && foreign.anyLocal(inventory)) {
+      if (entry.node() != null && !home.equals(entry.node())) {
+        return onAnotherNode(home, entry);
+      }
+      fresh = fresh.on(home);
+    }
+    String refusal = foreign.refusal(inventory.rights());
+    if (refusal != null) {
+      return refused(refusal);
+    }
+    KindPlanner.Fragment creation = creation(fresh, old, earlier);
     if (!creation.obstacles().isEmpty() || creation.steps().isEmpty()) {
       return Planner.assemble(
           List.of(),
@@ -153,21 +169,18 @@ public final class RecreationPlanner {
             .toList();
     if (diskOwner != null && !dataDisks.isEmpty()) {
       if (entry.node() != null && !diskOwner.node().equals(entry.node())) {
-        return refused(
-            "its data disks are on "
-                + diskOwner.node()
-                + ", but its manifest specifies node "
-                + entry.node()
-                + "; change the node to "
-                + diskOwner.node()
-                + " first");
+        return onAnotherNode(diskOwner.node(), entry);
       }
       creationSteps = creationSteps.stream().map(step -> step.on(diskOwner.node())).toList();
     }
-    make(entry.type(), creationSteps, before, dataDisks);
+    make(entry.type(), creationSteps, before, dataDisks, foreign.attachment());
     var carryover = new Carryover(old, successor(creationSteps), ties, inventory);
+    List<String> notes =
+        Stream.of(foreign.notes(), losses(entry, old, ties), carryover.notes())
+            .flatMap(List::stream)
+            .toList();
     return Planner.assemble(
-        List.of(change(entry, creation.changes(), old, dataDisks, carryover)),
+        List.of(change(entry, creation.changes(), old, dataDisks, notes)),
         carryover.added(vmid, steps),
         List.of(),
         inventory.unknown(),
@@ -184,6 +197,28 @@ public final class RecreationPlanner {
     return planned.obstacles().isEmpty() || entry.node() != null || home == null
         ? planned
         : creation(entry.on(home), old, earlier);
+  }
+
+  private Plan onAnotherNode(String home, DesiredGuest entry) {
+    return refused(
+        "its data disks are on %s, but its manifest specifies node %s; change the node to %1$s first"
+            .formatted(home, entry.node()));
+  }
+
+  /** Names what the new guest lacks. Only a clone gets raw lines: those of its source. */
+  private List<String> losses(DesiredGuest entry, @Nullable ObservedGuest old, FormerTies ties) {
+    ObservedGuest next = PredictedState.after(inventory, steps, Instant.EPOCH).guest(vmid);
+    GuestConfig config = next == null ? null : next.config();
+    if (old == null || config == null) {
+      return List.of();
+    }
+    List<String> raw = new ArrayList<>(ties.rawLines().apply(old));
+    if (entry.origin() instanceof Origin.Clone clone && !raw.isEmpty()) {
+      Stream.ofNullable(inventory.guest(clone.source()))
+          .map(ties.rawLines())
+          .forEach(raw::removeAll);
+    }
+    return new LostSettings(old, config).byRecreation(entry, raw);
   }
 
   /** An import leaves out the values with passwords, so only the guest itself has them. */
@@ -373,7 +408,8 @@ public final class RecreationPlanner {
       GuestType type,
       List<Step> creationSteps,
       List<String> before,
-      Map<String, DiskSetting.Attach> dataDisks) {
+      Map<String, DiskSetting.Attach> dataDisks,
+      Operation.Configure attachment) {
     List<String> predecessors = new ArrayList<>(before);
     List<Step> starts = new ArrayList<>();
     for (Step step : creationSteps) {
@@ -403,6 +439,17 @@ public final class RecreationPlanner {
       predecessors.add(step.id());
     }
     String node = creationSteps.getFirst().node();
+    if (!attachment.set().isEmpty()) {
+      predecessors.add(
+          add(
+                  vmid,
+                  UnfinishedRestore.ATTACH,
+                  attachment,
+                  creationSteps.getLast().node(),
+                  0,
+                  List.copyOf(predecessors))
+              .id());
+    }
     for (String disk : dataDisks.keySet()) {
       var reassign = new Operation.HandOver(type, spare, disk, vmid);
       predecessors.add(
@@ -431,7 +478,7 @@ public final class RecreationPlanner {
       List<Change> creationChanges,
       @Nullable ObservedGuest old,
       Map<String, DiskSetting.Attach> dataDisks,
-      Carryover carryover) {
+      List<String> furtherNotes) {
     List<FieldChange> fields = new ArrayList<>();
     if (old != null) {
       for (FieldChange disk : GuestRemoval.disks(old)) {
@@ -443,7 +490,7 @@ public final class RecreationPlanner {
     List<String> notes = new ArrayList<>();
     dataDisks.forEach(
         (key, disk) -> notes.add(key + " (" + disk.volume() + ") is kept with its data"));
-    notes.addAll(carryover.notes());
+    notes.addAll(furtherNotes);
 
     Set<String> shown = Set.copyOf(dataDisks.keySet());
     creationChanges.forEach(change ->

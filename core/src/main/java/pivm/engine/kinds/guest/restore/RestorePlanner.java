@@ -166,6 +166,9 @@ public record RestorePlanner(
       notes.add("in that backup, the guest is named " + origin.otherName());
     }
     survivingDisks(inventory).ifPresent(notes::add);
+    if (old != null) {
+      notes.addAll(new LostSettings(old, saved).byRestore(ties.rawLines().apply(old)));
+    }
     notes.addAll(isolation.notes());
     notes.addAll(unfiltered(saved, desired.guest(vmid)));
     notes.addAll(found.passedOver(vmid, choices, inventory));
@@ -450,7 +453,7 @@ public record RestorePlanner(
     }
     List<String> left =
         GuestDisk.of(old).stream()
-            .filter(disk -> !disk.isPath() && !disk.inBackup())
+            .filter(disk -> disk.belongsTo(vmid) && !disk.inBackup())
             .map(GuestDisk::key)
             .toList();
     if (!left.isEmpty()) {

@@ -45,6 +45,9 @@ public record UnfinishedRestore(
     boolean made,
     List<Operation> rest) {
 
+  /** The step that gives a re-created guest the volumes of other owners that its entry lacks. */
+  public static final String ATTACH = "attach-volumes";
+
   public UnfinishedRestore {
     rest = List.copyOf(rest);
   }
@@ -71,7 +74,9 @@ public record UnfinishedRestore(
         continue;
       }
       String name =
-          operation instanceof ReattachOperation back ? back.step() : start ? "start" : "detach";
+          operation instanceof ReattachOperation back
+              ? back.step()
+              : start ? "start" : options == null ? ATTACH : "detach";
       chain.add(name, operation, ChangeEffect.NONE, start ? guest.maxMemory() : 0, Set.of());
       fields.add(
           start

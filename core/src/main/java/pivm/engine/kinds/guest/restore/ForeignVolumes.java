@@ -1,0 +1,111 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ExclusiveDisks;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.rails.GuestDisk;
+
+/**
+ * The volumes of other owners that a re-created guest gets back, such as those of Kubernetes.
+ * Proxmox doesn't destroy them with the guest, but would rename them on their way through a keeper.
+ *
+ * @param disks by key
+ */
+record ForeignVolumes(DesiredGuest entry, SortedMap<String, GuestDisk> disks) {
+  static ForeignVolumes of(DesiredGuest entry, @Nullable ObservedGuest old, FormerTies ties) {
+    var disks = new TreeMap<String, GuestDisk>();
+    UnfinishedRestore earlier = ties.unfinished();
+    for (Operation left : earlier == null ? List.<Operation>of() : earlier.rest()) {
+      if (left instanceof Operation.Configure attach) {
+        Setting.values(attach.set())
+            .forEach((key, value) -> disks.put(key, GuestDisk.read(entry.type(), key, value)));
+      }
+    }
+    if (old != null) {
+      GuestDisk system = GuestDisk.system(old);
+      GuestDisk.of(old).stream()
+          .filter(disk -> !disk.equals(system))
+          .forEach(disk -> disks.put(disk.key(), disk));
+    }
+    disks.values().removeIf(disk -> !disk.isForeignTo(entry.vmid()) || isOverruled(disk, entry));
+    return new ForeignVolumes(entry, disks);
+  }
+
+  /** True if the entry wants something else under the disk's key, or the volume under another. */
+  private static boolean isOverruled(GuestDisk disk, DesiredGuest entry) {
+    return switch (entry.compared().settings().get(disk.key())) {
+      case null ->
+          ExclusiveDisks.in(entry.type(), Setting.values(entry.compared().settings()))
+              .containsValue(disk.volume());
+      case Setting.Value(String text) -> {
+        DiskSetting declared = DiskSetting.parse(entry.type(), disk.key(), text);
+        yield !declared.makesVolume() && !declared.volume().equals(disk.volume());
+      }
+      case Setting.Unset _, Setting.Secret _ -> true;
+    };
+  }
+
+  /** Returns the entry without the keys that {@link #attachment} sets. */
+  DesiredGuest remainingEntry() {
+    var settings = new TreeMap<>(entry.settings());
+    settings.keySet().removeAll(attachment().set().keySet());
+    return entry.withSettings(settings);
+  }
+
+  /** Attaches the volumes that the entry doesn't name. It sets nothing if there are none. */
+  Operation.Configure attachment() {
+    var set = new TreeMap<String, Setting>();
+    disks.forEach((key, disk) -> {
+      if (!(entry.settings().get(key) instanceof Setting.Value(String text)
+          && GuestDisk.read(entry.type(), key, text).volume().equals(disk.volume()))) {
+        set.put(key, Setting.of(disk.value()));
+      }
+    });
+    return new Operation.Configure(entry.type(), entry.vmid(), set, new TreeSet<>());
+  }
+
+  boolean anyLocal(Inventory inventory) {
+    return disks.values().stream()
+        .anyMatch(disk -> !ExclusiveDisks.isOnAllNodes(disk.volume(), inventory));
+  }
+
+  /**
+   * Returns why Proxmox would refuse to attach one; null if it wouldn't (pve-storage,
+   * src/PVE/Storage.pm {@code check_volume_access}).
+   */
+  @Nullable String refusal(AccessRights rights) {
+    for (GuestDisk disk : disks.values()) {
+      int owner = new VolumeName(disk.volume(), "").diskOwner();
+      String storage = "/storage/" + disk.storage();
+      if (!rights.has(storage, "Datastore.Allocate")
+          && (owner == 0 || !rights.has("/vms/" + owner, "VM.Config.Disk"))) {
+        return "attaching %s again needs %s"
+            .formatted(
+                disk.volume(),
+                owner == 0
+                    ? "Datastore.Allocate on " + storage
+                    : "VM.Config.Disk on /vms/" + owner);
+      }
+    }
+    return null;
+  }
+
+  List<String> notes() {
+    return disks.values().stream()
+        .map(disk ->
+            "%s (%s) isn't its own, and is attached again under that name"
+                .formatted(disk.key(), disk.volume()))
+        .toList();
+  }
+}

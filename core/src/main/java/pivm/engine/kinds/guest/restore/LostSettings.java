@@ -1,0 +1,147 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.CloudInitDrive;
+import pivm.engine.model.inventory.ConfigFingerprint;
+import pivm.engine.model.inventory.ImageMark;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.ProxmoxWrittenParts;
+import pivm.proxmox.config.ValueComparison;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+
+/**
+ * Names the settings that a guest loses when it is replaced. Values are left out, because they may
+ * hold passwords.
+ *
+ * @param next the configuration of the guest that takes its place
+ */
+record LostSettings(ObservedGuest old, GuestConfig next) {
+  /** Proxmox sets these itself, or can't show them. */
+  private static final Set<String> GENERATED =
+      Set.of(
+          "vmgenid",
+          "boot",
+          "bootdisk",
+          "arch",
+          "name",
+          "hostname",
+          "template",
+          "unprivileged",
+          GuestConfig.RAW);
+
+  /**
+   * @param raw the old container's raw lines that the new one doesn't inherit
+   */
+  List<String> byRecreation(DesiredGuest entry, List<String> raw) {
+    List<String> notes = new ArrayList<>();
+    List<String> lost = keys();
+    lost.removeIf(entry.settings()::containsKey);
+    if (!lost.isEmpty()) {
+      notes.add("it loses what its entry doesn't declare: " + SpelledNumbers.list(lost));
+    }
+    List<String> lines = rawKeys(raw);
+    if (!lines.isEmpty()) {
+      notes.add(
+          "it loses its raw lines (%s), which no entry can declare; copy them from /etc/pve/lxc/%d.conf now, and put them back afterwards"
+              .formatted(String.join(", ", lines), old.vmid()));
+    }
+    boolean otherIds =
+        lines.contains("lxc.idmap")
+            || BooleanText.isOn(old.value("unprivileged"))
+                != BooleanText.isOn(next.values().getOrDefault("unprivileged", "1"));
+    if (old.type() == GuestType.LXC && otherIds && GuestDisk.of(old).size() > 1) {
+      notes.add(
+          "its user IDs are mapped differently, so the files on its mount points show other owners");
+    }
+    return notes;
+  }
+
+  /**
+   * @param raw the old container's raw lines
+   */
+  List<String> byRestore(List<String> raw) {
+    List<String> lost = keys();
+    lost.addAll(rawKeys(raw));
+    return lost.isEmpty()
+        ? List.of()
+        : List.of("changed since that backup: " + String.join(", ", lost));
+  }
+
+  private List<String> rawKeys(List<String> raw) {
+    List<String> kept = next.values().getOrDefault(GuestConfig.RAW, "").lines().toList();
+    return raw.stream()
+        .filter(line -> !kept.contains(line))
+        .map(line -> line.split(":", 2)[0])
+        .filter(key -> ImageMark.imageOf(old.config()) == null || !ImageMark.RAW_KEYS.contains(key))
+        .distinct()
+        .toList();
+  }
+
+  private List<String> keys() {
+    List<String> lost = new ArrayList<>();
+    GuestConfig config = old.config();
+    GuestConfig then = ImageMark.without(next);
+    if (config != null) {
+      ImageMark.without(config)
+          .nextValues()
+          .forEach((name, value) -> {
+            if (!GENERATED.contains(name) && !ConfigFingerprint.isBookkeeping(name, value)) {
+              lost.addAll(lost(name, value, then.value(name)));
+            }
+          });
+    }
+    return lost;
+  }
+
+  /** Returns the key, or its parts that are lost. */
+  private List<String> lost(String name, String value, @Nullable String then) {
+    GuestKey key = GuestKeys.of(old.type()).find(name);
+    if (value.equals(then) || (then == null ? isInitial(name, value) : name.equals("cipassword"))) {
+      return List.of();
+    }
+    if (key == null) {
+      return List.of(name);
+    }
+    if (key.holdsVolume()) {
+      return then == null && isUnlisted(GuestDisk.read(old.type(), name, value))
+          ? List.of(name)
+          : List.of();
+    }
+    if (ValueComparison.same(key, then, value)) {
+      return List.of();
+    }
+    List<String> lost = new ArrayList<>();
+    if (then != null && !key.parts().isEmpty()) {
+      var parts = new TreeSet<>(ValueComparison.normalParts(key, value).keySet());
+      parts.removeAll(ValueComparison.normalParts(key, then).keySet());
+      parts.removeAll(ProxmoxWrittenParts.of(key));
+      parts.forEach(part -> lost.add(name + "." + part));
+    }
+    return lost.isEmpty() ? List.of(name) : lost;
+  }
+
+  private boolean isInitial(String name, String value) {
+    return old.type() == GuestType.LXC
+        ? name.equals("ostype") || (Set.of("memory", "swap").contains(name) && value.equals("512"))
+        : name.equals("smbios1") && !value.contains(",");
+  }
+
+  /** The plan already lists the volumes that are destroyed. */
+  private boolean isUnlisted(GuestDisk disk) {
+    return disk.setting() instanceof DiskSetting.CdRom drive
+        ? !(drive.medium() instanceof DiskSetting.CdRom.CloudInit && CloudInitDrive.present(next))
+        : disk.isPath() || disk.isForeignTo(old.vmid());
+  }
+}
