@@ -23,7 +23,6 @@ import pivm.engine.store.StoreUnavailable;
 import pivm.engine.store.postgres.Database;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Stores;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm doctor}: checks that everything needed for plans, runs and timers is in place. */
@@ -126,9 +125,7 @@ public final class DoctorCommand implements Command {
   private void cluster(CommandCall call) {
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
-      String version = version(seen, connection);
-      report.fine(
-          "Proxmox VE", (version.isEmpty() ? "" : version + " ") + "at " + connection.place());
+      DoctorVersions.check(connection, seen, report);
       quorum(seen.cluster().quorate());
       history(connection.store(call.workspace()));
       new DoctorAccess(call, connection, seen, report).check();
@@ -139,13 +136,6 @@ public final class DoctorCommand implements Command {
       ExitCode end = ProxmoxFailure.exit(refused);
       ProxmoxFailure.lines(refused).forEach(line -> report.bad("Proxmox VE", line, end));
     }
-  }
-
-  /** The Proxmox version can't be read from the cluster file system. */
-  private static String version(Inventory seen, ClusterConnection connection) {
-    return seen.cluster().version().isEmpty() && connection.user() != null
-        ? connection.proxmox().call(ApiCall.get("/version")).asObject().text("version", "")
-        : seen.cluster().version();
   }
 
   private void quorum(@Nullable Boolean quorate) {

@@ -20,6 +20,8 @@ public enum Rail {
   QUORUM("quorum"),
   /** Checks that other managers are locked out while this one changes the cluster. */
   MANAGERS("managers"),
+  /** Checks that the nodes' version of Proxmox VE has what a step uses. */
+  VERSION("version"),
   EXISTENCE("existence"),
   ADDRESSES("addresses"),
   /** Checks that a guest can be migrated to a node, and can run there. */

@@ -211,6 +211,9 @@ public final class FirewallReader {
     readNeighbours(wanted);
     List<FirewallScope> owners = new ArrayList<>();
     boolean nftables = usesNftables();
+    if (nftables) {
+      inventory = VersionReading.completed(proxmox, observer, inventory);
+    }
     for (ObservedGuest guest : inventory.guests().values()) {
       if (!guest.template() && wanted.test(guest)) {
         List<NetworkCard> cards = NetworkCard.of(guest.config());

@@ -30,6 +30,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.schema.ApiHistory.Feature;
 
 /**
  * Reads the facts that determine where some guests can run. Facts that the inventory already has,
@@ -56,10 +57,13 @@ final class HostingReading {
     guests.forEach(guest -> nodes.add(guest.node()));
     nodes.removeIf(node -> !inventory.online(node));
     List<StartNeeds.Item> items = new ArrayList<>();
+    List<Feature> features = new ArrayList<>();
     for (ObservedGuest guest : guests) {
       GuestConfig config = guest.config();
       if (config != null && !guest.template()) {
-        items.addAll(StartNeeds.whileRunning(config).items());
+        StartNeeds needs = StartNeeds.whileRunning(config);
+        items.addAll(needs.items());
+        features.addAll(needs.features());
       }
     }
     Cluster cluster = withReplication(guests);
@@ -72,8 +76,9 @@ final class HostingReading {
             targets.isEmpty()
                 ? known.machines()
                 : new MachineReading(proxmox, unread).completed(known.machines(), guests, nodes),
+            known.versions(),
             unread.stream().distinct().toList());
-    return new InventoryDetails(proxmox, inventory.withCluster(cluster).withHosting(facts))
+    return new InventoryDetails(proxmox, with(facts, features).withCluster(cluster))
         .withHardware(nodes);
   }
 
@@ -87,8 +92,14 @@ final class HostingReading {
             files(needs.items(), nodes, List.of()),
             mappings(needs.items()),
             known.machines(),
+            known.versions(),
             unread.stream().distinct().toList());
-    return new InventoryDetails(proxmox, inventory.withHosting(facts)).withHardware(nodes);
+    return new InventoryDetails(proxmox, with(facts, needs.features())).withHardware(nodes);
+  }
+
+  private Inventory with(HostingFacts facts, List<Feature> features) {
+    Inventory read = inventory.withHosting(facts);
+    return features.isEmpty() ? read : VersionReading.completed(proxmox, read);
   }
 
   private Cluster withReplication(Collection<ObservedGuest> guests) {

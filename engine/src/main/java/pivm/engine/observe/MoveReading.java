@@ -84,21 +84,23 @@ public final class MoveReading {
   }
 
   /**
-   * Adds the facts for placing the guests that some steps create. Only mapped devices need more
-   * than the nodes' details; without any, the inventory itself is returned.
+   * Adds the facts for placing the guests that some steps create. Only mapped devices and later
+   * versions' features need more than the nodes' details; without any, the inventory itself is
+   * returned.
    */
   public static Inventory forNewGuests(Observer observer, Inventory inventory, List<Step> steps) {
-    List<ObservedGuest> mapped = new ArrayList<>();
+    List<ObservedGuest> demanding = new ArrayList<>();
     for (Step step : steps) {
       if (step.operation() instanceof Operation.Create create) {
         var values = Setting.texts(create.parameters());
-        if (StartNeeds.of(create.type(), values).items().stream()
-            .anyMatch(item -> item.sort() == StartNeeds.Kind.MAPPING)) {
-          mapped.add(planned(create, step.node(), values));
+        StartNeeds needs = StartNeeds.of(create.type(), values);
+        if (!needs.features().isEmpty()
+            || needs.items().stream().anyMatch(item -> item.sort() == StartNeeds.Kind.MAPPING)) {
+          demanding.add(planned(create, step.node(), values));
         }
       }
     }
-    return mapped.isEmpty() ? inventory : observer.withHosting(inventory, mapped, List.of());
+    return demanding.isEmpty() ? inventory : observer.withHosting(inventory, demanding, List.of());
   }
 
   private static ObservedGuest planned(

@@ -122,6 +122,9 @@ public final class Api {
     if (method.runsOnNode()) {
       pass(entry, String.valueOf(parameters.get("node")));
     }
+    var named =
+        method.runsOnNode() ? cluster.findNode(String.valueOf(parameters.get("node"))) : null;
+    OlderReleases.check(cluster.findNode(entry), named, request);
     // The content of an upload is not a parameter in the schema, so it is checked separately.
     var content = match.template().endsWith("/upload") ? parameters.remove("data") : null;
     var known = new LinkedHashMap<>(parameters);

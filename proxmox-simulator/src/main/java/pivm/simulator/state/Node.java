@@ -18,6 +18,7 @@ public final class Node {
   private final int number;
   private final String address;
   private final Map<Integer, String> links = new TreeMap<>();
+  private String version = "9.2.11";
   private int cpus;
   private final Hardware hardware = new Hardware();
   private long memory;
@@ -302,5 +303,23 @@ public final class Node {
   /** Clock ticks since boot, as used in UPIDs. */
   long ticks(long nowMillis) {
     return Math.max(0, (nowMillis - bootedMillis) / 10);
+  }
+
+  public String version() {
+    return version;
+  }
+
+  /** Makes the node play the first edition of another release: {@code 9.0.3} or {@code 9.1.1}. */
+  public void version(String other) {
+    version = other;
+  }
+
+  /** Returns the version without its last number: {@code 9.2}. */
+  public String release() {
+    return version.substring(0, version.lastIndexOf('.'));
+  }
+
+  public boolean isBefore(String release) {
+    return release().compareTo(release) < 0;
   }
 }

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.schema.ProxmoxVersion;
 
 /**
  * The cluster-wide facts that determine on which nodes a guest can run. Each fact is only read for
@@ -18,6 +19,7 @@ import pivm.proxmox.config.GuestConfig;
  *     cloud-init drives; a listing is missing if it wasn't read
  * @param mappings mapped devices and directories by kind and name ({@code pci/gpu}); missing if not
  *     read, or hidden from the user
+ * @param versions by node; missing if not read
  * @param unread the facts that Proxmox refused to give
  */
 public record HostingFacts(
@@ -26,6 +28,7 @@ public record HostingFacts(
     Map<Listing, Set<String>> files,
     Map<String, Mapping> mappings,
     Machines machines,
+    Map<String, ProxmoxVersion> versions,
     List<UnreadPart> unread) {
 
   public static final HostingFacts UNREAD =
@@ -35,12 +38,14 @@ public record HostingFacts(
           Map.of(),
           Map.of(),
           new Machines(Map.of(), Map.of()),
+          Map.of(),
           List.of());
 
   public HostingFacts {
     files = Map.copyOf(files);
     mappings = Map.copyOf(mappings);
 
+    versions = Map.copyOf(versions);
     unread = List.copyOf(unread);
   }
 
@@ -73,22 +78,33 @@ public record HostingFacts(
   public HostingFacts withMapping(String name, Mapping mapping) {
     var all = new HashMap<>(mappings);
     all.put(name, mapping);
-    return new HostingFacts(votes, ha, files, all, machines, unread);
+    return new HostingFacts(votes, ha, files, all, machines, versions, unread);
   }
 
   public HostingFacts withHa(HaManager other) {
-    return new HostingFacts(votes, other, files, mappings, machines, unread);
+    return new HostingFacts(votes, other, files, mappings, machines, versions, unread);
   }
 
   /** Forgets the files on a storage, because they are about to change. */
   public HostingFacts withoutFiles(String storage) {
     var others = new HashMap<>(files);
     others.keySet().removeIf(listing -> listing.storage().equals(storage));
-    return new HostingFacts(votes, ha, others, mappings, machines, unread);
+    return new HostingFacts(votes, ha, others, mappings, machines, versions, unread);
+  }
+
+  public HostingFacts withVersions(Map<String, ProxmoxVersion> read, List<UnreadPart> refused) {
+    return new HostingFacts(
+        votes,
+        ha,
+        files,
+        mappings,
+        machines,
+        read,
+        Stream.concat(unread.stream(), refused.stream()).distinct().toList());
   }
 
   public HostingFacts withVotes(ClusterVotes read) {
-    return new HostingFacts(read, ha, files, mappings, machines, unread);
+    return new HostingFacts(read, ha, files, mappings, machines, versions, unread);
   }
 
   /**

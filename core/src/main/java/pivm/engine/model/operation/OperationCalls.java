@@ -8,6 +8,7 @@ import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.schema.ApiHistory;
 
 /**
  * Converts operations to API calls. Paths and parameters are from the API schema of Proxmox VE 9.2.
@@ -176,7 +177,7 @@ public final class OperationCalls {
             .with("allow-move", true);
   }
 
-  private static ApiCall ha(Operation.SetHa set) {
+  public static ApiCall ha(Operation.SetHa set) {
     String service = serviceId(set.type(), set.vmid());
     ApiCall call =
         set.exists()
@@ -202,7 +203,8 @@ public final class OperationCalls {
     for (var entry : settings.entrySet()) {
       more =
           switch (entry.getValue()) {
-            case Setting.Value(String text) -> more.with(entry.getKey(), text);
+            case Setting.Value(String text) ->
+                more.with(entry.getKey(), ApiHistory.portable(entry.getKey(), text));
             case Setting.Secret(SecretReference reference) ->
                 more.withSecret(entry.getKey(), secrets.read(reference, vmid, entry.getKey()));
             case Setting.Unset _ -> more;

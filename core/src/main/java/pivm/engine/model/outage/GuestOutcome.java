@@ -50,6 +50,8 @@ public record GuestOutcome(
     BRIDGE,
     DEVICE,
     CPUS,
+    /** The node's Proxmox VE is too old for its config. */
+    VERSION,
     MEMORY,
     UNREAD,
     /** It starts with pending changes. */

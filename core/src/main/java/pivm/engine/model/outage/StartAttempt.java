@@ -19,6 +19,8 @@ import pivm.engine.model.outage.StartCheck.Finding;
 import pivm.engine.model.outage.StartNeeds.Item;
 import pivm.engine.model.outage.StartNeeds.Kind;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.schema.ApiHistory.Feature;
+import pivm.proxmox.schema.ProxmoxVersion;
 
 /**
  * Compares what a guest needs with what a node has (qemu-server, src/PVE/QemuServer.pm {@code
@@ -52,6 +54,7 @@ final class StartAttempt {
         case HOST_DEVICE -> hostDevice(item);
       }
     }
+    version(needs.features());
     Node host = inventory.node(node);
     if (host != null) {
       size(needs, host);
@@ -62,6 +65,28 @@ final class StartAttempt {
 
   private boolean atHome() {
     return guest != null && guest.node().equals(node);
+  }
+
+  /**
+   * A node drops the config lines that it can't parse, so a guest may start without a disk or card.
+   */
+  private void version(List<Feature> features) {
+    ProxmoxVersion installed = inventory.hosting().versions().get(node);
+    if (installed == null
+        || (guest != null && installed.equals(inventory.hosting().versions().get(guest.node())))) {
+      return;
+    }
+    features.stream()
+        .filter(one -> installed.isBefore(one.since()))
+        .findFirst()
+        .ifPresent(one ->
+            findings.add(
+                new Finding(
+                    disksArrive ? Answer.NO : Answer.UNKNOWN,
+                    Cause.VERSION,
+                    one.key(),
+                    one.missingOn(node, installed),
+                    "update " + node + " first")));
   }
 
   private void size(StartNeeds needs, Node host) {

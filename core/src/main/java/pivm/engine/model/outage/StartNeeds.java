@@ -13,6 +13,8 @@ import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.Digits;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.ApiHistory;
+import pivm.proxmox.schema.ApiHistory.Feature;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
@@ -24,8 +26,10 @@ import pivm.proxmox.schema.GuestKeys;
  *     necessary
  * @param cpuType the CPU type of a VM; empty if none is set
  * @param content the content type that the storages of its disks must allow
+ * @param features what it uses that older versions of Proxmox VE lack
  */
-public record StartNeeds(List<Item> items, int cpus, String cpuType, String content) {
+public record StartNeeds(
+    List<Item> items, int cpus, String cpuType, String content, List<Feature> features) {
 
   /** Devices that every node has. */
   private static final Pattern EVERYWHERE =
@@ -89,8 +93,9 @@ public record StartNeeds(List<Item> items, int cpus, String cpuType, String cont
             List.copyOf(items),
             count(values.get("sockets")) * count(values.get("cores")),
             CpuTypes.of(values),
-            "images")
-        : new StartNeeds(List.copyOf(items), 0, "", "rootdir");
+            "images",
+            ApiHistory.of(type, values))
+        : new StartNeeds(List.copyOf(items), 0, "", "rootdir", ApiHistory.of(type, values));
   }
 
   /**
@@ -107,7 +112,8 @@ public record StartNeeds(List<Item> items, int cpus, String cpuType, String cont
         Stream.concat(now.items.stream(), next.items.stream()).distinct().toList(),
         Math.max(now.cpus, next.cpus),
         CpuTypes.isDemanding(now.cpuType) ? now.cpuType : next.cpuType,
-        now.content);
+        now.content,
+        Stream.concat(now.features.stream(), next.features.stream()).distinct().toList());
   }
 
   /** Returns the mappings in a configuration, such as {@code pci/gpu}; none if it is null. */

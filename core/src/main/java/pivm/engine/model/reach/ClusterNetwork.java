@@ -20,6 +20,7 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
+import pivm.proxmox.schema.ProxmoxVersion;
 
 /**
  * The guests and nodes of a cluster, each behind its firewall. Rules are only evaluated when they
@@ -196,14 +197,26 @@ public final class ClusterNetwork {
     if (!state.usesNftables(node)) {
       return faults.stoppingIptables(node, inventory.guests().values());
     }
-    return Stream.concat(
+    List<FirewallScope> loaded =
+        Stream.concat(
                 Stream.of(FirewallScope.CLUSTER, FirewallScope.node(node)),
                 inventory.guests().values().stream()
                     .filter(guest -> guest.node().equals(node))
                     .map(guest -> FirewallScope.guest(guest.vmid())))
             .filter(scope -> state.config(scope).isOn("enable", scope.vmid() == 0))
-            .anyMatch(scope -> faults.of(scope).stream().anyMatch(RuleFaults.Fault::stopsNftables))
-        ? "an error in a rule or IP set keeps nftables on " + node + " from loading any rules"
+            .toList();
+    if (loaded.stream()
+        .anyMatch(scope -> faults.of(scope).stream().anyMatch(RuleFaults.Fault::stopsNftables))) {
+      return "an error in a rule or IP set keeps nftables on " + node + " from loading any rules";
+    }
+    ProxmoxVersion version = inventory.hosting().versions().get(node);
+    return version != null
+            && loaded.stream().anyMatch(scope -> faults.stopsOlderNftables(scope, version))
+        ? "with Proxmox VE "
+            + version
+            + ", a name that it can't resolve or a # in a rule's comment keeps nftables on "
+            + node
+            + " from loading any rules"
         : "";
   }
 

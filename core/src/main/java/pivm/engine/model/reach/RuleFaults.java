@@ -18,6 +18,7 @@ import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.firewall.RuleCheck;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
+import pivm.proxmox.schema.ProxmoxVersion;
 
 /**
  * Finds the rules and IP set entries that Proxmox can't use. iptables skips each of them. nftables
@@ -88,6 +89,30 @@ final class RuleFaults {
         .findFirst()
         .map(why -> "iptables on " + node + " can't load any rules: " + why)
         .orElse("");
+  }
+
+  /**
+   * True if a configuration makes nftables' whole update fail on an older version: before
+   * proxmox-firewall 1.2.3, an unknown name or a {@code #} in a rule's comment does; before 1.2.0,
+   * also a name without its scope.
+   */
+  boolean stopsOlderNftables(FirewallScope scope, ProxmoxVersion version) {
+    if (!version.isBefore(new ProxmoxVersion(9, 1, 19))) {
+      return false;
+    }
+    FirewallConfig config = state.config(scope);
+    boolean needsScopes = version.isBefore(new ProxmoxVersion(9, 0, 11));
+    return of(scope).stream().anyMatch(fault -> !fault.why().equals(DORMANT))
+        || Stream.concat(
+                config.rules().stream(),
+                config.groups().values().stream().flatMap(group -> group.rules().stream()))
+            .anyMatch(
+                rule -> rule.comment().contains("#") || (needsScopes && hasUnscopedName(rule)));
+  }
+
+  private static boolean hasUnscopedName(FirewallRule rule) {
+    return Stream.of(rule.get(FirewallRule.Field.SOURCE), rule.get(FirewallRule.Field.DESTINATION))
+        .anyMatch(text -> AddressNames.Reference.of(text) != null && !text.contains("/"));
   }
 
   private boolean stopsIptables(ObservedGuest guest) {

@@ -126,7 +126,7 @@ public record IntendedRestore(
                     || item.sort() == StartNeeds.Kind.ISO
                     || item.key().equals("cicustom"))
             .toList();
-    return new StartNeeds(items, all.cpus(), all.cpuType(), all.content());
+    return new StartNeeds(items, all.cpus(), all.cpuType(), all.content(), all.features());
   }
 
   /** Returns the size of the disks that the restore allocates, by storage, in bytes. */

@@ -42,6 +42,7 @@ import pivm.engine.rails.rule.ReusedVmidRail;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.rails.rule.SelfProtectionRail;
 import pivm.engine.rails.rule.SharedVolumes;
+import pivm.engine.rails.rule.VersionRail;
 import pivm.engine.rails.rule.WindowRail;
 
 /**
@@ -152,7 +153,7 @@ public final class Rails {
 
   /** Returns the rules for work on nodes. */
   static List<RailRule> workRules(RightsRail rights) {
-    return List.of(rights, new QuorumRail(), new DestructiveRail());
+    return List.of(rights, new QuorumRail(), new VersionRail(), new DestructiveRail());
   }
 
   /**
@@ -163,6 +164,7 @@ public final class Rails {
     List<RailRule> rules = new ArrayList<>();
     rules.add(rights);
     rules.add(new QuorumRail());
+    rules.add(new VersionRail());
     rules.add(new ExistenceRail());
     rules.add(new DestructiveRail());
     rules.add(new SelfProtectionRail());

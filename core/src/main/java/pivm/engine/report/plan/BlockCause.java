@@ -53,6 +53,7 @@ public enum BlockCause {
           EXISTENCE,
           MOVE,
           REPLICATION,
+          VERSION,
           LOCK_OUT,
           PROMISE,
           SNAPSHOT,

@@ -19,6 +19,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.observe.FirewallReader;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.TrafficReader;
+import pivm.engine.observe.VersionReading;
 import pivm.engine.rails.consequence.ConnectionComparison;
 import pivm.engine.rails.prediction.PredictedState;
 
@@ -46,6 +47,9 @@ final class ConnectionFacts {
         return read;
       }
     }
+    if (changing.stream().anyMatch(ConnectionFacts::setsBackend)) {
+      read = VersionReading.completed(context.proxmox(), context.observer(), read);
+    }
     boolean writes =
         changing.stream()
             .anyMatch(step ->
@@ -64,6 +68,12 @@ final class ConnectionFacts {
             FirewallReader.withLeftOver(
                 context.proxmox(), context.observer(), read, newlyFiltered(changing, inventory)),
             owners(changing, inventory));
+  }
+
+  /** Which rules nftables can load depends on a node's version. */
+  private static boolean setsBackend(Step step) {
+    return step.operation() instanceof FirewallOperation write
+        && write.edits().stream().anyMatch(edit -> edit.options().containsKey("nftables"));
   }
 
   private static List<GuestLocation> newlyFiltered(List<Step> changing, Inventory inventory) {

@@ -8,8 +8,10 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.observe.AccessReader;
 import pivm.engine.observe.NodeDefaultsReading;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.VersionReading;
 import pivm.engine.rails.consequence.AccessComparison;
 import pivm.engine.rails.consequence.ConsequenceNeeds;
+import pivm.engine.rails.rule.VersionRail;
 
 /** Reads what the consequences of a plan depend on, and nothing if the plan has no steps. */
 final class ConsequenceFacts {
@@ -38,6 +40,9 @@ final class ConsequenceFacts {
     if (!nodes.isEmpty()) {
       use(NodeDefaultsReading.completed(context.proxmox(), inventory, nodes, false));
       inventory = observer.details(inventory, needs.backups());
+    }
+    if (VersionRail.concerns(steps, inventory)) {
+      inventory = VersionReading.completed(context.proxmox(), context.observer(), inventory);
     }
     List<ObservedGuest> hosted = needs.hosted();
     return hosted.isEmpty() ? inventory : observer.withHosting(inventory, hosted, List.of());

@@ -50,6 +50,7 @@ final class OutagePropertyTest {
               Cause.HA_STATE,
               Cause.STORAGE,
               Cause.CPUS,
+              Cause.VERSION,
               Cause.SNIPPET);
     }
   }

@@ -216,7 +216,7 @@ public final class Figures {
     kernel.put("version", "#1 SMP PREEMPT_DYNAMIC PMX 6.17.2-1").put("machine", "x86_64");
     String load = String.format(Locale.ROOT, "%.2f", cpu(cluster, node) * node.cpus());
     return new Doc()
-        .put("pveversion", "pve-manager/9.2.11/14a22df35955d97d")
+        .put("pveversion", "pve-manager/" + node.version() + "/14a22df35955d97d")
         .put("kversion", "Linux 6.17.2-1-pve #1 SMP PREEMPT_DYNAMIC PMX 6.17.2-1")
         .put("current-kernel", kernel)
         .put("boot-info", Doc.of("mode", "legacy-bios"))

@@ -153,7 +153,9 @@ public final class Destruction {
     var ha = cluster.haOf(guest);
     if (ha != null) {
       cluster.haResources().remove(ha.sid());
-      HaRuleApi.forget(cluster, ha.sid());
+      if (!cluster.node(guest.node()).isBefore("9.1")) {
+        HaRuleApi.forget(cluster, ha.sid());
+      }
     }
     for (var job : cluster.backupJobs().values()) {
       job.computeIfPresent(

@@ -174,7 +174,8 @@ public final class HaApi {
     if (call.cluster().haResources().remove(sid) == null) {
       throw ApiError.die("cannot delete service '" + sid + "', not HA managed!");
     }
-    if (!"0".equals(call.get("purge", "1"))) {
+    if (!"0".equals(call.get("purge", "1"))
+        && !call.cluster().node(call.entryNode()).isBefore("9.1")) {
       HaRuleApi.forget(call.cluster(), sid);
     }
     call.cluster().changed();
@@ -425,10 +426,12 @@ public final class HaApi {
             .put("node", call.entryNode())
             .put("status", quorate ? "OK" : "No quorum on node '" + call.entryNode() + "'!")
             .put("quorate", quorate ? 1 : 0));
-    found.add(
-        HaArming.status(
-            cluster,
-            new Doc().put("id", "fencing").put("type", "fencing").put("node", call.entryNode())));
+    if (!cluster.node(call.entryNode()).isBefore("9.2")) {
+      found.add(
+          HaArming.status(
+              cluster,
+              new Doc().put("id", "fencing").put("type", "fencing").put("node", call.entryNode())));
+    }
     for (var resource : cluster.haResources().values()) {
       found.add(service(cluster, resource, master));
     }

@@ -14,6 +14,7 @@ import pivm.simulator.api.call.Router;
 import pivm.simulator.config.Digests;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
+import pivm.simulator.state.Node;
 
 /** {@code /nodes}: nodes and their settings. */
 public final class NodeApi {
@@ -27,6 +28,8 @@ public final class NodeApi {
 
   public static void register(Router router) {
     router.get("/nodes", NodeApi::list);
+    router.get("/version", c -> version(c.cluster().node(c.entryNode())));
+    router.get("/nodes/{node}/version", c -> version(c.cluster().node(c.node())));
     router.get(
         "/nodes/{node}/status", c -> Figures.nodeStatus(c.cluster(), c.cluster().node(c.node())));
     router.post("/nodes/{node}/status", NodeReboot::command);
@@ -141,5 +144,11 @@ public final class NodeApi {
             Digests.sha1(call.node()).substring(0, 32).toUpperCase(java.util.Locale.ROOT))
         .put("message", "There is no subscription key")
         .put("url", "https://www.proxmox.com/en/proxmox-virtual-environment/pricing");
+  }
+
+  private static Doc version(Node node) {
+    return Doc.of("version", node.version())
+        .put("release", node.release())
+        .put("repoid", "14a22df35955d97d");
   }
 }

@@ -1,0 +1,46 @@
+package pivm.engine.observe;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.schema.ProxmoxVersion;
+
+/** Reads the nodes' versions, which differ while a cluster is being updated. */
+public final class VersionReading {
+  private VersionReading() {}
+
+  /** Adds the versions of the online nodes, unless the inventory has them or there is no API. */
+  public static Inventory completed(Proxmox proxmox, Observer observer, Inventory inventory) {
+    return observer instanceof FilesystemObserver ? inventory : completed(proxmox, inventory);
+  }
+
+  static Inventory completed(Proxmox proxmox, Inventory inventory) {
+    var versions = new ConcurrentHashMap<>(inventory.hosting().versions());
+    List<UnreadPart> unread = new CopyOnWriteArrayList<>();
+    var _ =
+        ParallelReads.mapSlow(
+            inventory.nodes().keySet().stream()
+                .filter(node -> inventory.online(node) && !versions.containsKey(node))
+                .toList(),
+            node ->
+                Optional.ofNullable(read(proxmox, node, unread))
+                    .map(ProxmoxVersion::parse)
+                    .map(version -> versions.put(node, version)));
+    return inventory.withHosting(inventory.hosting().withVersions(versions, unread));
+  }
+
+  private static @Nullable String read(Proxmox proxmox, String node, List<UnreadPart> unread) {
+    return ClusterAnswers.tolerate(
+        proxmox,
+        ApiCall.get("/nodes/" + node + "/version"),
+        "version of " + node,
+        unread,
+        answer -> answer.asObject().text("version", ""));
+  }
+}
