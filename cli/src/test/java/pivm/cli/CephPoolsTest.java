@@ -20,6 +20,7 @@ class CephPoolsTest extends CollectionsFixture {
         .change(cluster -> {
           cluster.ceph().install(Duration.ZERO);
           cluster.ceph().leaveOut("pve-1");
+          cluster.ceph().otherHosts(4);
         });
   }
 
@@ -66,12 +67,12 @@ class CephPoolsTest extends CollectionsFixture {
     pool("vms").putAll(Map.of("size", "4", "min_size", "3"));
     declare("ceph-pools", "{'id': 'vms', 'size': 5, 'pg_num': 128}");
     assertThat(pivm("plan")).contains("so it chooses pg_num");
-    applied(here().run("apply", "--yes"));
+    applied(here().confirmed("apply", "--yes"));
     assertThat(pool("vms"))
         .containsAllEntriesOf(Map.of("size", "5", "min_size", "3", "pg_num", "32"));
 
     declare("ceph-pools", "{'id': 'vms', 'pg_autoscale_mode': 'off', 'pg_num': 128}");
-    applied(here().run("apply", "--yes"));
+    applied(here().confirmed("apply", "--yes"));
     assertThat(pool("vms")).containsEntry("pg_num", "128");
   }
 
@@ -120,7 +121,7 @@ class CephPoolsTest extends CollectionsFixture {
             request.parameters().containsKey("min_size") && !cut.getAndSet(true)
                 ? SimResponse.empty(596, "Connection timed out")
                 : answer.apply(request));
-    String said = pivm("apply", "--yes") + pivm("resume");
+    String said = here().confirmed("apply", "--yes") + pivm("resume");
     assertThat(pool("vms")).as(said).containsEntry("size", "6").containsEntry("min_size", "4");
   }
 
@@ -132,7 +133,8 @@ class CephPoolsTest extends CollectionsFixture {
     pool("vms").putAll(before);
     declare(
         "ceph-pools", "{'id': 'vms', 'pg_autoscale_mode': 'off', 'pg_num': 16, 'pg_num_min': 8}");
-    assertThat(pivm("apply", "--yes")).contains("pg_num 32 → 16");
+    assertThat(here().confirmed("apply", "--yes").out())
+        .containsIgnoringWhitespaces("pg_num 32 → 16");
     applied(here().confirmed("undo", "--yes"));
     assertThat(pool("vms")).containsAllEntriesOf(before);
   }
@@ -151,9 +153,9 @@ class CephPoolsTest extends CollectionsFixture {
     Map<String, String> before = Map.copyOf(pool("vms"));
     declare("ceph-pools", "{'id': 'vms', 'pg_num': 4, 'pg_num_min': null, 'target_size': '1G'}");
     assertThat(pivm("plan")).doesNotContain("target_size 0");
-    applied(here().run("apply", "--yes"));
+    applied(here().confirmed("apply", "--yes"));
     pool("vms").putAll(Map.of("pg_num", "8", "pg_num_target", "4"));
-    applied(here().run("undo", "--yes"));
+    applied(here().confirmed("undo", "--yes"));
     assertThat(pool("vms")).isEqualTo(before);
   }
 

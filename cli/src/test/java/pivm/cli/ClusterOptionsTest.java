@@ -43,6 +43,14 @@ class ClusterOptionsTest extends CollectionsFixture {
 
   @Test
   void onePlanMovesErrorsToAnotherTargetWithoutApproval() throws IOException {
+    simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .access()
+                .users()
+                .values()
+                .forEach(user -> user.settings().put("email", "ops@example.org")));
     notifications(
         CHAT + "," + NO_MAIL, "{'id': 'default-matcher', 'target': 'mail-to-root, chat'}");
     applied(here().run("apply", "--yes"));

@@ -157,4 +157,27 @@ abstract class CollectionsFixture {
           .toList();
     }
   }
+
+  /**
+   * Gives each node the bridge vmbr1 on eth1, and one of them the address 10.20.0.2 on another
+   * interface.
+   */
+  void addressOnVlan(String node, boolean aware, String name, String line) {
+    String bridge =
+        "\nauto vmbr1\niface vmbr1 inet manual\n\tbridge-ports eth1\n"
+            + (aware ? "\tbridge-vlan-aware yes\n" : "");
+    String own =
+        "\nauto %1$s\niface %1$s inet static\n\taddress 10.20.0.2/24\n\t%2$s\n"
+            .formatted(name, line);
+    simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .nodes()
+                .forEach(one -> {
+                  one.network().cards().add("eth1");
+                  one.network()
+                      .file(one.network().file() + bridge + (one.name().equals(node) ? own : ""));
+                }));
+  }
 }

@@ -30,6 +30,19 @@ class SdnTest extends CollectionsFixture {
         .with(cluster -> Set.copyOf(Pending.running(cluster.settings(), "vnets").keySet()));
   }
 
+  /** Makes a plan believe in the bridge vmbr9. */
+  private void zoneOnLostBridge() {
+    simulation
+        .cluster()
+        .change(cluster -> {
+          cluster
+              .settings()
+              .table("/cluster/sdn/zones")
+              .put("lost", Doc.of("type", "vlan").put("bridge", "vmbr9"));
+          Pending.apply(cluster.settings());
+        });
+  }
+
   private void connect(String vnet) throws IOException {
     guests(existing(101, "'net0': 'name=eth0,bridge=" + vnet + "'"));
   }
@@ -92,6 +105,7 @@ class SdnTest extends CollectionsFixture {
 
   @Test
   void aVnetThatFailsOnANodeIsRevertedAndGetsNoGuests() throws IOException {
+    zoneOnLostBridge();
     sdn(LAN.replace("vmbr0", "vmbr9"), SHOP, "");
     connect("shop");
     assertThat(pivm("apply", "--yes"))
@@ -203,7 +217,7 @@ class SdnTest extends CollectionsFixture {
         .containsOnlyOnce("reloads the network of every node")
         .contains("not in exitnodes");
     InProcess root = here().with(InProcess.onNode(simulation, folder));
-    applied(root.run("apply", "--yes"));
+    applied(root.confirmed("apply", "--yes"));
     sdn("", "{'id': 'bb', 'tag': 10000}", "");
     assertThat(pivm("plan")).contains("vrf-vxlan of the zone ev");
     sdn("", "", "");
@@ -323,7 +337,7 @@ class SdnTest extends CollectionsFixture {
   void anUndoKeepsTheNewPrefixOfAFabricAndRevertsTheRest() throws IOException {
     String mesh = "{'id': 'mesh', 'protocol': 'openfabric', 'ip_prefix': '10.9.0.0/24'";
     declare("sdn-fabrics", mesh + "}");
-    applied(here().run("apply", "--yes"));
+    applied(approving("apply"));
     declare("sdn-fabrics", mesh + ", 'ip6_prefix': 'fd77::/64', 'hello_interval': 5}");
     applied(approving("apply"));
     InProcess.Result undone = approving("undo");
@@ -337,7 +351,8 @@ class SdnTest extends CollectionsFixture {
   void aFailedChangeIsRevertedExceptForTheNewPrefixOfAFabric() throws IOException {
     String mesh = "'fabrics': [{'id': 'mesh', 'protocol': 'openfabric', 'ip_prefix': '10.9.0.0/24'";
     declare("sdn-zones", mesh + "}], ", "");
-    applied(here().run("apply", "--yes"));
+    applied(approving("apply"));
+    zoneOnLostBridge();
     declare(
         "sdn-zones",
         mesh + ", 'ip6_prefix': 'fd77::/64'}], 'vnets': [" + SHOP + "], ",

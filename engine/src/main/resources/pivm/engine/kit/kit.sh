@@ -47,7 +47,8 @@ case $1 in
       etc/modprobe.d etc/sysctl.conf etc/sysctl.d etc/default/grub etc/default/pveproxy \
       etc/kernel/cmdline etc/udev/rules.d etc/systemd/network usr/local/lib/systemd/network \
       etc/systemd/system/*.mount etc/apt/sources.list etc/apt/sources.list.d etc/iscsi/*.* \
-      etc/multipath.conf etc/multipath etc/frr/frr.conf.local etc/chrony etc/postfix/main.cf \
+      etc/multipath.conf etc/multipath etc/frr/frr.conf etc/frr/frr.conf.local etc/frr/daemons \
+      etc/chrony etc/postfix/main.cf \
       etc/exports etc/samba/smb.conf etc/nut etc/crontab var/spool/cron/crontabs \
       etc/cron.* var/lib/vz/snippets -type f -size -257k 2>/dev/null | print_files
     sed -n 's|^[[:space:]]*script[:[:space:]]*/*\(.*[^[:space:]]\).*|\1|p' etc/pve/jobs.cfg etc/vzdump.conf \

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
 
@@ -27,6 +28,8 @@ public final class Ceph {
   private final SortedSet<String> flags = new TreeSet<>();
   private @Nullable Duration recovery;
   private int minSize = 2;
+  private static final long OSD_BYTES = 1L << 40;
+  private int otherHosts;
   private final Map<String, CephPool> pools = new LinkedHashMap<>();
   private final Set<String> absentFrom = new TreeSet<>();
 
@@ -151,21 +154,37 @@ public final class Ceph {
 
   /** Returns the CRUSH tree (pve-manager, PVE/API2/Ceph/OSD.pm). */
   public Doc osds(Cluster cluster) {
+    var online = new LinkedHashMap<String, Boolean>();
+    cluster.nodes().forEach(node -> online.put(node.name() + bucketSuffix, node.isOnline()));
+    IntStream.rangeClosed(1, otherHosts).forEach(host -> online.put("store-" + host, true));
+    long used =
+        pools.values().stream()
+            .mapToLong(
+                pool -> pool.number("stored") * pool.number("size") / Math.max(1, pool.number("k")))
+            .sum();
     List<Doc> hosts = new ArrayList<>();
-    for (Node node : cluster.nodes()) {
+    online.forEach((host, up) -> {
       int id = hosts.size();
       Doc osd =
           Doc.of("id", id)
               .put("name", "osd." + id)
               .put("type", "osd")
-              .put("host", node.name() + bucketSuffix)
-              .put("status", node.isOnline() ? "up" : "down")
+              .put("host", host)
+              .put("status", up ? "up" : "down")
+              .put("device_class", "hdd")
+              .put("total_space", OSD_BYTES)
+              .put("bytes_used", used / online.size())
               .put("in", 1)
               .put("leaf", 1);
-      hosts.add(bucket(-3 - 2 * id, node.name() + bucketSuffix, "host", List.of(osd)));
-    }
+      hosts.add(bucket(-3 - 2 * id, host, "host", List.of(osd)));
+    });
     return Doc.of(
         "root", Doc.of("leaf", 0).put("children", List.of(bucket(-1, "default", "root", hosts))));
+  }
+
+  /** Adds hosts that aren't nodes to the CRUSH tree, each with one OSD. */
+  public void otherHosts(int count) {
+    otherHosts = count;
   }
 
   /** Gives each node's bucket in the CRUSH map a name other than the node's: {@code pve-1-ssd}. */

@@ -24,6 +24,7 @@ public final class NodeNetwork {
   private @Nullable String pending;
   private String running;
   private String hosts;
+  private final Frr frr = new Frr();
   private @Nullable String reloadError;
   private final NetworkRollbackTimer back = new NetworkRollbackTimer();
 
@@ -97,6 +98,10 @@ public final class NodeNetwork {
   /** The automatic rollback of changes. */
   public NetworkRollbackTimer back() {
     return back;
+  }
+
+  public Frr frr() {
+    return frr;
   }
 
   public String hosts() {

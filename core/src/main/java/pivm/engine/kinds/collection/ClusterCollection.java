@@ -21,6 +21,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.ApiCall;
@@ -77,6 +78,8 @@ public final class ClusterCollection {
   boolean unicode;
   private final Set<String> staysSet = new TreeSet<>();
   private boolean permanent;
+  private @Nullable Set<String> harmless;
+  private Predicate<String> harmlessIfNew = _ -> false;
   private @Nullable CompositeId compositeId;
   private @Nullable UnaryOperator<String> changedOn;
 
@@ -349,6 +352,29 @@ public final class ClusterCollection {
     return this;
   }
 
+  /**
+   * Declares that a mistake in an object reaches many guests, so that writing any other field needs
+   * approval.
+   *
+   * @param names the fields that are harmless, or whose harm the row's rules know completely
+   */
+  public ClusterCollection harmlessOnly(String... names) {
+    harmless = Set.of(names);
+    return this;
+  }
+
+  /** Selects further fields that are harmless when an object is created. */
+  public ClusterCollection harmlessIfNew(Predicate<String> names) {
+    harmlessIfNew = names;
+    return this;
+  }
+
+  boolean isHarmless(String field, ChangeAction action) {
+    return harmless == null
+        || harmless.contains(field)
+        || (action == ChangeAction.CREATE && harmlessIfNew.test(field));
+  }
+
   /** Lists fields that only root@pam may set. */
   public ClusterCollection onlyRoot(String... names) {
     onlyRoot.addAll(List.of(names));
@@ -358,6 +384,8 @@ public final class ClusterCollection {
   /**
    * Declares that a field holds the id of another object, or several. That object is created first,
    * and can't be removed while the field refers to it.
+   *
+   * @param name a field, or a part of one: {@code fleecing.storage}
    */
   public ClusterCollection refers(String name, ClusterCollection other) {
     references.put(name, other);
@@ -594,7 +622,11 @@ public final class ClusterCollection {
     }
     references.forEach((name, target) -> {
       if (target.equals(other)) {
-        ids.addAll(CollectionField.words(values.get(name)));
+        String[] path = name.split("\\.", 2);
+        String value = values.getOrDefault(path[0], "");
+        ids.addAll(
+            CollectionField.words(
+                path.length == 1 ? value : CollectionField.parts(value).get(path[1])));
       }
     });
     return ids;

@@ -150,6 +150,14 @@ public interface CollectionRules {
   /** Checks a change, once during planning and again right before the change is made. */
   default void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {}
 
+  /**
+   * False if nothing relies on an object, so that {@link ClusterCollection#harmlessOnly} doesn't
+   * apply.
+   */
+  default boolean isInUse(ObjectDifference change, ObjectFacts facts) {
+    return true;
+  }
+
   /** Returns the privileges that a change needs in addition to those in the collection's row. */
   default List<RequiredPrivileges> privileges(ObjectDifference change) {
     return List.of();

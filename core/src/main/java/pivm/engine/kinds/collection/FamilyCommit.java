@@ -39,6 +39,9 @@ public interface FamilyCommit {
     return planned;
   }
 
+  /** Checks the side effects of putting any change of a covered row into effect. */
+  default void review(ClusterCollection row, ObjectFacts facts, ObjectReview review) {}
+
   /** Adds the shared steps to a plan's steps, unless the plan already has them. */
   default List<Step> arrange(Family family, List<Step> steps, ObjectReader reader) {
     return steps;

@@ -34,6 +34,12 @@ public record ObjectReview(
       }
       new ReferenceCheck(row, facts, review).check(change);
       row.rules().review(change, facts, review);
+      if (facts.isPlanned() && review.risks.isEmpty() && review.obstacles.isEmpty()) {
+        review.reach(row, change, facts);
+      }
+      if (row.family().commit().covers(row)) {
+        row.family().commit().review(row, facts, review);
+      }
     } catch (ProxmoxException refused) {
       review.unread("what it depends on", ObjectReader.reason(refused));
     }
@@ -56,7 +62,10 @@ public record ObjectReview(
   }
 
   public void risk(String effect, String affected) {
-    risks.add(new ObjectOperation.Risk(effect, affected));
+    var risk = new ObjectOperation.Risk(effect, affected);
+    if (!risks.contains(risk)) {
+      risks.add(risk);
+    }
   }
 
   /**
@@ -67,6 +76,16 @@ public record ObjectReview(
     after.addAll(steps);
     if (steps.isEmpty()) {
       block(reason);
+    }
+  }
+
+  private void reach(ClusterCollection row, ObjectDifference change, ObjectFacts facts) {
+    List<String> others =
+        change.written().keySet().stream()
+            .filter(name -> !row.isHarmless(name, change.action()))
+            .toList();
+    if (!others.isEmpty() && row.rules().isInUse(change, facts)) {
+      others.forEach(name -> risks.add(ObjectOperation.Risk.wide(name)));
     }
   }
 

@@ -70,6 +70,20 @@ public record Dependencies(Inventory inventory, Map<Integer, Set<String>> hosts)
         .toList();
   }
 
+  /** Returns an enabled storage for each IP address that serves one. Names aren't looked up. */
+  public SortedMap<String, String> serverAddresses() {
+    var servers = new TreeMap<String, String>();
+    for (Storage storage : inventory.storages().values()) {
+      for (String host : hostsOf(storage)) {
+        String address = Subnet.address(host.replace("[", "").replace("]", ""));
+        if (address != null && storage.enabled()) {
+          servers.putIfAbsent(address, storage.id());
+        }
+      }
+    }
+    return servers;
+  }
+
   /** Returns the servers in a storage's definition, with their ports if it names any. */
   public static List<String> serversIn(Map<String, String> fields) {
     return Stream.of("server", "portal", "monhost")

@@ -3,6 +3,7 @@ package pivm.engine.model.operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallDraft;
@@ -12,6 +13,7 @@ import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.GuestType;
@@ -50,6 +52,24 @@ public record FirewallOperation(
   /** The operation's name in journals. This name must never change. */
   static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of("change-firewall", FirewallOperation.class);
+
+  /**
+   * The options of the cluster and its nodes that only log, or whose effect is among a plan's
+   * consequences.
+   */
+  private static final Set<String> HARMLESS =
+      Set.of(
+          "enable",
+          "policy_in",
+          "policy_out",
+          "policy_forward",
+          "log_ratelimit",
+          "log_level_in",
+          "log_level_out",
+          "log_level_forward",
+          "log_nf_conntrack",
+          "smurf_log_level",
+          "tcp_flags_log_level");
 
   /** What reverts the step if PIVM is cut off or killed. */
   public enum WayBack {
@@ -127,9 +147,27 @@ public record FirewallOperation(
     return new WorkDescription(
         guest ? "changing its firewall" : "being changed",
         guest ? "firewall changed" : "changed",
-        List.of(),
+        wideReach(),
         null,
         guest ? Set.of(WorkDescription.Trait.MOSTLY_WAITS) : Set.of());
+  }
+
+  private List<DestructiveAction> wideReach() {
+    if (scope.level() != FirewallScope.Level.CLUSTER && scope.level() != FirewallScope.Level.NODE) {
+      return List.of();
+    }
+    String options =
+        edits.stream()
+            .flatMap(edit -> edit.options().keySet().stream())
+            .filter(name -> !HARMLESS.contains(name))
+            .distinct()
+            .collect(Collectors.joining(", "));
+    return options.isEmpty()
+        ? List.of()
+        : List.of(
+            new DestructiveAction(
+                DestructiveAction.Kind.WIDE_REACH,
+                ObjectOperation.Risk.wide(options).words() + ", by changing"));
   }
 
   @Override

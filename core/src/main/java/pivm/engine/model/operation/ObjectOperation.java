@@ -58,7 +58,23 @@ public record ObjectOperation(
    * @param effect starts with a verb, and contains {@code {}} as a placeholder for the affected
    *     objects: {@code leave {} without a backup job}
    */
-  public record Risk(@Fingerprint.Omitted String effect, String affected) {}
+  public record Risk(@Fingerprint.Omitted String effect, String affected) {
+    /** Journals store these words. */
+    private static final String WIDE = "possibly disturb many guests ({})";
+
+    /** Returns the risk of a change with a wide reach, whose effect PIVM can't predict. */
+    public static Risk wide(String cause) {
+      return new Risk(WIDE, cause);
+    }
+
+    boolean isWide() {
+      return effect.equals(WIDE);
+    }
+
+    String words() {
+      return effect.replace("{}", affected);
+    }
+  }
 
   public ObjectOperation {
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
@@ -157,7 +173,9 @@ public record ObjectOperation(
         new DestructiveAction(
             risks.isEmpty() && action != ChangeAction.DESTROY
                 ? DestructiveAction.Kind.CONFIGURE_CLUSTER
-                : DestructiveAction.Kind.WITHDRAW_OBJECT,
+                : action != ChangeAction.DESTROY && risks.stream().allMatch(Risk::isWide)
+                    ? DestructiveAction.Kind.WIDE_REACH
+                    : DestructiveAction.Kind.WITHDRAW_OBJECT,
             risks.isEmpty() ? verb : effects + ", by " + doing));
   }
 

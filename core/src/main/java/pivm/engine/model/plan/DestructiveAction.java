@@ -72,6 +72,11 @@ public record DestructiveAction(Kind kind, String words, boolean obvious, List<S
      * so they need approval if an assistant requests them.
      */
     CONFIGURE_CLUSTER(false),
+    /**
+     * A change that reaches many guests, and isn't known to be harmless. A plan asks once for all
+     * of them.
+     */
+    WIDE_REACH(false),
     REBOOT_NODE(true),
     /**
      * The author of the script gets root access to the guest, so a person must approve any script

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -129,34 +130,52 @@ final class PlanQuestions {
     });
   }
 
-  /** Asks about the work on each node. */
+  /** Asks about the work on each node or object, and once about all that only has a wide reach. */
   void askNodes(SortedMap<String, List<PendingStep>> asked) {
+    var wide = new TreeMap<String, List<PendingStep>>();
     asked.forEach((subject, all) -> {
-      var steps = new TreeSet<String>();
-      List<String> words = new ArrayList<>();
-      all.forEach(one -> {
-        steps.add(one.step().id());
-        if (!one.actions().isEmpty()) {
-          words.add(DestructiveRail.words(one.actions()) + " " + subject);
-        }
-      });
-      String action = String.join(", then ", words);
-      boolean losesData = DestructiveActions.loss(actions(all)) == Question.Loss.DATA;
-      Subject about =
-          all.getFirst().step().operation() instanceof Work work
-              ? work.asSubject()
-              : Subject.plain(subject);
-      ask(
-          question(
-              about,
-              action,
-              action,
-              steps,
-              null,
-              actions(all),
-              losesData ? Question.Loss.DATA : Question.Loss.SERVICE),
-          Rail.DESTRUCTIVE);
+      List<DestructiveAction> actions = actions(all);
+      if (!actions.isEmpty()
+          && actions.stream().allMatch(one -> one.kind() == DestructiveAction.Kind.WIDE_REACH)) {
+        wide.put(subject, all);
+      } else {
+        askTogether(new TreeMap<>(Map.of(subject, all)));
+      }
     });
+    if (!wide.isEmpty()) {
+      askTogether(wide);
+    }
+  }
+
+  private void askTogether(SortedMap<String, List<PendingStep>> asked) {
+    var steps = new TreeSet<String>();
+    List<String> words = new ArrayList<>();
+    List<PendingStep> all = asked.values().stream().flatMap(List::stream).toList();
+    asked.forEach((subject, own) ->
+        own.forEach(one -> {
+          steps.add(one.step().id());
+          if (!one.actions().isEmpty()) {
+            words.add(DestructiveRail.words(one.actions()) + " " + subject);
+          }
+        }));
+    String action = String.join(", then ", words);
+    boolean losesData = DestructiveActions.loss(actions(all)) == Question.Loss.DATA;
+    Subject about =
+        asked.size() == 1 && all.getFirst().step().operation() instanceof Work work
+            ? work.asSubject()
+            : Subject.plain(
+                asked.firstKey()
+                    + (asked.size() == 1 ? "" : " and " + (asked.size() - 1) + " more"));
+    ask(
+        question(
+            about,
+            action,
+            action,
+            steps,
+            null,
+            actions(all),
+            losesData ? Question.Loss.DATA : Question.Loss.SERVICE),
+        Rail.DESTRUCTIVE);
   }
 
   /**

@@ -180,7 +180,23 @@ record SdnResults(WorkContext context, NodeShell shell) {
     }
     TaskEnd end = context.follow(task, _ -> {});
     logs.put(node, end.log());
-    return end.ok() ? null : node + " failed to reload its network: " + end.exitStatus();
+    if (!end.ok()) {
+      return node + " failed to reload its network: " + end.exitStatus();
+    }
+    // Proxmox only logs these (pve-network, apply in Frr.pm and generate_frr_config in SDN.pm).
+    if (end.log().stream().anyMatch(line -> line.contains("restarting frr failed"))) {
+      return node + " failed to restart FRR, which does its routing";
+    }
+    if (end.log().stream().anyMatch(line -> line.contains("frr is not installed"))) {
+      context.remark(
+          node
+              + " has no FRR, so no controller or fabric works there; install frr and frr-pythontools");
+    }
+    if (!end.exitStatus().equals("OK")) {
+      context.remark(node + " reloaded its network with warnings");
+      show(node, logs);
+    }
+    return null;
   }
 
   private GuestHealthChecks checks(Inventory seen) {

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.StagedWrites;
+import pivm.engine.kinds.datacenter.sdn.FrrFile;
 import pivm.engine.kinds.datacenter.sdn.SdnCommit;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.kinds.datacenter.sdn.SdnState;
@@ -86,7 +87,7 @@ final class SdnTransaction {
     }
     reader.inventory().nodes().keySet().stream()
         .filter(reader.inventory()::online)
-        .forEach(this::dryRun);
+        .forEach(node -> FrrFile.dryRun(node, context.proxmox()::call));
     SdnResults.Baseline before = results.before(guests, commit.changing());
     List<String> unready =
         new SdnState(reader).unreadyNodes(editedNodes(reader.inventory())::contains);
@@ -96,17 +97,6 @@ final class SdnTransaction {
       apply();
     }
     return objection;
-  }
-
-  private void dryRun(String node) {
-    try {
-      context.proxmox().call(ApiCall.get("/cluster/sdn/dry-run").with("node", node));
-    } catch (ProxmoxException refused) {
-      // Earlier releases of Proxmox VE 9 lack this call.
-      if (!(refused instanceof ProxmoxException.Refused unknown && unknown.status() == 501)) {
-        throw refused;
-      }
-    }
   }
 
   private List<String> editedNodes(Inventory inventory) throws InterruptedException {

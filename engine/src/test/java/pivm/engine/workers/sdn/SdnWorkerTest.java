@@ -104,6 +104,14 @@ class SdnWorkerTest {
   @ParameterizedTest
   @ValueSource(ints = {6, 7, 8, 9, 10, 11, 12})
   void aKilledRunWithABrokenVnetIsReverted(int write) throws InterruptedException {
+    // A plan believes in the bridge of an existing zone.
+    proxmox.call(
+        ApiCall.post(SDN + "/zones")
+            .with("zone", "lost")
+            .with("type", "vlan")
+            .with("bridge", "vmbr9"));
+    proxmox.call(ApiCall.put(SDN));
+    cluster.advance(Duration.ofSeconds(15));
     kill(write, plan("vmbr9"));
     assertSettled(false);
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
 import pivm.simulator.json.Doc;
@@ -44,6 +45,7 @@ final class CephPoolApi {
     router.delete(POOL, CephPoolApi::destroy);
     router.get(
         CEPH + "rules", call -> rules(call).stream().map(name -> Doc.of("name", name)).toList());
+    router.get(CEPH + "crush", CephPoolApi::crushMap);
     router.get(CEPH + "fs", CephPoolApi::fileSystems);
   }
 
@@ -65,6 +67,24 @@ final class CephPoolApi {
         .map(pool -> pool.options().getOrDefault("crush_rule", ""))
         .distinct()
         .toList();
+  }
+
+  /** Only has the rules, each of which spreads the copies over all hosts. */
+  private static String crushMap(Call call) {
+    List<String> rules = rules(call);
+    return rules.stream()
+        .map(name ->
+            """
+            rule %s {
+            \tid %d
+            \ttype replicated
+            \tstep take default
+            \tstep chooseleaf firstn 0 type host
+            \tstep emit
+            }
+            """
+                .formatted(name, rules.indexOf(name)))
+        .collect(Collectors.joining());
   }
 
   private static List<Doc> fileSystems(Call call) {

@@ -24,7 +24,7 @@ public final class NodeVnets {
   }
 
   /** A reload also activates the node's pending interface changes. */
-  static void reload(Cluster cluster, Node node) {
+  static void reload(Cluster cluster, Node node, boolean withFrr) {
     cluster.settings().table(OUTDATED).put(node.name(), new Doc());
     if (node.isOnline()) {
       cluster
@@ -52,6 +52,9 @@ public final class NodeVnets {
                     _ -> {
                       generated(cluster, node);
                       node.reloadNetwork();
+                      if (withFrr) {
+                        node.network().frr().regenerate(task::log);
+                      }
                     });
               });
     }

@@ -1,5 +1,6 @@
 package pivm.simulator.api.sdn;
 
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Pace;
@@ -22,6 +23,12 @@ public final class SdnApi {
     router.post(SDN + "/rollback", SdnApi::revert);
     router.post(SDN + "/lock", SdnApi::lock);
     router.delete(SDN + "/lock", SdnApi::unlock);
+    router.get(
+        SDN + "/dry-run",
+        call ->
+            Doc.of("interfaces-diff", "")
+                .putIfPresent(
+                    "frr-diff", call.cluster().node(call.need("node")).network().frr().diff()));
     SdnObjects.register(router);
     SdnAddresses.register(router);
     NodeVnets.register(router);
@@ -66,6 +73,7 @@ public final class SdnApi {
   private static String apply(Call call) {
     checkLock(call, "could not commit SDN config");
     Cluster cluster = call.cluster();
+    boolean routed = usesFrr(call);
     Pending.apply(cluster.settings());
     release(call);
     cluster.changed();
@@ -76,7 +84,7 @@ public final class SdnApi {
         task -> {
           for (Node node : cluster.nodes()) {
             task.log(node.name() + ": reloading network config");
-            NodeVnets.reload(cluster, node);
+            NodeVnets.reload(cluster, node, routed || usesFrr(call));
           }
           task.after(Pace.LINK, _ -> {});
         });
@@ -87,5 +95,11 @@ public final class SdnApi {
     Pending.revert(call.cluster().settings());
     release(call);
     return null;
+  }
+
+  private static boolean usesFrr(Call call) {
+    return call.cluster().node(call.entryNode()).network().frr().hasLocal()
+        || Stream.of("controllers", "fabrics/fabric")
+            .anyMatch(kind -> !Pending.running(call.cluster().settings(), kind).isEmpty());
   }
 }

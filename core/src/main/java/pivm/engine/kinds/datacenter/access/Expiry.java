@@ -1,8 +1,15 @@
 package pivm.engine.kinds.datacenter.access;
 
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.proxmox.config.CachedPatterns;
@@ -14,6 +21,15 @@ final class Expiry {
   static final String FIELD = "expire";
   static final String NEVER = "never";
   private static final String SECONDS = "\\d{1,16}";
+
+  private static final List<String> DATES =
+      List.of(
+          "uuuu M d",
+          "d M uuuu",
+          "M d uuuu",
+          "uuuu [MMMM][MMM] d",
+          "d [MMMM][MMM] uuuu",
+          "[MMMM][MMM] d uuuu");
 
   private Expiry() {}
 
@@ -47,15 +63,43 @@ final class Expiry {
     }
     try {
       // To Proxmox, the very first second means never.
-      return !text.contains("-")
+      return CachedPatterns.matches(SECONDS, text)
           ? text
-          : Long.toString(
-              Math.max(
-                  1,
-                  OffsetDateTime.parse(text.contains("T") ? text : text + "T00:00Z")
-                      .toEpochSecond()));
+          : Long.toString(Math.max(1, time(text).toEpochSecond()));
     } catch (DateTimeParseException invalid) {
       return text;
+    }
+  }
+
+  private static OffsetDateTime time(String text) {
+    if (text.contains(":")) {
+      return OffsetDateTime.parse(text.replaceFirst(" ", "T").replace(" UTC", "Z"));
+    }
+    if (CachedPatterns.matches("\\+?\\d{4,}-\\d\\d-\\d\\d", text)) {
+      return OffsetDateTime.parse(text + "T00:00Z");
+    }
+    String words = text.replaceAll("(?<=\\d)(st|nd|rd|th)\\b", "").replaceAll("[-/., ]+", " ");
+    // With the year last, 01/03 is January in some countries and March in others.
+    List<LocalDate> meanings =
+        DATES.stream().flatMap(form -> date(words, form).stream()).distinct().toList();
+    if (meanings.size() != 1) {
+      throw new DateTimeParseException("not exactly one date", text, 0);
+    }
+    return meanings.getFirst().atStartOfDay().atOffset(ZoneOffset.UTC);
+  }
+
+  private static Optional<LocalDate> date(String words, String form) {
+    try {
+      return Optional.of(
+          LocalDate.parse(
+              words,
+              new DateTimeFormatterBuilder()
+                  .parseCaseInsensitive()
+                  .appendPattern(form)
+                  .toFormatter(Locale.US)
+                  .withResolverStyle(ResolverStyle.STRICT)));
+    } catch (DateTimeParseException otherForm) {
+      return Optional.empty();
     }
   }
 

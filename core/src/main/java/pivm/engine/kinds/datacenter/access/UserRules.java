@@ -14,6 +14,7 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.kinds.datacenter.notification.MailRecipients;
 import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.manifest.DesiredState;
@@ -112,6 +113,7 @@ final class UserRules extends HolderRules {
     if (change.action() == ChangeAction.CREATE) {
       leftOverGroups(change, facts, review);
     }
+    new MailRecipients(facts).review(change, review);
     super.review(change, facts, review);
   }
 

@@ -34,6 +34,7 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.proxmox.config.BooleanText;
 
 /**
  * Validates values that Proxmox would accept without checking. What a job's change means for the
@@ -151,6 +152,7 @@ final class BackupJobRules implements CollectionRules {
     SortedMap<String, String> after = change.after();
     if (!change.removes()) {
       targets(change, facts, review);
+      usableStorages(change, facts, review);
       Stream.of("vmid", "exclude")
           .flatMap(field -> CollectionField.words(after.get(field)).stream())
           .forEach(vmid ->
@@ -190,6 +192,39 @@ final class BackupJobRules implements CollectionRules {
     } else {
       BackupRetention.review(change, review);
     }
+  }
+
+  /** Proxmox accepts such a job, and its hook script may enable the storage for each run. */
+  private static void usableStorages(
+      ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    Map<String, String> job = change.after();
+    if (!facts.isPlanned()
+        || "0".equals(job.get("enabled"))
+        || Stream.of("storage", "fleecing", "enabled", "node")
+            .noneMatch(name -> change.written().containsKey(name))) {
+      return;
+    }
+    Map<String, String> fleecing = CollectionField.parts(job.getOrDefault("fleecing", ""));
+    var needed = new TreeMap<>(Map.of("backup", job.getOrDefault("storage", "")));
+    if (BooleanText.isOn(fleecing.getOrDefault("enabled", fleecing.getOrDefault("", "")))) {
+      needed.put("images", fleecing.getOrDefault("storage", ""));
+    }
+    String node = job.get("node");
+    needed.forEach((content, id) -> {
+      Storage storage = facts.inventory().storage(id);
+      if (storage == null) {
+        return;
+      }
+      if (!storage.enabled()) {
+        review.risk("let its backups fail while {} is disabled", "storage " + id);
+      } else if (node != null && !storage.onNode(node)) {
+        review.risk("let its backups fail while " + node + " lacks {}", "storage " + id);
+      } else if (!storage.content().contains(content)) {
+        review.risk(
+            "let its backups fail while {} doesn't allow the content type " + content,
+            "storage " + id);
+      }
+    });
   }
 
   private static void targets(ObjectDifference change, ObjectFacts facts, ObjectReview review) {

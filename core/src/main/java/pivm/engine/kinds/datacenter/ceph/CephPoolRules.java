@@ -120,6 +120,9 @@ final class CephPoolRules implements CollectionRules {
     } else {
       refusals(change, pools, facts, review);
       risks(change, review);
+      if (review.obstacles().isEmpty()) {
+        new CephPlacement(pools, facts, review).check(change);
+      }
     }
   }
 

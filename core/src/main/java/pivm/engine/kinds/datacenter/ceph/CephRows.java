@@ -40,6 +40,9 @@ public final class CephRows {
           .format(
               "target_size",
               FieldFormat.matching("\\d+[KMGT]?", "a size such as 500G").normalized(CephRows::size))
+          .harmlessOnly(
+              "min_size", "pg_autoscale_mode", "pg_num_min", "target_size", "target_size_ratio")
+          .harmlessIfNew(_ -> true)
           .rules(new CephPoolRules());
 
   public static final Family FAMILY = Family.of("ceph-pools", "Ceph pools", "docs/ceph.md", POOLS);

@@ -11,7 +11,6 @@ import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 
@@ -57,15 +56,23 @@ final class MatcherRules extends NotificationRules {
       return;
     }
     Set<String> targets = ErrorRoutes.enabled(facts.reader().values(row));
+    var recipients = new MailRecipients(facts);
+    review.after().addAll(recipients.awaited(facts.objects(row).values()));
     var before = new ErrorRoutes(List.of(change.before()), targets);
+
+    // A target without recipients is no replacement, but keeping one makes nothing worse.
+    targets.retainAll(CollectionField.words(change.before().get("target")));
+    targets.addAll(recipients.delivering(facts.reader().values(row)));
+    Set<String> later = recipients.delivering(facts.objects(row));
     review
         .after()
         .addAll(
             facts.steps(one ->
                 one instanceof ObjectOperation write
                     && write.kind().equals(row.kind())
-                    && Setting.of("0").equals(write.values().get("disable"))));
-    targets.addAll(ErrorRoutes.enabled(facts.objects(row)));
+                    && later.contains(write.id())
+                    && !targets.contains(write.id())));
+    targets.addAll(later);
     var matchers = new TreeMap<>(facts.objects());
     matchers.put(change.id(), change.after());
     before.review(new ErrorRoutes(matchers.values(), targets), facts, review);

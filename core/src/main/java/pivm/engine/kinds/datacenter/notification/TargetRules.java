@@ -3,6 +3,7 @@ package pivm.engine.kinds.datacenter.notification;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
@@ -71,7 +72,16 @@ final class TargetRules extends NotificationRules {
     }
     tokens(change, review);
     secrets(change, review);
-    if (change.changes("disable") && !ErrorRoutes.isEnabled(after)) {
+    if (Stream.of("disable", "mailto", "mailto-user").noneMatch(change::changes)
+        || !ErrorRoutes.isEnabled(change.before())) {
+      return;
+    }
+    var recipients = new MailRecipients(facts);
+    var targets = new TreeMap<>(facts.objects());
+    targets.put(change.id(), change.after());
+    review.after().addAll(recipients.awaited(targets.values()));
+    Set<String> left = recipients.delivering(targets);
+    if (!left.contains(change.id())) {
       review
           .after()
           .addAll(
@@ -79,8 +89,7 @@ final class TargetRules extends NotificationRules {
                   one instanceof ObjectOperation write
                       && write.kind().equals(NotificationRows.MATCHERS.kind())));
       var matchers = facts.objects(NotificationRows.MATCHERS).values();
-      Set<String> left = ErrorRoutes.enabled(facts.objects());
-      left.remove(change.id());
+
       new ErrorRoutes(matchers, Set.of(change.id()))
           .review(new ErrorRoutes(matchers, left), facts, review);
     }
@@ -89,6 +98,13 @@ final class TargetRules extends NotificationRules {
   @Override
   public List<String> warnings(ObjectDifference change, ObjectFacts then) {
     Map<String, String> after = change.after();
+    List<String> skipped = new MailRecipients(then).skipped(after);
+    if (!skipped.isEmpty()) {
+      return skipped.stream()
+          .map(user ->
+              "Proxmox sends nothing to " + user + ", which isn't a user with a mail address")
+          .toList();
+    }
     Set<String> present = CollectionField.words(after.get("secret"));
     return Stream.of("url", "header", "body")
         .flatMap(field -> WebhookText.secretNames(after.getOrDefault(field, "")))

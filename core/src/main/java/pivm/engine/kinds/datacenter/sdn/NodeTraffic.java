@@ -3,11 +3,15 @@ package pivm.engine.kinds.datacenter.sdn;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.NodeInterfaces;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
@@ -17,14 +21,10 @@ record NodeTraffic(ObjectFacts facts, ObjectReview review) {
   private static final String BY_HAND =
       ", so PIVM couldn't revert a mistake; make this change in Proxmox, with a console at hand";
 
-  static ApiCall interfaces(String node) {
-    return ApiCall.get("/nodes/" + node + "/network");
-  }
-
   /** Returns a node's own interfaces; none if it is offline, which blocks every change anyway. */
   List<Json.Obj> of(String node) {
     return facts.inventory().online(node)
-        ? facts.reader().call(interfaces(node)).objects()
+        ? facts.reader().call(NodeInterfaces.call(node)).objects()
         : List.of();
   }
 
@@ -32,7 +32,7 @@ record NodeTraffic(ObjectFacts facts, ObjectReview review) {
   void keepVnets(Collection<String> vnets) {
     for (String node : facts.inventory().nodes().keySet()) {
       for (Json.Obj one : of(node)) {
-        if (one.has("address") || one.has("address6") || "dhcp".equals(one.text("method"))) {
+        if (NodeInterfaces.hasAddress(one)) {
           Stream.of("iface", "bridge_ports", "vlan-raw-device")
               .flatMap(name -> CollectionField.words(one.text(name)).stream())
               .map(name -> name.split("\\.", 2)[0])
@@ -42,6 +42,83 @@ record NodeTraffic(ObjectFacts facts, ObjectReview review) {
         }
       }
     }
+  }
+
+  /**
+   * Protects the VLANs on which the nodes have their own addresses.
+   *
+   * @param vnetTag doesn't count in a qinq zone, which takes its outer VLAN
+   */
+  void keepVlan(Map<String, String> zone, String vnetTag) {
+    String bridge = zone.get("bridge");
+    String tag = zone.getOrDefault("tag", vnetTag);
+    if (bridge == null || tag.isEmpty()) {
+      return;
+    }
+    for (String node : SdnFacts.nodes(zone.get("nodes"), facts.inventory())) {
+      var own = new NodeInterfaces(of(node));
+      Optional<String> lost = own.cutOffBy(bridge, tag);
+      if (lost.isPresent()) {
+        review.block(
+            "VLAN %s of %s carries the address of %s on %s, which would stop working; choose another tag%s"
+                .formatted(
+                    tag,
+                    bridge,
+                    node,
+                    lost.get(),
+                    own.isVlanAware(bridge)
+                        ? ", or connect guests with bridge=" + bridge + ",tag=" + tag
+                        : ""));
+        return;
+      } else if (own.isVlanAware(bridge)
+          && "802.1ad".equals(zone.get("vlan-protocol"))
+          && own.onVlanOf(bridge).isPresent()) {
+        review.risk("switch all VLANs of " + bridge + " to 802.1ad, which may cut off {}", node);
+      } else if (!own.has(bridge) && !sees(bridge)) {
+        review.unread("the bridge " + bridge, "SDN.Audit on /sdn/zones/localnetwork is missing");
+      }
+    }
+  }
+
+  /** Proxmox leaves the other bridges out of a node's interfaces. */
+  boolean sees(String bridge) {
+    return Stream.of("SDN.Audit", "SDN.Use")
+        .anyMatch(privilege ->
+            facts.inventory().rights().has("/sdn/zones/localnetwork/" + bridge, privilege));
+  }
+
+  /**
+   * Protects what a node reaches today from a subnet that it is going to route, and from that
+   * subnet's gateway.
+   */
+  void keepNeighbours(String node, Subnet routed, String gateway, String vnet) {
+    List<NodeInterfaces.Own> own =
+        new NodeInterfaces(of(node))
+            .addresses().stream().filter(one -> !one.name().equals(vnet)).toList();
+    if (own.stream()
+        .anyMatch(
+            one -> gateway.equals(one.address().address()) || gateway.equals(one.gateway()))) {
+      review.block("its gateway is the address of a node, or of a node's router; choose another");
+    }
+    Inventory inventory = facts.reader().inventory();
+    Dependencies.of(inventory)
+        .serverAddresses()
+        .forEach((server, storage) -> {
+          if (server.equals(gateway)) {
+            review.block(
+                "its gateway is the address of the server of storage "
+                    + storage
+                    + "; choose another");
+          } else if (facts.isPlanned()
+              && routed.holds(server)
+              && own.stream()
+                  .noneMatch(one ->
+                      one.address().holds(server) && one.address().prefix() > routed.prefix())) {
+            review.risk(
+                "make the nodes look for the server of {} in the vnet", "storage " + storage);
+          }
+        });
+    keepNetworks(node, routed, vnet);
   }
 
   /** Protects the route to a network in which the nodes reach each other. */
@@ -62,7 +139,7 @@ record NodeTraffic(ObjectFacts facts, ObjectReview review) {
   }
 
   /** Protects a node's other networks, with its router or its storage, from a route into a vnet. */
-  void keepNetworks(String node, Subnet routed, String vnet) {
+  private void keepNetworks(String node, Subnet routed, String vnet) {
     for (Json.Obj one : of(node)) {
       for (String name : List.of("cidr", "cidr6")) {
         Subnet own = Subnet.parse(one.text(name, ""));

@@ -17,6 +17,7 @@ import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.StagedCommit;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.NodeInterfaces;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.operation.CommitOperation;
@@ -55,11 +56,16 @@ public final class SdnCommit extends StagedCommit {
       List<String> pending = state.pending();
       return pending.isEmpty()
           ? state.unreadyNodes(
-              node -> reader.response(NodeTraffic.interfaces(node)).whole().has("changes"))
+              node -> reader.response(NodeInterfaces.call(node)).whole().has("changes"))
           : List.of(SdnState.foreign(pending));
     } catch (ProxmoxException refused) {
       return List.of("the pending changes can't be read (" + ObjectReader.reason(refused) + ")");
     }
+  }
+
+  @Override
+  public void review(ClusterCollection row, ObjectFacts facts, ObjectReview review) {
+    FrrFile.review(row, facts, review);
   }
 
   @Override

@@ -3,6 +3,7 @@ package pivm.engine.kinds.datacenter.sdn;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -17,6 +18,21 @@ record SdnFacts(ObjectFacts facts) {
   String field(ClusterCollection row, String id, String name) {
     Map<String, String> fields = facts.objects(row).get(id);
     return fields == null ? "" : fields.getOrDefault(name, "");
+  }
+
+  /** Returns no fields if the zone is missing. */
+  Map<String, String> zone(String id) {
+    return facts.objects(SdnRows.ZONES).getOrDefault(id, new TreeMap<>());
+  }
+
+  /**
+   * Returns the nodes whose main routing table gets a zone's subnets. An evpn zone has a table of
+   * its own.
+   */
+  List<String> routers(Map<String, String> zone) {
+    return "simple".equals(zone.get("type"))
+        ? nodes(zone.get("nodes"), facts.inventory())
+        : List.copyOf(CollectionField.words(zone.get("exitnodes")));
   }
 
   /** Returns a field of a vnet's zone. */

@@ -85,6 +85,7 @@ public final class SdnRows {
           .form("csnp_interval", CollectionField.Form.WHOLE)
           .fixed("protocol")
           .staysSet("ip_prefix", "ip6_prefix")
+          .harmlessOnly()
           .rules(new FabricRules());
 
   public static final ClusterCollection FABRIC_NODES =
@@ -105,6 +106,7 @@ public final class SdnRows {
           .format("interfaces", SdnValues.SPELLED.unordered())
           .parts("interfaces", "name")
           .computed("protocol", "fabric_id")
+          .harmlessOnly()
           .rules(new FabricNodeRules());
 
   public static final ClusterCollection CONTROLLERS =
@@ -137,6 +139,7 @@ public final class SdnRows {
                       "bgp",
                       "node* asn* peers* bgp-multipath-as-path-relax ebgp ebgp-multihop loopback"),
                   ObjectType.of("isis", "node* isis-domain* isis-net* isis-ifaces* loopback")))
+          .harmlessOnly()
           .rules(new ControllerRules());
 
   public static final ClusterCollection ZONES =
@@ -192,6 +195,8 @@ public final class SdnRows {
                           + "controller* vrf-vxlan* mac+ exitnodes exitnodes-local-routing"
                           + " exitnodes-primary advertise-subnets disable-arp-nd-suppression"
                           + " bridge-disable-mac-learning rt-import vxlan-port")))
+          .harmlessOnly(ZoneRules.HARMLESS.toArray(String[]::new))
+          .harmlessIfNew(ZoneRules.HARMLESS_IF_NEW::contains)
           .rules(new ZoneRules());
 
   public static final ClusterCollection VNETS =

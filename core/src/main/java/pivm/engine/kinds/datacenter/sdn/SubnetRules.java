@@ -19,6 +19,7 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.model.manifest.AddressRange;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.Subnet;
@@ -73,7 +74,9 @@ final class SubnetRules implements CollectionRules {
     var users = new VnetUsers(facts, review);
     String vnet = SdnRows.SUBNETS.owner(change.id());
     // The nodes take such a gateway's address, and route its network into the vnet.
-    if (change.written().containsKey("gateway")
+    if ((change.written().containsKey("gateway")
+            || (Setting.of("1").equals(change.written().get("snat"))
+                && !change.after().containsKey("gateway")))
         && Set.of("simple", "evpn").contains(sdn.ofZone(vnet, "type"))) {
       routed(change, sdn, users, review);
     }
@@ -139,11 +142,10 @@ final class SubnetRules implements CollectionRules {
     if (gateway == null) {
       return;
     }
-    // An evpn zone has its own routing table.
     Subnet network = Subnet.parse(network(change.id()));
-    if (sdn.ofZone(vnet, "type").equals("simple") && network != null) {
-      SdnFacts.nodes(sdn.ofZone(vnet, "nodes"), sdn.facts().inventory())
-          .forEach(node -> traffic.keepNetworks(node, network, vnet));
+    if (network != null) {
+      sdn.routers(sdn.zone(sdn.field(SdnRows.VNETS, vnet, "zone")))
+          .forEach(node -> traffic.keepNeighbours(node, network, gateway, vnet));
     }
     if (sdn.facts().reader().object(SdnRows.VNETS, vnet) != null) {
       users.block(

@@ -100,6 +100,9 @@ final class VnetRules implements CollectionRules {
     boolean tunnel = TUNNELS.contains(type);
     List<String> refusals = refusals(type, tag, "1".equals(after.get("vlanaware")));
     refusals.forEach(review::block);
+    if (change.written().containsKey("tag") || change.written().containsKey("zone")) {
+      new NodeTraffic(sdn.facts(), review).keepVlan(sdn.zone(zone), tag);
+    }
     if (tunnel) {
       sdn.having(SdnRows.ZONES, "vrf-vxlan", tag)
           .forEach(other ->

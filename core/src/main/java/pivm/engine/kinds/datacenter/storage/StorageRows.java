@@ -53,6 +53,26 @@ public final class StorageRows {
           .format("is_mountpoint", FieldFormat.MOUNT_POINT)
           .format("iscsiprovider", FieldFormat.ISCSI_PROVIDER)
           .types(StorageType.ALL.stream().map(StorageType::object).toList())
+          .harmlessOnly(
+              "content",
+              "nodes",
+              "disable",
+              "prune-backups",
+              "max-protected-backups",
+              "bwlimit",
+              "format",
+              "preallocation",
+              "sparse",
+              "blocksize",
+              "create-subdirs",
+              "saferemove",
+              "saferemove-stepsize",
+              "saferemove_throughput",
+              "password",
+              "encryption-key",
+              "master-pubkey",
+              "keyring")
+          .harmlessIfNew(_ -> true)
           .rules(new StorageRules());
 
   public static final Family FAMILY =

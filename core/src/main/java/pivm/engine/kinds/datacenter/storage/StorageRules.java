@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
@@ -156,7 +157,40 @@ final class StorageRules implements CollectionRules {
     if (change.action() == ChangeAction.CHANGE) {
       narrowing(change, facts.inventory(), review);
       BackupRetention.review(change, review);
+      if (changesOwner(change)) {
+        review.risk(
+            "make the next backups fail for all guests whose backups belong to {}",
+            change.before().getOrDefault("username", "root@pam"));
+      }
     }
+  }
+
+  /**
+   * A backup server only lets the owner of a guest's backups add to them, and a user's token is
+   * another owner (proxmox-backup, src/api2/backup/mod.rs).
+   */
+  private static boolean changesOwner(ObjectDifference change) {
+    return "pbs".equals(change.before().get("type")) && change.changes("username");
+  }
+
+  /**
+   * A storage that can't be listed may hold anything, and so may one that hides others' backups.
+   */
+  @Override
+  public boolean isInUse(ObjectDifference change, ObjectFacts facts) {
+    return "pbs".equals(change.before().get("type"))
+        || listings(change, facts)
+            .anyMatch(listing -> listing == null || !listing.objects().isEmpty())
+        || Stream.ofNullable(facts.find(ApiCall.get("/cluster/backup")))
+            .flatMap(jobs -> jobs.objects().stream())
+            .anyMatch(job -> change.id().equals(job.text("storage")));
+  }
+
+  /** Returns the content that each holder lists, or null for one that can't. */
+  private static Stream<@Nullable Json> listings(ObjectDifference change, ObjectFacts facts) {
+    return holders(change, facts.inventory()).stream()
+        .<@Nullable Json>map(
+            node -> facts.inventory().online(node) ? facts.find(content(change, node)) : null);
   }
 
   /** Proxmox keeps no copy of a key that is replaced or removed. */
@@ -330,8 +364,7 @@ final class StorageRules implements CollectionRules {
    * {@code pbs_open_encryption_key} in PBSPlugin.pm).
    */
   private static void unlistedKey(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
-    if (holders(change, facts.inventory()).stream()
-        .map(node -> facts.inventory().online(node) ? facts.find(content(change, node)) : null)
+    if (listings(change, facts)
         .anyMatch(listing ->
             listing == null || listing.objects().stream().anyMatch(one -> one.has("encrypted")))) {
       review.risk(
@@ -361,6 +394,12 @@ final class StorageRules implements CollectionRules {
 
   @Override
   public List<String> warnings(ObjectDifference change, ObjectFacts then) {
+    if (changesOwner(change)) {
+      return List.of(
+          "first give the existing backups to "
+              + change.after().getOrDefault("username", "root@pam")
+              + " on the backup server (Datastore > Content > Change Owner)");
+    }
     return change.removes()
         ? List.of("Proxmox also deletes any permissions on it, and takes it out of its pools")
         : List.of();

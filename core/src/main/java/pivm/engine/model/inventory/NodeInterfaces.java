@@ -1,0 +1,150 @@
+package pivm.engine.model.inventory;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.Subnet;
+import pivm.proxmox.config.WordList;
+import pivm.proxmox.json.Json;
+
+/**
+ * How a node's own addresses are connected to its bridges and VLANs.
+ *
+ * @param listed the answer to {@link #call}
+ */
+public record NodeInterfaces(List<Json.Obj> listed) {
+  private static final Pattern VLAN = Pattern.compile("(?:(.+)\\.|vlan)(\\d+)");
+
+  /** Ends the search in a file whose interfaces form a circle. */
+  private static final int DEEPEST = 8;
+
+  public static ApiCall call(String node) {
+    return ApiCall.get("/nodes/" + node + "/network");
+  }
+
+  /**
+   * An address of the node.
+   *
+   * @param gateway the router in its network; null if it has no default route
+   */
+  public record Own(String name, Subnet address, @Nullable String gateway) {}
+
+  public List<Own> addresses() {
+    List<Own> all = new ArrayList<>();
+    for (Json.Obj one : listed) {
+      for (String family : List.of("", "6")) {
+        Subnet address = Subnet.parse(one.text("cidr" + family, ""));
+        if (address != null) {
+          all.add(new Own(name(one), address, Subnet.address(one.text("gateway" + family, ""))));
+        }
+      }
+    }
+    return all;
+  }
+
+  public boolean has(String name) {
+    return listed.stream().anyMatch(one -> name(one).equals(name));
+  }
+
+  public boolean isVlanAware(String bridge) {
+    return get(bridge).flag("bridge_vlan_aware");
+  }
+
+  /**
+   * Returns the interface whose address stops working once Proxmox builds a bridge for one VLAN of
+   * another. It makes BRIDGE.TAG a port of the new bridge, or PORT.TAG if the old one isn't
+   * VLAN-aware (pve-network, Zones/VlanPlugin.pm; pve-common, {@code activate_bridge_vlan} in
+   * Network.pm). A port no longer answers for itself, and leaves its former bridge.
+   */
+  public Optional<String> cutOffBy(String bridge, String tag) {
+    List<String> devices = new ArrayList<>(List.of(bridge));
+    if (!isVlanAware(bridge)) {
+      devices.addAll(ports(bridge));
+    }
+    return addressed()
+        // Proxmox uses a bridge of this name as it is.
+        .filter(name -> isVlanAware(bridge) || !name.equals(bridge + "v" + tag))
+        .filter(name ->
+            "bridge".equals(get(bridge).text("type"))
+                && below(name, 0)
+                    .anyMatch(one -> tag.equals(tag(one)) && devices.contains(device(one))))
+        .findFirst();
+  }
+
+  /** Returns an interface with an address on any VLAN of a bridge. */
+  public Optional<String> onVlanOf(String bridge) {
+    return addressed()
+        .filter(name -> below(name, 0).anyMatch(one -> device(one).equals(bridge)))
+        .findFirst();
+  }
+
+  /** Returns the tags that an interface's packets carry on the wire, the innermost first. */
+  public List<String> tags(String name) {
+    return below(name, 0).map(this::tag).filter(tag -> !tag.isEmpty()).distinct().toList();
+  }
+
+  /** Returns the bridge without ports that an interface's packets can't leave. */
+  public Optional<String> isolatedIn(String name) {
+    return below(name, 0)
+        .filter(one -> "bridge".equals(get(one).text("type")) && ports(one).isEmpty())
+        .findFirst();
+  }
+
+  public static boolean hasAddress(Json.Obj one) {
+    return Stream.of("address", "address6", "cidr", "cidr6").anyMatch(one::has)
+        || "dhcp".equals(one.text("method"))
+        || Set.of("dhcp", "auto").contains(one.text("method6", ""));
+  }
+
+  private Stream<String> addressed() {
+    return listed.stream().filter(NodeInterfaces::hasAddress).map(NodeInterfaces::name);
+  }
+
+  /** Returns an interface and all that it is built on. A port may be a VLAN that isn't listed. */
+  private Stream<String> below(String name, int depth) {
+    return name.isEmpty() || depth > DEEPEST
+        ? Stream.of()
+        : Stream.concat(
+            Stream.of(name),
+            Stream.concat(Stream.of(device(name)), ports(name).stream())
+                .flatMap(one -> below(one, depth + 1)));
+  }
+
+  private List<String> ports(String name) {
+    return Stream.of("bridge_ports", "slaves")
+        .flatMap(key -> WordList.split(get(name).text(key)).stream())
+        .filter(port -> !port.equals("none"))
+        .toList();
+  }
+
+  private String device(String name) {
+    return get(name).text("vlan-raw-device", inName(name, 1));
+  }
+
+  private String tag(String name) {
+    return get(name).text("vlan-id", get(name).text("ovs_tag", inName(name, 2)));
+  }
+
+  private static String inName(String name, int group) {
+    Matcher vlan = VLAN.matcher(name);
+    return vlan.matches() ? Objects.requireNonNullElse(vlan.group(group), "") : "";
+  }
+
+  private Json.Obj get(String name) {
+    return listed.stream()
+        .filter(one -> name(one).equals(name))
+        .findFirst()
+        .orElseGet(() -> Json.object().build());
+  }
+
+  private static String name(Json.Obj one) {
+    return one.text("iface", "");
+  }
+}
