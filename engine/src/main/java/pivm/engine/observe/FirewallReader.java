@@ -19,6 +19,7 @@ import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallFile;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.firewall.SdnLayout;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
@@ -35,7 +36,7 @@ import pivm.proxmox.files.ClusterFilesystem;
 public final class FirewallReader {
   private static final String NOT_READ = "it wasn't read";
   private static final FirewallState.Sdn UNREAD_SDN =
-      new FirewallState.Sdn(null, Map.of(), Set.of(), Map.of());
+      new FirewallState.Sdn(null, Map.of(), Set.of(), SdnLayout.NONE);
 
   private final Proxmox proxmox;
   private final Observer observer;
@@ -44,6 +45,7 @@ public final class FirewallReader {
   private final Set<FirewallScope> partial = ConcurrentHashMap.newKeySet();
   private Map<String, FirewallState.NodeAddresses> nodes = Map.of();
   private FirewallState.Sdn sdn = UNREAD_SDN;
+  private FirewallState.Unbridged unbridged = FirewallState.Unbridged.NONE;
   private Inventory inventory;
 
   /**
@@ -81,6 +83,7 @@ public final class FirewallReader {
       partial.addAll(earlier.partial());
       nodes = earlier.nodes();
       sdn = earlier.sdn();
+      unbridged = earlier.unbridged();
     }
   }
 
@@ -120,8 +123,18 @@ public final class FirewallReader {
    * Variant of {@link #completed} for all guests, with their addresses even if the firewall is off.
    */
   public static Inventory everything(Proxmox proxmox, Observer observer, Inventory inventory) {
-    return withAddresses(
-        proxmox, observer, completed(proxmox, observer, inventory, _ -> true), _ -> true);
+    return withBridgePorts(
+        proxmox,
+        observer,
+        withAddresses(
+            proxmox, observer, completed(proxmox, observer, inventory, _ -> true), _ -> true));
+  }
+
+  /** Adds the cards that bypass the rules which have been read. */
+  public static Inventory withBridgePorts(Proxmox proxmox, Observer observer, Inventory inventory) {
+    var reader = new FirewallReader(proxmox, observer, inventory);
+    reader.unbridged = BridgePortReading.read(reader.proxmox, inventory, reader.state());
+    return reader.result();
   }
 
   /** Variant of {@link #completed} for a plan that may turn the cluster's firewall on. */
@@ -177,7 +190,12 @@ public final class FirewallReader {
 
   private FirewallState state() {
     return new FirewallState(
-        new HashMap<>(configs), new HashMap<>(unread), nodes, sdn, new HashSet<>(partial));
+        new HashMap<>(configs),
+        new HashMap<>(unread),
+        nodes,
+        sdn,
+        new HashSet<>(partial),
+        unbridged);
   }
 
   private Inventory result() {

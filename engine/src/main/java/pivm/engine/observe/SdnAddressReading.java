@@ -3,17 +3,14 @@ package pivm.engine.observe;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.FirewallState;
-import pivm.engine.model.firewall.NumberSet;
+import pivm.engine.model.firewall.SdnLayout;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.ApiCall;
@@ -21,13 +18,12 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
-/** Derives SDN's IP sets from its running configuration (proxmox-ve-config, src/sdn). */
+/** Reads SDN's running configuration, and the addresses that it hands out. */
 final class SdnAddressReading {
   private final Proxmox proxmox;
   private final List<UnreadPart> refused = Collections.synchronizedList(new ArrayList<>());
   private final Map<String, List<String>> sets = new HashMap<>();
   private final Map<String, List<Subnet>> leases = new HashMap<>();
-  private final Set<String> routed = new HashSet<>();
 
   SdnAddressReading(Proxmox proxmox) {
     this.proxmox = proxmox;
@@ -37,18 +33,12 @@ final class SdnAddressReading {
   FirewallState.Sdn read(AccessRights rights) {
     List<Json.Obj> vnets = running("vnets");
     List<Json.Obj> zones = vnets.isEmpty() ? List.of() : running("zones");
-    Set<String> routing =
-        zones.stream()
-            .filter(zone -> List.of("simple", "evpn").contains(zone.text("type", "")))
-            .map(zone -> zone.text("zone", ""))
-            .collect(Collectors.toSet());
+
     List<List<Json.Obj>> subnets =
         ParallelReads.map(vnets, vnet -> running("vnets/" + vnet.text("vnet") + "/subnets"));
+    var byId = new HashMap<String, Map<String, String>>();
     for (int i = 0; i < vnets.size(); i++) {
-      vnet(
-          vnets.get(i).text("vnet", ""),
-          subnets.get(i),
-          routing.contains(vnets.get(i).text("zone", "")));
+      byId.putAll(fields(subnets.get(i), vnets.get(i).text("vnet") + "/", "cidr"));
     }
     if (zones.stream().anyMatch(zone -> zone.has("dhcp"))) {
       rows(ApiCall.get("/cluster/sdn/ipams/pve/status")).forEach(this::lease);
@@ -57,34 +47,32 @@ final class SdnAddressReading {
         refused.isEmpty()
             && (rights.hasBelow("/sdn/zones", "SDN.Audit")
                 || rights.hasBelow("/sdn/zones", "SDN.Allocate"));
-    var zoneOf = new HashMap<String, String>();
-    vnets.forEach(vnet -> zoneOf.put(vnet.text("vnet", ""), vnet.text("zone", "")));
-    return new FirewallState.Sdn(all ? sets : null, leases, routed, zoneOf);
+    return new FirewallState.Sdn(all ? sets : null, leases, Set.of(), SdnLayout.NONE)
+        .with(new SdnLayout(fields(zones, "", "zone"), fields(vnets, "", "vnet"), byId));
   }
 
-  private void vnet(String name, List<Json.Obj> subnets, boolean routing) {
-    NumberSet all = addresses(subnets, "cidr");
-    NumberSet gateways = addresses(subnets, "gateway");
-    sets.put(name + "-all", Addresses.texts(all));
-    sets.put(name + "-gateway", Addresses.texts(gateways));
-    sets.put(name + "-no-gateway", Addresses.texts(all.minus(gateways)));
-    sets.put(
-        name + "-dhcp",
-        subnets.stream()
-            .flatMap(one -> one.get("dhcp-range").objects().stream())
-            .map(range -> range.text("start-address") + "-" + range.text("end-address"))
-            .toList());
-    if (routing && !gateways.isEmpty()) {
-      routed.add(name);
-    }
+  private static Map<String, Map<String, String>> fields(
+      List<Json.Obj> rows, String prefix, String key) {
+    var all = new HashMap<String, Map<String, String>>();
+    rows.forEach(row ->
+        all.put(
+            prefix + row.text(key),
+            SdnLayout.FIELDS.stream()
+                .filter(row::has)
+                .collect(Collectors.toMap(name -> name, name -> text(row, name)))));
+    return all;
   }
 
-  private static NumberSet addresses(List<Json.Obj> subnets, String field) {
-    return NumberSet.union(
-        subnets.stream()
-            .flatMap(one -> Stream.ofNullable(one.text(field)))
-            .map(Addresses::parse)
-            .toList());
+  private static String text(Json.Obj row, String field) {
+    return field.equals("dhcp-range")
+        ? row.get(field).objects().stream()
+            .map(one ->
+                "start-address="
+                    + one.text("start-address")
+                    + ",end-address="
+                    + one.text("end-address"))
+            .collect(Collectors.joining(" "))
+        : row.text(field, "");
   }
 
   private void lease(Json.Obj row) {

@@ -388,6 +388,7 @@ public final class Cluster {
   }
 
   public void startProcess(Guest guest) {
+    guest.plugCards(firewall().runsNftables(guest.node()));
     guest.started(time.millis(), node(guest.node()).nextPid());
     if ("/bin/false".equals(guest.config().get("entrypoint"))) {
       // A container stops when its first process ends.
@@ -416,6 +417,7 @@ public final class Cluster {
 
   /** Assigns a migrated guest a process ID on its new node, without resetting its uptime. */
   public void startProcessKeepingTime(Guest guest) {
+    guest.plugCards(firewall().runsNftables(guest.node()));
     guest.pid(node(guest.node()).nextPid());
   }
 

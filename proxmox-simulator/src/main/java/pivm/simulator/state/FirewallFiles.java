@@ -64,4 +64,8 @@ public final class FirewallFiles {
       write(guest(vmid), text);
     }
   }
+
+  boolean runsNftables(String node) {
+    return read(node(node)).contains("\nnftables: 1") && read(CLUSTER).contains("\nenable: 1");
+  }
 }

@@ -1,5 +1,6 @@
 package pivm.simulator.state;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.config.Drive;
 import pivm.simulator.config.GuestConfig;
@@ -14,6 +15,7 @@ public final class Guest {
   private String node;
   private long startedMillis = -1;
   private int pid;
+  private Map<String, String> startedUnderNftables = Map.of();
   private int memoryPercent;
   private boolean paused;
   private boolean cooperative = true;
@@ -312,5 +314,15 @@ public final class Guest {
 
   public void archDeleted() {
     archDeleted = true;
+  }
+
+  void plugCards(boolean nftables) {
+    startedUnderNftables = nftables ? Map.copyOf(config.values()) : Map.of();
+  }
+
+  /** A card that was plugged in under nftables has none, until it changes or the guest restarts. */
+  public boolean hasFirewallBridge(String card) {
+    String text = config.get(card, "");
+    return text.contains("firewall=1") && !text.equals(startedUnderNftables.get(card));
   }
 }

@@ -22,14 +22,27 @@ public record FirewallState(
     Map<FirewallScope, String> unread,
     Map<String, NodeAddresses> nodes,
     Sdn sdn,
-    Set<FirewallScope> partial) {
+    Set<FirewallScope> partial,
+    Unbridged unbridged) {
+
+  /**
+   * iptables only filters a card that is plugged into a firewall bridge, and a guest that starts
+   * under nftables gets none (pve-firewall, src/PVE/Firewall/Helpers.pm {@code needs_fwbr}).
+   *
+   * @param cards those that were seen without one, by VMID
+   * @param nodes those that a plan takes off nftables, so that any running guest may lack one
+   */
+  public record Unbridged(Map<Integer, Set<String>> cards, Set<String> nodes) {
+    public static final Unbridged NONE = new Unbridged(Map.of(), Set.of());
+  }
+
   /** Variant for configurations that are complete. */
   public FirewallState(
       Map<FirewallScope, FirewallConfig> configs,
       Map<FirewallScope, String> unread,
       Map<String, NodeAddresses> nodes,
       Sdn sdn) {
-    this(configs, unread, nodes, sdn, Set.of());
+    this(configs, unread, nodes, sdn, Set.of(), Unbridged.NONE);
   }
 
   /**
@@ -53,14 +66,23 @@ public record FirewallState(
    * @param sets the networks in each IP set of the scope {@code sdn}; null if they are unknown
    * @param leases the addresses that IPAM hands out, by MAC address in lower case
    * @param routed the vnets whose gateway is the node itself
-   * @param zones the zone of each vnet
    */
   public record Sdn(
       @Nullable Map<String, List<String>> sets,
       Map<String, List<Subnet>> leases,
       Set<String> routed,
-      Map<String, String> zones) {
-    public static final Sdn NONE = new Sdn(Map.of(), Map.of(), Set.of(), Map.of());
+      SdnLayout layout) {
+    public static final Sdn NONE = new Sdn(Map.of(), Map.of(), Set.of(), SdnLayout.NONE);
+
+    /** Returns a copy with other objects, and with what follows from them. */
+    public Sdn with(SdnLayout other) {
+      Map<String, List<String>> all = sets == null ? null : new HashMap<>(sets);
+      if (all != null) {
+        all.keySet().removeAll(layout.sets().keySet());
+        all.putAll(other.sets());
+      }
+      return new Sdn(all, leases, other.routed(), other);
+    }
   }
 
   /** Returns an empty configuration for one that is unknown, too. */
@@ -92,7 +114,7 @@ public record FirewallState(
     missing.putAll(unknown);
     var still = new HashSet<>(partial);
     still.removeAll(known.keySet());
-    return new FirewallState(all, missing, nodes, sdn, still);
+    return new FirewallState(all, missing, nodes, sdn, still, unbridged);
   }
 
   /** Returns a copy in which some cards without a static address have one, by MAC address. */
@@ -101,7 +123,14 @@ public record FirewallState(
     more.forEach((mac, addresses) ->
         leases.merge(
             mac, addresses, (old, first) -> Stream.concat(first.stream(), old.stream()).toList()));
-    return new FirewallState(
-        configs, unread, nodes, new Sdn(sdn.sets(), leases, sdn.routed(), sdn.zones()), partial);
+    return withAddresses(nodes, new Sdn(sdn.sets(), leases, sdn.routed(), sdn.layout()));
+  }
+
+  public FirewallState withAddresses(Map<String, NodeAddresses> ofNodes, Sdn ofSdn) {
+    return new FirewallState(configs, unread, ofNodes, ofSdn, partial, unbridged);
+  }
+
+  public FirewallState withUnbridged(Unbridged other) {
+    return new FirewallState(configs, unread, nodes, sdn, partial, other);
   }
 }

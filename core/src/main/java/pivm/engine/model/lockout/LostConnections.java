@@ -64,6 +64,7 @@ public final class LostConnections {
           Host host = before.host(address);
           return host != null
               && (!host.equals(after.host(address))
+                  || !before.translatesAs(after, host)
                   || host.endpoints().stream()
                       .anyMatch(one ->
                           Stream.of(true, false)

@@ -18,6 +18,7 @@ import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.lockout.NeededConnection.Kind;
 import pivm.engine.model.reach.Chain;
 import pivm.engine.model.reach.ClusterNetwork;
@@ -70,7 +71,10 @@ public final class MissingRules {
 
   private void add(
       NeededConnection connection, boolean inbound, FirewallRule.Type type, Match drop) {
-    Endpoint peer = connection.end(!inbound);
+    Endpoint other = connection.end(!inbound);
+    NumberSet seen = connection.packets(network, inbound).peers();
+    Endpoint peer =
+        other.address() != null || network.taken().covers(seen) ? other.at(seen) : other;
     if (inbound && peer.address() == null && connection.need().kind() == Kind.PIVM) {
       others.add(
           peer.isOutside()

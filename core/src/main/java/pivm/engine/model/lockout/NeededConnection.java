@@ -73,6 +73,6 @@ public record NeededConnection(
         services(),
         sourcePorts(),
         network.addresses(end(inbound)),
-        network.addresses(end(!inbound)));
+        inbound ? network.source(from, to) : network.addresses(to));
   }
 }

@@ -30,6 +30,7 @@ public final class ClusterNetwork {
   private final Inventory inventory;
   private final FirewallState state;
   private final SequencedMap<Address, Host> hosts = new LinkedHashMap<>();
+  private final SourceNat nat;
   private final NumberSet taken;
   private final List<NumberSet> free;
   private final Map<Map.Entry<NumberSet, Boolean>, RuleLists> lists = new HashMap<>();
@@ -70,6 +71,7 @@ public final class ClusterNetwork {
         Stream.of(Addresses.V4, Addresses.V6)
             .map(family -> Addresses.UNICAST.and(family).minus(taken))
             .toList();
+    nat = new SourceNat(this, state.sdn());
   }
 
   private Host asHost(ObservedGuest guest) {
@@ -124,6 +126,27 @@ public final class ClusterNetwork {
   /** Returns the addresses that an endpoint may have. An unknown one isn't another host's. */
   public NumberSet addresses(Endpoint endpoint) {
     return Objects.requireNonNullElse(endpoint.address(), free(endpoint.v6()));
+  }
+
+  /** Returns the addresses that a sender's packets may have when they arrive. */
+  public NumberSet source(Endpoint from, Endpoint to) {
+    SourceNat.Source source = nat.source(from, to);
+    return source.translated().isEmpty()
+        ? addresses(from)
+        : source.translated().or(source.own() ? addresses(from) : NumberSet.NONE);
+  }
+
+  /** True if NAT treats a host's packets alike in both networks. */
+  public boolean translatesAs(ClusterNetwork other, Host host) {
+    return host.endpoints().stream()
+        .allMatch(one ->
+            nat.exit(one).equals(other.nat.exit(one))
+                && (nat.exit(one).isEmpty()
+                    || state.sdn().routed().equals(other.state.sdn().routed())));
+  }
+
+  SourceNat nat() {
+    return nat;
   }
 
   NumberSet free(boolean v6) {
@@ -306,14 +329,14 @@ public final class ClusterNetwork {
         Trace.Side.of(
             to,
             chains(to, true),
-            new Packets(services, sourcePorts, addresses(to), addresses(from))));
+            new Packets(services, sourcePorts, addresses(to), source(from, to))));
   }
 
   /** Variant of {@link #trace} that splits the services by the rules that decide about them. */
   public SequencedMap<NumberSet, Trace> traces(
       Endpoint from, Endpoint to, NumberSet services, NumberSet sourcePorts) {
     var out = new Packets(services, sourcePorts, addresses(from), addresses(to));
-    var in = new Packets(services, sourcePorts, addresses(to), addresses(from));
+    var in = new Packets(services, sourcePorts, addresses(to), source(from, to));
     var traces = new LinkedHashMap<NumberSet, Trace>();
     Chain.byService(chains(from, false), out)
         .with(Chain.byService(chains(to, true), in), Map::entry)
@@ -339,8 +362,9 @@ public final class ClusterNetwork {
   private Bounds<NumberSet> passing(
       Endpoint own, boolean inbound, Endpoint peer, SourcePorts ports) {
     Pieces<Bounds<NumberSet>> peers = peers(own, inbound, ports);
+    NumberSet seen = inbound ? source(peer, own) : addresses(peer);
     return new Bounds<>(
-        peers.where(one -> one.certain().covers(addresses(peer))).and(ports.services()),
-        peers.where(one -> one.possible().overlaps(addresses(peer))).and(ports.services()));
+        peers.where(one -> one.certain().covers(seen)).and(ports.services()),
+        peers.where(one -> one.possible().overlaps(seen)).and(ports.services()));
   }
 }

@@ -1,6 +1,7 @@
 package pivm.engine.model.reach;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -104,7 +105,8 @@ public final class ConnectionChanges {
   }
 
   private NumberSet differingServices(Host host, boolean inbound) {
-    if (!host.equals(before.host(host.subject().address()))) {
+    if (!host.equals(before.host(host.subject().address()))
+        || (!inbound && !before.translatesAs(after, host))) {
       return NumberSet.ALL;
     }
     NumberSet services = NumberSet.NONE;
@@ -222,7 +224,9 @@ public final class ConnectionChanges {
       List<Line> lines = new ArrayList<>();
       byChange.forEach((change, its) -> {
         List<Host> peers = peers(change.senders(), host);
-        if (!peers.isEmpty()) {
+        // Nothing closes at a new card, or opens at one that is gone.
+        Host having = change.kind().opens() ? host : former(host);
+        if (!peers.isEmpty() && !Collections.disjoint(its, having.cards())) {
           lines.add(
               new Line(
                   change,

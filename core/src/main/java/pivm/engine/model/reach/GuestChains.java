@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.AddressNames;
@@ -51,6 +52,20 @@ record GuestChains(
             ? node.lists().blacklist(endpoint.node(), inbound, endpoint.subnet())
             : List.<Match>of()) {
       own = own.after(listed.unless(card == null));
+    }
+    if (card != null && card.firewall() && guest != null && guest.running()) {
+      FirewallState.Unbridged unbridged = state().unbridged();
+      boolean seen = unbridged.cards().getOrDefault(guest.vmid(), Set.of()).contains(card.key());
+      if (seen || unbridged.nodes().contains(guest.node())) {
+        own =
+            own.after(
+                Match.accept(
+                        Packets.ALL,
+                        "not filtered until the guest restarts: under nftables, "
+                            + card.key()
+                            + " got no firewall bridge")
+                    .unless(!seen));
+      }
     }
     return card != null && state().usesNftables(endpoint.node())
         ? Stream.concat(Stream.of(own), forwarding(card).stream()).toList()

@@ -18,7 +18,8 @@ import pivm.proxmox.config.Subnet;
  * proxmox-firewall, resources/proxmox-firewall.nft).
  */
 record NodeChains(FirewallState state, Host host, RuleLists lists) {
-  private static final String MANAGEMENT = "built-in rule for the IP set management";
+  private static final String MANAGEMENT =
+      "built-in rule for local_network and the IP set management";
   private static final String COROSYNC = "built-in rule for corosync";
   private static final String MANAGEMENT_PORTS = "22,3128,5900:5999,8006";
 
@@ -89,6 +90,13 @@ record NodeChains(FirewallState state, Host host, RuleLists lists) {
             Packets.of("tcp", "135,139,445", ""),
             Packets.of("udp", "", "53"))
         .forEach(one -> all.add(Match.drop(one, "built-in rule of nftables")));
+    // The chain block-synflood also drops what stays below its rate limit.
+    if (state.config(scope()).isOn("protection_synflood", false)) {
+      all.add(
+          Match.drop(
+              Packets.of("tcp", "", ""),
+              "with nftables, the option protection_synflood drops new TCP connections"));
+    }
     return all;
   }
 

@@ -142,6 +142,17 @@ final class ReachNotes {
   void explain(Trace trace, ReachQuestion question) {
     Endpoint from = trace.leaving().endpoint();
     Endpoint to = trace.entering().endpoint();
+    SourceNat.Source source = network.nat().source(from, to);
+    if (!source.translated().isEmpty() && network.filters(to)) {
+      add(
+          from.host().name(),
+          "SDN's NAT "
+              + (source.own() ? "may give" : "gives")
+              + " packets that leave its vnet "
+              + (network.taken().covers(source.translated())
+                  ? "the address " + String.join(" or ", Addresses.texts(source.translated()))
+                  : "a node's address"));
+    }
     if (trace.reach() == Reach.UNKNOWN) {
       explain(trace.leaving(), to, question.sourcePorts());
       explain(trace.entering(), from, question.sourcePorts());

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import pivm.engine.model.firewall.Addresses;
 import pivm.engine.model.firewall.NumberSet;
 import pivm.engine.model.firewall.Pieces;
@@ -28,10 +29,14 @@ final class SenderTable {
   /** An endpoint for each network of the senders that have several cards to choose from. */
   private final Collection<Endpoint> choices;
 
+  private final List<SourceNat.Exit> exits;
   private Map<Route, View> views = new HashMap<>();
 
-  /** Receivers with the same route get their packets from the same card of each sender. */
-  private record Route(boolean v6, SourcePorts ports, List<Boolean> beside) {}
+  /**
+   * Receivers with the same route get their packets from the same card and address of each sender.
+   */
+  private record Route(
+      boolean v6, SourcePorts ports, List<Boolean> beside, List<SourceNat.Source> sources) {}
 
   SenderTable(ClusterNetwork network, List<Host> senders) {
     this(network, senders, NumberSet.ALL);
@@ -52,6 +57,12 @@ final class SenderTable {
       }
     }
     choices = distinct.values();
+    exits =
+        senders.stream()
+            .flatMap(host -> host.endpoints().stream())
+            .flatMap(one -> network.nat().exit(one).stream())
+            .distinct()
+            .toList();
   }
 
   /** Returns the table for a network in which only the receivers' rules differ. */
@@ -67,7 +78,10 @@ final class SenderTable {
     for (Endpoint receiver : receivers) {
       var route =
           new Route(
-              receiver.v6(), ports, choices.stream().map(one -> one.isBeside(receiver)).toList());
+              receiver.v6(),
+              ports,
+              choices.stream().map(one -> one.isBeside(receiver)).toList(),
+              exits.stream().map(one -> network.nat().source(one, receiver)).toList());
       rows.add(
           views
               .computeIfAbsent(route, _ -> new View(receiver, ports))
@@ -104,6 +118,9 @@ final class SenderTable {
     private final NavigableMap<BigInteger, List<Integer>> byAddress = new TreeMap<>();
     private final BitSet unknown = new BitSet();
 
+    /** The senders behind NAT, by the addresses that they may arrive with. */
+    private final Map<NumberSet, BitSet> translated = new HashMap<>();
+
     /** Who may send, by service and destination. */
     private final Pieces<Pieces<Bounds<Senders>>> leaving;
 
@@ -122,7 +139,9 @@ final class SenderTable {
         Endpoint from = senders.get(i).towards(receiver);
         if (from != null) {
           NumberSet address = from.address();
-          if (address == null) {
+          if (!network.nat().source(from, receiver).translated().isEmpty()) {
+            translated.computeIfAbsent(network.source(from, receiver), _ -> new BitSet()).set(i);
+          } else if (address == null) {
             unknown.set(i);
           } else {
             byAddress.computeIfAbsent(address.first(), _ -> new ArrayList<>()).add(i);
@@ -180,12 +199,17 @@ final class SenderTable {
 
     private Bounds<Senders> members(Bounds<NumberSet> from) {
       return new Bounds<>(
-          members(from.certain(), from.certain().covers(network.free(v6))),
-          members(from.possible(), from.possible().overlaps(network.free(v6))));
+          members(from.certain(), from.certain()::covers),
+          members(from.possible(), from.possible()::overlaps));
     }
 
-    private Senders members(NumberSet addresses, boolean withUnknown) {
-      BitSet hosts = withUnknown ? (BitSet) unknown.clone() : new BitSet();
+    private Senders members(NumberSet addresses, Predicate<NumberSet> counts) {
+      BitSet hosts = counts.test(network.free(v6)) ? (BitSet) unknown.clone() : new BitSet();
+      translated.forEach((sources, some) -> {
+        if (counts.test(sources)) {
+          hosts.or(some);
+        }
+      });
       for (NumberSet.Range range : addresses.ranges()) {
         byAddress
             .subMap(range.first(), true, range.last(), true)

@@ -13,22 +13,32 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.lockout.Approver;
 import pivm.engine.model.lockout.ConnectionUses;
 import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.NetworkOperation;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.reach.ClusterNetwork;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.prediction.NodeAddressEffects;
+import pivm.engine.rails.prediction.SdnEffects;
 import pivm.proxmox.json.Json;
 
 /** Who can reach what, before and after a plan. */
 public final class ConnectionComparison implements ClusterComparison {
   @Override
   public boolean concerns(Step step, Inventory before) {
-    return changesPackets(step, before)
-        || changesSelection(step)
-        || step.operation() instanceof Operation.Migrate;
+    return changesPackets(step, before) || changesSelection(step) || movesGuests(step);
+  }
+
+  /** Another node may have another backend, and gives a guest behind NAT another address. */
+  public static boolean movesGuests(Step step) {
+    return switch (step.operation()) {
+      case Operation.Migrate _ -> true;
+      case MaintenanceOperation.Empty drain -> !drain.targets().isEmpty();
+      default -> false;
+    };
   }
 
   /** True if a step may change a rule, a network card or an address. */
@@ -38,6 +48,7 @@ public final class ConnectionComparison implements ClusterComparison {
       case Operation.Configure change -> keys(change).anyMatch(ConnectionComparison::isOfCard);
       case NetworkOperation.Stage stage -> NodeAddressEffects.any(stage.calls());
       case NetworkOperation.Restage _ -> true;
+      case ObjectOperation write -> SdnEffects.changesLayout(write);
       case Operation.Reboot _, Operation.Start _ -> {
         ObservedGuest guest = before.guest(step.vmid());
         yield guest != null

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.Services;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.Step;
@@ -64,6 +65,7 @@ final class ConnectionLines {
                 plan.after().inventory().withGuests(comparable), plan.after().state());
     all.addAll(unfiltered());
     all.addAll(unloaded());
+    all.addAll(changedBackends());
     for (Step step : plan.steps()) {
       if (step.operation() instanceof NetworkOperation.Restage back) {
         all.add(
@@ -90,6 +92,37 @@ final class ConnectionLines {
                 : host.endpoints().getFirst().settings() == null
                     ? "its network cards are only known afterwards"
                     : null;
+  }
+
+  /** A card is wired for the backend under which its guest starts (pve-docs, pve-firewall.adoc). */
+  private List<Consequence> changedBackends() {
+    List<Consequence> all = new ArrayList<>();
+    for (String node : plan.after().inventory().nodes().keySet()) {
+      boolean nftables = plan.after().state().usesNftables(node);
+      if (nftables != plan.before().state().usesNftables(node)
+          && plan.after().inventory().guests().values().stream()
+              .anyMatch(guest ->
+                  guest.node().equals(node)
+                      && guest.running()
+                      && (guest.config() == null
+                          || NetworkCard.of(guest.config()).stream()
+                              .anyMatch(NetworkCard::firewall)))) {
+        all.add(
+            ConnectionPlan.remark(
+                Subject.node(node),
+                Direction.UNKNOWN,
+                "restart its running guests afterwards: until then, "
+                    + (nftables
+                        ? "nftables may not filter them properly"
+                        : "iptables doesn't filter those that started under nftables"),
+                Approval.of(
+                        "leave the guests on "
+                            + node
+                            + " without a working firewall until they restart")
+                    .about("backend", node, nftables)));
+      }
+    }
+    return all;
   }
 
   private List<Consequence> unloaded() {

@@ -1,6 +1,7 @@
 package pivm.engine.rails.prediction;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import pivm.engine.model.firewall.FirewallConfig;
@@ -8,6 +9,7 @@ import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.GuestAttachment;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation;
 import pivm.proxmox.ApiCall;
@@ -23,7 +25,17 @@ final class FirewallEffects {
   }
 
   FirewallState state() {
-    return known.isEmpty() && unknown.isEmpty() ? before : before.with(known, unknown);
+    if (known.isEmpty() && unknown.isEmpty()) {
+      return before;
+    }
+    FirewallState after = before.with(known, unknown);
+    var switched = new HashSet<>(before.unbridged().nodes());
+    known.keySet().stream()
+        .filter(scope -> scope.level() == FirewallScope.Level.NODE)
+        .map(FirewallScope::id)
+        .filter(node -> before.usesNftables(node) && !after.usesNftables(node))
+        .forEach(switched::add);
+    return after.withUnbridged(new FirewallState.Unbridged(before.unbridged().cards(), switched));
   }
 
   void apply(Operation operation) {
@@ -41,6 +53,11 @@ final class FirewallEffects {
         known.remove(guest);
         unknown.remove(guest);
       }
+      case ObjectOperation write when SdnEffects.changesLayout(write) ->
+          before =
+              before.withAddresses(
+                  before.nodes(),
+                  before.sdn().with(SdnEffects.after(before.sdn().layout(), write)));
       default -> {}
     }
   }
@@ -63,7 +80,6 @@ final class FirewallEffects {
   void networkApplied(String node, List<ApiCall> calls) {
     var nodes = new HashMap<>(before.nodes());
     nodes.computeIfPresent(node, (_, old) -> NodeAddressEffects.after(old, calls));
-    before =
-        new FirewallState(before.configs(), before.unread(), nodes, before.sdn(), before.partial());
+    before = before.withAddresses(nodes, before.sdn());
   }
 }

@@ -278,6 +278,6 @@ final class OperationPrivileges {
       }
     }
     FirewallState state = before.inventory().firewall();
-    return state == null ? null : state.sdn().zones().get(vnet);
+    return state == null ? null : state.sdn().layout().zoneOf(vnet);
   }
 }

@@ -35,15 +35,13 @@ final class ConnectionFacts {
             .filter(step -> ConnectionComparison.changesPackets(step, inventory))
             .toList();
     if (changing.isEmpty() && promises.connections().isEmpty()) {
-      if (steps.stream().noneMatch(step -> step.operation() instanceof Operation.Migrate)) {
+      if (steps.stream().noneMatch(ConnectionComparison::movesGuests)) {
         return inventory;
       }
       read = FirewallReader.completed(context.proxmox(), context.observer(), read, _ -> false);
-      if (inventory.nodes().keySet().stream()
-              .map(Objects.requireNonNull(read.firewall())::usesNftables)
-              .distinct()
-              .count()
-          < 2) {
+      FirewallState shared = Objects.requireNonNull(read.firewall());
+      if (!shared.sdn().layout().hasNat()
+          && inventory.nodes().keySet().stream().map(shared::usesNftables).distinct().count() < 2) {
         return read;
       }
     }

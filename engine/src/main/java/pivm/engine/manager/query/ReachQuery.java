@@ -85,6 +85,7 @@ final class ReachQuery {
                     || named.contains(guest.asSubject())
                     || (named.contains(Subject.node(guest.node()))
                         && state.usesNftables(guest.node())));
+    seen = FirewallReader.withBridgePorts(proxmox, observer, seen);
     ReachAnswer answer = ReachFinder.answer(question, network());
     if (!answer.hasUnknown()
         || question.to() == null

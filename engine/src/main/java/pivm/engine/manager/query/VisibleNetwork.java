@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.firewall.SdnLayout;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.reach.ClusterNetwork;
@@ -59,7 +60,9 @@ public final class VisibleNetwork {
             nodes,
             sdn
                 ? all.sdn()
-                : new FirewallState.Sdn(null, all.sdn().leases(), all.sdn().routed(), Map.of()))
+                : new FirewallState.Sdn(
+                    null, all.sdn().leases(), all.sdn().routed(), SdnLayout.NONE))
+        .withUnbridged(all.unbridged())
         .with(Map.of(), hidden);
   }
 

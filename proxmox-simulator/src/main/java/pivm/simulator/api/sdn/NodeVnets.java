@@ -3,13 +3,17 @@ package pivm.simulator.api.sdn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Pace;
 import pivm.simulator.api.call.Router;
+import pivm.simulator.config.Kind;
 import pivm.simulator.json.Doc;
 import pivm.simulator.settings.Pending;
+import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
+import pivm.simulator.state.Guest;
 import pivm.simulator.state.Node;
 
 /** The applied zones and vnets, as each node has them. */
@@ -20,6 +24,7 @@ public final class NodeVnets {
 
   static void register(Router router) {
     router.get("/nodes/{node}/sdn/zones", NodeVnets::zones);
+    router.get("/nodes/{node}/sdn/zones/{zone}/bridges", NodeVnets::bridges);
     router.get("/nodes/{node}/sdn/zones/{zone}/content", c -> content(c, c.need("zone")));
   }
 
@@ -142,5 +147,55 @@ public final class NodeVnets {
           }
         });
     return found;
+  }
+
+  /** Lists only the guests' ports. */
+  private static List<Doc> bridges(Call call) {
+    String zone = call.need("zone");
+    var ports = new TreeMap<String, List<Doc>>();
+    if (zone.equals("localnetwork")) {
+      call.cluster()
+          .node(call.node())
+          .interfaces()
+          .forEach((name, one) -> {
+            if ("bridge".equals(one.text("type"))) {
+              ports.put(name, new ArrayList<>());
+            }
+          });
+    } else if (Pending.running(call.cluster().settings(), "zones").containsKey(zone)) {
+      content(call, zone)
+          .forEach(one -> ports.put(String.valueOf(one.text("vnet")), new ArrayList<>()));
+    } else {
+      throw ApiError.parameter("zone", "zone does not exist");
+    }
+    for (Guest guest : call.cluster().guests()) {
+      if (guest.isRunning() && guest.node().equals(call.node())) {
+        guest
+            .config()
+            .values()
+            .forEach((key, card) -> {
+              List<Doc> own =
+                  key.startsWith("net")
+                      ? ports.get(card.replaceFirst(".*bridge=([^,]*).*", "$1"))
+                      : null;
+              if (own != null) {
+                own.add(port(guest, key));
+              }
+            });
+      }
+    }
+    return ports.entrySet().stream()
+        .map(one -> Doc.of("name", one.getKey()).put("ports", one.getValue()))
+        .toList();
+  }
+
+  private static Doc port(Guest guest, String card) {
+    String name =
+        guest.hasFirewallBridge(card)
+            ? "fwpr" + guest.vmid() + "p"
+            : (guest.kind() == Kind.QEMU ? "tap" : "veth") + guest.vmid() + "i";
+    return Doc.of("name", name + card.substring(3))
+        .put("vmid", Integer.toString(guest.vmid()))
+        .put("index", card);
   }
 }
