@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,6 +116,33 @@ class FollowingTimersTest extends FollowedScene {
     Path before =
         Path.of(ended.out().replaceFirst("(?s).*previous manifests are in (\\S+).*", "$1"));
     assertThat(before.resolve("compute/guest/old.json")).exists();
+  }
+
+  @Test
+  void afterwardsPivmsScriptsAndAllPermissionsAreAsBefore() throws Exception {
+    List<String> scripts = List.of("uninstall.sh", "compute/guest/proxmox_dsc.sh", "setup/web.sh");
+    for (String script : scripts) {
+      write(installed, script, "installed");
+      Files.setPosixFilePermissions(
+          installed.resolve(script), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+    for (String script : scripts.subList(0, 2)) {
+      Path shipped = pivm().directory().resolve(script);
+      Files.createDirectories(shipped.resolveSibling(""));
+      Files.copy(installed.resolve(script), shipped);
+    }
+    git.write("uninstall.sh", "committed");
+    git.write("setup/web.sh", "committed");
+    git.commit("Scripts");
+    look(ExitCode.DONE);
+    var variables = new HashMap<>(environment());
+    variables.put("PIVM_SETUP_INSTALL_DIR", installed.toString());
+    pivm().with(variables).run("gitops", "disable", "--yes");
+    for (String script : scripts) {
+      assertThat(installed.resolve(script))
+          .isExecutable()
+          .hasContent(script.startsWith("setup/") ? "committed" : "installed");
+    }
   }
 
   @Test

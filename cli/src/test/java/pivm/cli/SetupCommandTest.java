@@ -198,6 +198,7 @@ class SetupCommandTest {
     Path shipped = folder.resolve("compute/guest/proxmox_dsc.sh");
     Files.createDirectories(shipped.resolveSibling(""));
     Files.copy(Path.of("../compute/guest/proxmox_dsc.sh"), shipped);
+    Files.copy(Path.of("../uninstall.sh"), folder.resolve("uninstall.sh"));
     elsewhere().run("setup", "--yes", "--root", "machine");
     Path unit = machine.resolve("etc/systemd/system/pivm-guests.service");
     Path edited = machine.resolve("etc/systemd/system/pivm-images.service");
@@ -218,7 +219,10 @@ class SetupCommandTest {
     Files.delete(machine.resolve("etc/systemd/system/pivm-rehearse.timer"));
     Files.writeString(machine.resolve("etc/pivm/schemas/guest.json"), "{}");
 
+    Path uninstall = folder.resolve("machine/etc/pivm/uninstall.sh");
+    Files.setPosixFilePermissions(uninstall, PosixFilePermissions.fromString("rw-r-----"));
     InProcess.Result upgrade = elsewhere().run("setup", "--upgrade", "--yes", "--root", "machine");
+    assertThat(uninstall).isExecutable();
     assertThat(upgrade.exit()).as(upgrade.toString()).isEqualTo(ExitCode.DONE);
     assertThat(Files.readString(unit)).isEqualTo(now);
     assertThat(upgrade.err())

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import pivm.cli.install.Machine;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.install.FilePart;
@@ -19,6 +20,8 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.secret.ThisUser;
+import pivm.engine.store.FileStore;
+import pivm.proxmox.json.Json;
 
 /** Manages the git agent's systemd service. */
 final class AgentService {
@@ -27,6 +30,9 @@ final class AgentService {
   /** Timers that the agent replaces. */
   private static final List<SettingKey> TIMERS =
       List.of(UnitKeys.IAC, UnitKeys.ISO, UnitKeys.DRIFT);
+
+  /** The stored names of the timers that were disabled for the agent. */
+  private static final String REPLACED = "replaced-timers";
 
   private final CommandCall call;
   private final Machine machine;
@@ -55,15 +61,14 @@ final class AgentService {
    * @return the disabled timers
    */
   List<String> begin(boolean own) throws IOException {
+    List<String> off = timers().stream().filter(timer -> own && unit(timer).isOn()).toList();
+    var all = new TreeSet<>(off);
+    all.addAll(replaced());
+    records().change(REPLACED, _ -> Json.array(all.stream().map(Json::of).toList()));
     var installer = new PartInstaller(machine.setupRecord());
     installer.carryOut(installer.plan(parts()), _ -> {});
-    var off = new ArrayList<String>();
-    for (SettingKey unit : own ? TIMERS : List.<SettingKey>of()) {
-      var timer = unit(call.settings().text(unit) + ".timer");
-      if (timer.isOn()) {
-        timer.remove();
-        off.add(timer.name());
-      }
+    for (String timer : off) {
+      unit(timer).remove();
     }
     machine.systemd().reload();
     machine.systemd().start(SERVICE);
@@ -85,7 +90,65 @@ final class AgentService {
 
   /** Stops the service after the current run has finished. */
   void end() throws IOException {
-    List<InstallPart> parts = parts();
+    remove(parts());
+    machine.systemd().reload();
+  }
+
+  /** Returns the timers that were disabled for the agent. Earlier releases didn't record them. */
+  List<String> replaced() {
+    Json names = records().read(REPLACED);
+    if (names.isNull()) {
+      return Files.exists(machine.layout().at(machine.layout().unit(SERVICE)))
+          ? timers()
+          : List.of();
+    }
+    return names.elements().stream().map(name -> String.valueOf(name.asText())).toList();
+  }
+
+  /**
+   * Hands the agent's work back to the timers. Those that make changes wait for a person.
+   *
+   * @return sentences for the user
+   */
+  List<String> handBack(List<String> replaced) throws IOException {
+    List<TimerPart> off =
+        replaced.stream()
+            .filter(name -> Files.exists(machine.layout().at(machine.layout().unit(name))))
+            .map(this::unit)
+            .filter(timer -> !timer.isOn())
+            .toList();
+    // Otherwise set-up would take them for timers that a person has disabled, and never enable
+    // them.
+    remove(off);
+    List<String> sentences = new ArrayList<>();
+    TimerPart drift = unit(call.settings().text(UnitKeys.DRIFT) + ".timer");
+    if (off.contains(drift)) {
+      var installer = new PartInstaller(machine.setupRecord());
+      installer.carryOut(installer.plan(List.of(drift)), _ -> {});
+      machine.systemd().reload();
+      machine.systemd().start(drift.name());
+      sentences.add(drift.name() + " looks for drift again.");
+    }
+    List<String> waiting =
+        off.stream().filter(timer -> !timer.isOn()).map(TimerPart::name).toList();
+    if (!waiting.isEmpty()) {
+      sentences.add(
+          "The timers that apply manifests are disabled. To enable them: systemctl enable --now "
+              + String.join(" ", waiting));
+    }
+    records().change(REPLACED, _ -> Json.array(List.of()));
+    return sentences;
+  }
+
+  private List<String> timers() {
+    return TIMERS.stream().map(unit -> call.settings().text(unit) + ".timer").toList();
+  }
+
+  private FileStore records() {
+    return new FileStore(machine.layout().stateFolder());
+  }
+
+  private void remove(List<? extends InstallPart> parts) throws IOException {
     List<SetupRecord.Entry> ours =
         machine.setupRecord().entries().reversed().stream()
             .filter(entry -> parts.stream().anyMatch(part -> part.name().equals(entry.name())))
@@ -98,6 +161,5 @@ final class AgentService {
                     .findFirst()
                     .orElse(null))
         .carryOut(ours, _ -> {});
-    machine.systemd().reload();
   }
 }

@@ -3,6 +3,7 @@ package pivm.cli.gitops;
 import java.io.IOException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import pivm.cli.terminal.Actors;
@@ -54,6 +55,7 @@ public final class GitopsDisableCommand implements Command {
       return ExitCode.UNCONFIRMED;
     }
     boolean service = cluster.alone() && AgentService.fits(call);
+    List<String> replaced = service ? AgentService.of(call).replaced() : List.of();
     if (service) {
       AgentService.of(call).end();
     }
@@ -69,10 +71,10 @@ public final class GitopsDisableCommand implements Command {
     if (installed != null) {
       call.output().line(installed);
     }
-    call.printProgress(
-        service
-            ? "The timers that apply manifests are disabled. To enable them: pivm setup --enable-timers"
-            : "Next: pivm plan");
+    if (service) {
+      AgentService.of(call).handBack(replaced).forEach(call::printProgress);
+    }
+    call.printProgress("Next: pivm plan");
     return ExitCode.DONE;
   }
 

@@ -4,12 +4,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.manifests.ManifestTree;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
@@ -48,27 +52,44 @@ final class InstalledManifests {
     }
     String name = "replaced-" + now.format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss"));
     Path before = StateFolder.of(call.workspace()).resolve("gitops").resolve(name);
+    var files = new TreeSet<>(files(installed, ResourceKinds.folders()));
+    files.addAll(files(applied.folder(), List.of("")));
+    // Root runs PIVM's own scripts, so a repository neither replaces nor removes them.
+    ManifestTree.items(call.shell(), null).stream()
+        .filter(ManifestTree.Item::executable)
+        .forEach(script -> files.remove(Path.of(script.name())));
     boolean replaced = false;
-    for (Path file : files(installed, ResourceKinds.folders())) {
-      Path newer = applied.folder().resolve(file);
-      if (!Files.isRegularFile(newer) || Files.mismatch(newer, installed.resolve(file)) >= 0) {
-        Files.createDirectories(before.resolve(file).resolveSibling(""));
-        Files.move(installed.resolve(file), before.resolve(file));
-        replaced = true;
-      }
-    }
-    for (Path file : files(applied.folder(), List.of(""))) {
-      Files.createDirectories(installed.resolve(file).resolveSibling(""));
-      Files.copy(
-          applied.folder().resolve(file),
-          installed.resolve(file),
-          StandardCopyOption.REPLACE_EXISTING);
+    for (Path file : files) {
+      replaced |=
+          replace(installed.resolve(file), applied.folder().resolve(file), before.resolve(file));
     }
     return installed
         + " now has the manifests of commit "
         + applied.commit().title()
         + "."
         + (replaced ? " The previous manifests are in " + before : "");
+  }
+
+  /** Returns true if a file was moved to its backup. Its successor gets the same permissions. */
+  private static boolean replace(Path file, Path newer, Path backup) throws IOException {
+    boolean exists = Files.isRegularFile(file);
+    boolean wanted = Files.isRegularFile(newer);
+    if (exists && wanted && Files.mismatch(newer, file) < 0) {
+      return false;
+    }
+    Set<PosixFilePermission> mode = exists ? Files.getPosixFilePermissions(file) : null;
+    if (exists) {
+      Files.createDirectories(backup.resolveSibling(""));
+      Files.move(file, backup);
+    }
+    if (wanted) {
+      Files.createDirectories(file.resolveSibling(""));
+      Files.copy(newer, file, StandardCopyOption.REPLACE_EXISTING);
+      if (mode != null) {
+        Files.setPosixFilePermissions(file, mode);
+      }
+    }
+    return exists;
   }
 
   private static List<Path> files(Path tree, List<String> folders) throws IOException {

@@ -3,6 +3,7 @@ package pivm.engine.install;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,11 +37,21 @@ public record ScriptPart(Path place, String path, String text) implements Instal
 
   @Override
   public Inspection inspect() throws IOException {
+    if (hasLostItsMode()) {
+      return new Inspection(State.OTHER, "it isn't executable");
+    }
     return !Files.exists(place) || Files.readString(place).equals(repairedText())
         ? Inspection.of(State.THERE)
         : new Inspection(
             State.OTHER,
             "it runs pivm without --yes, so nothing is changed when a timer starts it");
+  }
+
+  /** An earlier version's {@code gitops disable} left the scripts with this mode. */
+  private boolean hasLostItsMode() throws IOException {
+    return Files.exists(place)
+        && PosixFilePermissions.toString(Files.getPosixFilePermissions(place)).equals("rw-r-----")
+        && repairedText().equals(text);
   }
 
   private String repairedText() throws IOException {
@@ -57,7 +68,12 @@ public record ScriptPart(Path place, String path, String text) implements Instal
 
   @Override
   public void make() throws IOException {
-    FilePart.replace(place, repairedText(), Files.getPosixFilePermissions(place));
+    FilePart.replace(
+        place,
+        repairedText(),
+        hasLostItsMode()
+            ? PosixFilePermissions.fromString("rwxr-xr-x")
+            : Files.getPosixFilePermissions(place));
   }
 
   @Override
