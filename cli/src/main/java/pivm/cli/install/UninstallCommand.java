@@ -18,6 +18,8 @@ import pivm.engine.install.InstallLayout;
 import pivm.engine.install.InstallParts;
 import pivm.engine.install.PartRemover;
 import pivm.engine.install.SetupRecord;
+import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.model.inventory.Cluster;
 import pivm.engine.report.TextTable;
 import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
@@ -118,7 +120,27 @@ public final class UninstallCommand implements Command {
         folders.isEmpty()
             ? "\nManifests and history are kept: " + remainingFolders(machine.layout())
             : "");
+    if (machine.node() != null) {
+      printShared(call, machine.node());
+    }
     return ExitCode.DONE;
+  }
+
+  /** Names what runs have left in the cluster, which other machines may still need. */
+  private static void printShared(CommandCall call, NodeAccess node) {
+    List<String> commands = new ArrayList<>();
+    Path shared = node.pmxcfs().resolve("priv/pivm");
+    if (Files.exists(shared)) {
+      commands.add("rm -r " + shared);
+    }
+    node.pools().keySet().stream()
+        .filter(List.of(Cluster.SECRETS_POOL, Cluster.SOURCE_POOL)::contains)
+        .forEach(pool -> commands.add("pvesh delete /pools --poolid " + pool));
+    if (!commands.isEmpty()) {
+      call.printProgress(
+          "The cluster keeps the records that all installations share. After removing the last one, run:");
+      commands.forEach(command -> call.printProgress("  " + command));
+    }
   }
 
   private static void deleteAll(Path folder) throws IOException {
