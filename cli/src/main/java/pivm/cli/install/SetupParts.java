@@ -291,7 +291,11 @@ final class SetupParts {
     parts.addAll(units());
     String page = address();
     if (page != null) {
-      parts.add(generated(layout.unit(PAGE), texts.page(page)));
+      String logs = call.settings().text(SettingKeys.LXC_LOGS);
+      parts.add(
+          generated(
+              layout.unit(PAGE),
+              logs != null && logs.startsWith("/") ? texts.page(page, logs) : texts.page(page)));
     }
     String agent = layout.unit(UnitFiles.AGENT + ".service");
     if (Files.isRegularFile(layout.at(agent))) {

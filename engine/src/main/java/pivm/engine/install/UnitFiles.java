@@ -85,8 +85,9 @@ public final class UnitFiles {
    * certificate.
    *
    * @param address the address to listen on, {@code 0.0.0.0:8007}
+   * @param writable further folders that the server writes to
    */
-  public String page(String address) {
+  public String page(String address, String... writable) {
     var job =
         new ScheduledJob(
             PAGE,
@@ -95,7 +96,8 @@ public final class UnitFiles {
             "",
             "",
             true,
-            ScheduledJob.Confinement.GUESTS);
+            ScheduledJob.Confinement.GUESTS,
+            List.of(writable));
     return HEAD
         + job.service()
         + "\n"
@@ -192,6 +194,11 @@ public final class UnitFiles {
   }
 
   private String confined(ScheduledJob job) {
+    String own =
+        layout.install()
+            + job.writable().stream()
+                .map(path -> " \"-" + path + "\"")
+                .collect(Collectors.joining());
     List<String> lines =
         switch (job.confinement()) {
           case READER ->
@@ -200,7 +207,8 @@ public final class UnitFiles {
                   "CapabilityBoundingSet=",
                   "NoNewPrivileges=yes",
                   "ProtectSystem=strict",
-                  "ProtectHome=yes",
+                  "# Root's ssh key reaches the other nodes, and manifests may refer to files in /root.",
+                  "ProtectHome=read-only",
                   "ProtectControlGroups=yes",
                   "PrivateTmp=yes",
                   "PrivateDevices=yes",
@@ -214,11 +222,7 @@ public final class UnitFiles {
                   "NoNewPrivileges=yes",
                   "ProtectSystem=strict",
                   "ProtectHome=read-only",
-                  "ReadWritePaths=-/etc/pve "
-                      + layout.install()
-                      + job.writable().stream()
-                          .map(path -> " \"-" + path + "\"")
-                          .collect(Collectors.joining()),
+                  "ReadWritePaths=-/etc/pve " + own,
                   "ProtectControlGroups=yes",
                   "PrivateTmp=yes",
                   "RestrictNamespaces=yes",
@@ -227,12 +231,12 @@ public final class UnitFiles {
           case GUESTS ->
               List.of(
                   "# Runs as root, because only root may lock the cluster and run commands in containers, which needs",
-                  "# capabilities, namespaces and control groups.",
+                  "# capabilities, namespaces and control groups. A command that changes the node itself gets a",
+                  "# temporary unit of its own, pivm-command-*.",
                   "NoNewPrivileges=yes",
                   "ProtectSystem=strict",
                   "ProtectHome=read-only",
-                  "ReadWritePaths=-/etc/pve -/run/lock -/run/lxc -/run/pve -/var/log/pve "
-                      + layout.install(),
+                  "ReadWritePaths=-/etc/pve -/run/lock -/run/lxc -/run/pve -/var/log/pve " + own,
                   "PrivateTmp=yes",
                   COMMON);
           case PACKAGES ->

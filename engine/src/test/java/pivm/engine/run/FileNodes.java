@@ -70,7 +70,10 @@ final class FileNodes implements NodeShell {
     command.addAll(task.command());
     Result result =
         NodeShell.ofCluster(node, folder, null)
-            .run(node, new Task(command, task.input(), task.file(), task.limit()), lines);
+            .run(
+                node,
+                new Task(command, task.input(), task.file(), task.limit(), task.access()),
+                lines);
     show(node, task.command().get(4));
     return result;
   }

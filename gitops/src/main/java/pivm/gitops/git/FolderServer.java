@@ -4,7 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import pivm.engine.secret.ThisUser;
+import pivm.proxmox.command.NodeCommand;
+import pivm.proxmox.command.ServiceSandbox;
+import pivm.proxmox.command.WriteAccess;
 
 /**
  * Builds the server-side git commands for a repository in a local folder. Git refuses to serve
@@ -28,8 +32,9 @@ final class FolderServer {
    * the new files. For other callers, hooks are disabled.
    */
   static List<String> toWrite(RepositoryAddress address) {
+    String unit = unit(address);
     if (!isOthers(address)) {
-      return List.of();
+      return unit.isEmpty() ? List.of() : List.of("--receive-pack=" + unit + "git receive-pack");
     }
     Path folder = folder(address);
     String git =
@@ -37,7 +42,18 @@ final class FolderServer {
             ? "setpriv --reuid=%d --regid=%d --clear-groups git"
                 .formatted(id(folder, "uid"), id(folder, "gid"))
             : "git -c safe.directory='*' -c core.hooksPath=/dev/null";
-    return List.of("--receive-pack=" + git + " receive-pack");
+    return List.of("--receive-pack=" + unit + git + " receive-pack");
+  }
+
+  /** Returns the words that let a command write to a folder that is read-only for a service. */
+  private static String unit(RepositoryAddress address) {
+    if (!address.host().isEmpty() || !ServiceSandbox.confinesThisProcess()) {
+      return "";
+    }
+    return new ServiceSandbox.CommandUnit(WriteAccess.to(folder(address).toString()))
+        .running(List.of("env", "GIT_CONFIG_NOSYSTEM=1")).stream()
+            .map(word -> NodeCommand.quoted(word) + " ")
+            .collect(Collectors.joining());
   }
 
   private static boolean isOthers(RepositoryAddress address) {

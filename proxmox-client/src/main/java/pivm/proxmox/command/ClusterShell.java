@@ -30,9 +30,10 @@ record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements
   @Override
   public Result run(String node, Task task, Consumer<String> lines)
       throws IOException, InterruptedException {
-    List<String> command =
-        node.equals(local) ? here(task.command()) : here(sshCommand(node, task.command()));
-    return RunningCommand.run(command, task, lines, MAX_OUTPUT);
+    return node.equals(local)
+        ? RunningCommand.run(here(task.command()), task, lines, MAX_OUTPUT)
+        : RunningCommand.run(
+            here(sshCommand(node, task.command())), task.needing(null), lines, MAX_OUTPUT);
   }
 
   private List<String> here(List<String> command) {

@@ -135,11 +135,12 @@ public final class CommandProxmox implements Proxmox {
 
   private CommandRunner.Result run(ApiCall call, NodeCommand command, Consumer<String> lines) {
     List<Path> written = new ArrayList<>();
+    CommandRunner changing = runner.needing(WriteAccess.SYSTEM);
     try {
       if (VariableList.isIn(call)) {
         NodeShell.Task task = VariableList.task(command);
         if (node(call).equals(localNode)) {
-          return runner.run(task.command(), task.input(), lines);
+          return changing.run(task.command(), task.input(), lines);
         }
         NodeShell.Result there = others.run(node(call), task, lines);
         return new CommandRunner.Result(there.exitCode(), there.output(), there.errors());
@@ -153,13 +154,13 @@ public final class CommandProxmox implements Proxmox {
         words.set(file.getKey(), path.toString());
       }
       if (!command.hidden().isEmpty()) {
-        return runner.runHiding(words, command.hidden(), lines);
+        return changing.runHiding(words, command.hidden(), lines);
       }
       String node = node(call);
       if (!node.equals(localNode) && isDamagedByForwarding(call) && others.reaches(node)) {
         words.addAll(0, List.of("env", "LC_ALL=C.UTF-8"));
       } else if (node.equals(localNode) || command.input() == null) {
-        return call.isRead() ? read(call, words) : runner.run(words, command.input(), lines);
+        return call.isRead() ? read(call, words) : changing.run(words, command.input(), lines);
       }
       Duration limit = call.isRead() ? READ_LIMITS.getLast() : null;
       NodeShell.Result remote =

@@ -42,6 +42,11 @@ public interface CommandRunner {
     return run(command);
   }
 
+  /** Returns a runner for commands that change this machine. */
+  default CommandRunner needing(WriteAccess access) {
+    return this;
+  }
+
   /** Runs a command without standard input. */
   default Result run(List<String> command) throws IOException, InterruptedException {
     return run(command, null, _ -> {});
@@ -53,6 +58,6 @@ public interface CommandRunner {
    * @param folder the folder of the commands; null to search the PATH
    */
   static CommandRunner local(@Nullable Path folder) {
-    return new LocalRunner(folder);
+    return new LocalRunner(folder, null);
   }
 }

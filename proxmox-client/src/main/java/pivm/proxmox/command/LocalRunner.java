@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-record LocalRunner(@Nullable Path folder) implements CommandRunner {
+record LocalRunner(@Nullable Path folder, @Nullable WriteAccess access) implements CommandRunner {
   /**
    * The output limit, which is large enough for a Proxmox response that lists ten thousand guests.
    */
@@ -18,6 +18,11 @@ record LocalRunner(@Nullable Path folder) implements CommandRunner {
   private static final String WITH_INPUT =
       "my $script = shift; push @ARGV, split /\\0/, join '', <STDIN>; $0 = $script;"
           + " -r $script or die \"$script: $!\\n\"; do $script; die $@ if $@";
+
+  @Override
+  public CommandRunner needing(WriteAccess needed) {
+    return new LocalRunner(folder, needed);
+  }
 
   @Override
   public Result runHiding(List<String> command, List<String> hidden, Consumer<String> lines)
@@ -30,7 +35,7 @@ record LocalRunner(@Nullable Path folder) implements CommandRunner {
         new ArrayList<>(
             List.of("/usr/bin/perl", "-e", WITH_INPUT, script.toAbsolutePath().toString()));
     line.addAll(command.subList(1, command.size()));
-    return new LocalRunner(null).run(line, String.join("\0", hidden), lines);
+    return new LocalRunner(null, access).run(line, String.join("\0", hidden), lines);
   }
 
   @Override
@@ -51,7 +56,7 @@ record LocalRunner(@Nullable Path folder) implements CommandRunner {
     if (folder != null) {
       line.set(0, folder.resolve(line.getFirst()).toString());
     }
-    NodeShell.Result ended = RunningCommand.run(line, task, lines, MAX_OUTPUT);
+    NodeShell.Result ended = RunningCommand.run(line, task.needing(access), lines, MAX_OUTPUT);
     return new Result(ended.exitCode(), ended.output(), ended.errors());
   }
 }

@@ -44,15 +44,20 @@ public interface NodeShell {
    * @param input the standard input; null for none
    * @param file a local file to use as standard input instead; null for none
    * @param limit the time limit; null for none
+   * @param access what it changes on the node; null if it works in a {@link ServiceSandbox}
    */
   record Task(
-      List<String> command, @Nullable String input, @Nullable Path file, @Nullable Duration limit) {
+      List<String> command,
+      @Nullable String input,
+      @Nullable Path file,
+      @Nullable Duration limit,
+      @Nullable WriteAccess access) {
     public Task {
       command = List.copyOf(command);
     }
 
     public Task(List<String> command, @Nullable String input, @Nullable Duration limit) {
-      this(command, input, null, limit);
+      this(command, input, null, limit, null);
     }
 
     /**
@@ -60,7 +65,7 @@ public interface NodeShell {
      * command runs on another node.
      */
     public static Task reading(Path file, List<String> command) {
-      return new Task(command, null, file, null);
+      return new Task(command, null, file, null, null);
     }
 
     public static Task of(String... command) {
@@ -73,7 +78,11 @@ public interface NodeShell {
     }
 
     public Task within(Duration longest) {
-      return new Task(command, input, file, longest);
+      return new Task(command, input, file, longest, access);
+    }
+
+    public Task needing(@Nullable WriteAccess needed) {
+      return new Task(command, input, file, limit, needed);
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.command.ServiceSandbox.CommandUnit;
 
 /** Manages a local process from the time it starts until it exits. */
 final class RunningCommand {
@@ -24,13 +25,18 @@ final class RunningCommand {
   private final Consumer<String> lines;
   private final int most;
 
+  /** Null if the process is the command itself. */
+  private final @Nullable CommandUnit unit;
+
   /**
    * True once the process has ended. Its streams are then closed, even if a thread is still reading
    * them.
    */
   private volatile boolean over;
 
-  private RunningCommand(Process process, Consumer<String> lines, int most) {
+  private RunningCommand(
+      Process process, Consumer<String> lines, int most, @Nullable CommandUnit unit) {
+    this.unit = unit;
     this.process = process;
     this.lines = lines;
     this.most = most;
@@ -44,12 +50,15 @@ final class RunningCommand {
   static NodeShell.Result run(
       List<String> command, NodeShell.Task task, Consumer<String> lines, int most)
       throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(OwnSession.of(command));
+    WriteAccess access = task.access();
+    CommandUnit unit =
+        access != null && ServiceSandbox.confinesThisProcess() ? new CommandUnit(access) : null;
+    var builder = new ProcessBuilder(OwnSession.of(unit == null ? command : unit.running(command)));
     if (task.input() == null) {
       File source = task.file() == null ? new File("/dev/null") : task.file().toFile();
       builder.redirectInput(ProcessBuilder.Redirect.from(source));
     }
-    var running = new RunningCommand(builder.start(), lines, most);
+    var running = new RunningCommand(builder.start(), lines, most, unit);
     try {
       return running.finish(task.input(), task.limit(), command.getFirst());
     } finally {
@@ -140,8 +149,11 @@ final class RunningCommand {
    * Child processes are stopped as well: otherwise they could keep the output stream open, and the
    * reader would block forever.
    */
-  private void end() {
+  private void end() throws IOException {
     over = true;
+    if (unit != null && process.isAlive()) {
+      unit.kill();
+    }
     children().forEach(ProcessHandle::destroy);
     process.destroy();
     children().forEach(ProcessHandle::destroyForcibly);

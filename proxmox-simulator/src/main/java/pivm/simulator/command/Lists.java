@@ -331,6 +331,14 @@ final class Lists {
   }
 
   private int path(String base, String volume, Terminal terminal) {
+    // A file's path follows from its name, so scripts can ask for it before they write the file.
+    if (volume.contains("/")
+        && caller.with(cluster -> cluster.storages().find(storageOf(volume)) != null)) {
+      String name = volume.substring(volume.indexOf(':') + 1);
+      terminal.out(
+          caller.with(cluster -> cluster.storages().get(storageOf(volume)).pathOf(name)) + "\n");
+      return 0;
+    }
     return print(
         caller.ask("GET", base + "/" + storageOf(volume) + "/content/" + volume, Map.of()),
         terminal,

@@ -5,6 +5,7 @@ import java.util.List;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.command.WriteAccess;
 
 /**
  * Unlocks guests by root's commands.
@@ -29,7 +30,7 @@ record CommandUnlocker(String node, CommandRunner runner) implements GuestUnlock
       return false;
     }
     try {
-      return runner.run(command).exitCode() == 0;
+      return runner.needing(WriteAccess.SYSTEM).run(command).exitCode() == 0;
     } catch (IOException absent) {
       return false;
     } catch (InterruptedException interrupted) {

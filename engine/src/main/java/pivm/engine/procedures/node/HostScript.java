@@ -8,10 +8,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.command.WriteAccess;
 
 /** Runs the subcommands of {@code host.sh} on nodes, as root. */
 public final class HostScript {
+
+  /** The subcommands that change nothing. */
+  private static final Set<String> READING = Set.of("look", "facts", "state", "poll");
 
   private final NodeShell shell;
 
@@ -47,7 +52,9 @@ public final class HostScript {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("sh", "-c", text, name));
     command.addAll(List.of(words));
-    NodeShell.Result result = shell.run(node, new NodeShell.Task(command, null, limit));
+    WriteAccess access = READING.contains(words[0]) ? null : WriteAccess.SYSTEM;
+    NodeShell.Result result =
+        shell.run(node, new NodeShell.Task(command, null, limit).needing(access));
     if (result.exitCode() == NodeShell.Result.TIMED_OUT) {
       throw new IOException(node + " did not respond within " + limit.toSeconds() + " s");
     }

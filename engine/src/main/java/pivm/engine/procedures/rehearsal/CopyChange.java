@@ -16,6 +16,7 @@ import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.workers.health.HealthDiagnosis;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.command.WriteAccess;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
@@ -81,7 +82,9 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
             "pivm-try-upgrade",
             Integer.toString(copy.vmid()),
             Integer.toString(original));
-    NodeShell.Result result = shell.run(copy.node(), new NodeShell.Task(command, null, LONGEST));
+    NodeShell.Result result =
+        shell.run(
+            copy.node(), new NodeShell.Task(command, null, LONGEST).needing(WriteAccess.SYSTEM));
     List<String> lines =
         (result.ok() ? result.output() : result.output() + result.errors()).lines().toList();
     String last = lines.isEmpty() ? "" : lines.getLast();

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.command.WriteAccess;
 import pivm.proxmox.config.PropertyString;
 
 /**
@@ -78,7 +79,9 @@ final class CopyNetwork {
   private void run(String verb, String name) throws IOException, InterruptedException {
     var command = List.of("sh", "-c", SCRIPT, "pivm-bridge", verb, name);
     NodeShell.Result result =
-        shell.run(node, new NodeShell.Task(command, null, Duration.ofMinutes(1)));
+        shell.run(
+            node,
+            new NodeShell.Task(command, null, Duration.ofMinutes(1)).needing(WriteAccess.SYSTEM));
     if (!result.ok()) {
       throw new IOException("the bridge " + name + " on " + node + ": " + result.errors().strip());
     }

@@ -19,6 +19,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.command.WriteAccess;
 
 /**
  * Manages cloud-init snippets: the file on a storage and the setting in the VM's configuration that
@@ -97,7 +98,8 @@ final class Snippets {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("sh", "-c", SCRIPT, "pivm-snippet"));
     command.addAll(List.of(words));
-    NodeShell.Result result = shell.run(node, new NodeShell.Task(command, input, LONGEST));
+    NodeShell.Result result =
+        shell.run(node, new NodeShell.Task(command, input, LONGEST).needing(WriteAccess.STORAGES));
     if (!result.ok()) {
       String errorOutput = result.errors().strip();
       throw new IOException(

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.command.WriteAccess;
 
 /**
  * Copies files to a node by running shell commands on it. This is used if the connection to Proxmox
@@ -64,7 +65,11 @@ final class NodeCopies {
             fetched.stored().hex());
     try {
       NodeShell.Result result =
-          shell.run(node, NodeShell.Task.reading(fetched.file(), command).within(LONGEST));
+          shell.run(
+              node,
+              NodeShell.Task.reading(fetched.file(), command)
+                  .within(LONGEST)
+                  .needing(WriteAccess.STORAGES));
       return result.ok() ? null : failed(transfer, node, why(result));
     } catch (IOException noShell) {
       return failed(transfer, node, noShell.getMessage() + "; use the API instead: --via api");

@@ -1,6 +1,8 @@
 package pivm.engine.workers.network;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +10,7 @@ import pivm.engine.kinds.network.NetworkRollback;
 import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.kinds.network.RollbackScript;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.command.WriteAccess;
 import pivm.proxmox.json.JsonText;
 
 /**
@@ -56,7 +59,7 @@ public final class NodeRollback {
    */
   public NetworkRollback.Status status(String node)
       throws CommandFailedException, InterruptedException {
-    return NetworkRollback.status(run(node, script.command("status"), SHORT));
+    return NetworkRollback.status(run(node, script.command("status"), SHORT, null));
   }
 
   /**
@@ -123,8 +126,24 @@ public final class NodeRollback {
 
   private String run(String node, List<String> command, Duration limit)
       throws CommandFailedException, InterruptedException {
+    return run(node, command, limit, access());
+  }
+
+  /** Reverting a network reloads it. A firewall's timer only needs its units and a few files. */
+  private WriteAccess access() {
+    String copies = Files.isDirectory(Path.of("/var/lib/pivm")) ? "/var/lib/pivm" : "/var/lib";
+    return switch (script) {
+      case NETWORK -> WriteAccess.SYSTEM;
+      case FIREWALL -> WriteAccess.to("/etc/systemd/system", "/run", "/etc/pve", copies);
+    };
+  }
+
+  private String run(
+      String node, List<String> command, Duration limit, @Nullable WriteAccess access)
+      throws CommandFailedException, InterruptedException {
     try {
-      NodeShell.Result result = shell.run(node, new NodeShell.Task(command, script.text(), limit));
+      NodeShell.Result result =
+          shell.run(node, new NodeShell.Task(command, script.text(), limit).needing(access));
       if (!result.ok()) {
         String output = result.errors().isBlank() ? result.output() : result.errors();
         throw new CommandFailedException(output.strip().replace("\n", "; "), null);

@@ -17,6 +17,7 @@ import pivm.engine.observe.preflight.AgentShell;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.command.WriteAccess;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -156,8 +157,10 @@ public final class GuestScript {
           new NodeShell.Result((int) ran.exitCode(), ran.output(), ran.errors()));
     }
     String execCommand = (type == GuestType.LXC ? "pct exec " : "qm guest exec ") + vmid;
+    var task = new NodeShell.Task(command(vmid, input != null, words), input, LONGEST);
+    // A container's package manager would inherit the sandbox, which forbids setuid files.
     NodeShell.Result result =
-        shell.run(node, new NodeShell.Task(command(vmid, input != null, words), input, LONGEST));
+        shell.run(node, type == GuestType.LXC ? task.needing(WriteAccess.SYSTEM) : task);
     return output(
         execCommand, type == GuestType.QEMU && result.ok() ? inside(result.output()) : result);
   }

@@ -1,15 +1,6 @@
 # Makes and removes the bridges of a rehearsal on a node. They are in no configuration file, so
 # they end with the node's next restart at the latest.
 
-# The services of the web page and the git agent may not change the kernel's settings themselves.
-unconfined() {
-  if [ -w /proc/sys/net/ipv4/ip_forward ]; then
-    "$@"
-  else
-    systemd-run --quiet --wait --pipe --collect "$@"
-  fi
-}
-
 # NAME
 open() {
   ip link add name "$1" type bridge || exit
@@ -17,7 +8,7 @@ open() {
   for setting in ipv4/conf/"$1"/arp_ignore=8 ipv4/conf/"$1"/forwarding=0 \
     ipv4/conf/"$1"/rp_filter=1 ipv6/conf/"$1"/disable_ipv6=1; do
     file=/proc/sys/net/${setting%=*}
-    [ ! -e "$file" ] || echo "${setting#*=}" | unconfined tee "$file" >/dev/null || exit
+    [ ! -e "$file" ] || echo "${setting#*=}" >"$file" || exit
   done
   ip link set dev "$1" arp off up
 }
