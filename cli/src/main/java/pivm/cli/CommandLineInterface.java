@@ -228,7 +228,12 @@ public final class CommandLineInterface {
       assistant.recordWith(() -> AssistantPolicy.read(ReadOnlyStore.of(silent).store(), true));
     }
     if (!call.parsed().has(CommandOptions.ALL_CLUSTERS)) {
-      return AssistantCommands.run(entry.name(), parser.command(), call);
+      try {
+        return AssistantCommands.run(entry.name(), parser.command(), call);
+      } catch (IOException | RuntimeException failure) {
+        ServiceFailure.report(call, failure);
+        throw failure;
+      }
     }
     return new AllClusters(call, entry, cluster -> onCluster(entry, args, cluster)).run();
   }

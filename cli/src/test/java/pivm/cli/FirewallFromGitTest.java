@@ -79,6 +79,23 @@ class FirewallFromGitTest extends FollowedScene {
   }
 
   @Test
+  void theStatusSaysWhyAStepWasLeftOut() throws Exception {
+    cluster("'groups': {'web': ['IN HTTP(DROP)']}, 'nodes': {'pve-1': ['GROUP web']}");
+    follow();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.isWrite() && request.path().contains("/cluster/firewall/")) {
+            write("nodes/pve-1/host.fw", "[RULES]\nIN DNS(ACCEPT)\n");
+          }
+          return answer.apply(request);
+        });
+    look(ExitCode.PARTLY_DONE);
+    assertThat(pivm().run("gitops", "status", "--json").out())
+        .contains("pve-1 was changed by somebody else");
+  }
+
+  @Test
   void theClustersRulesAreAppliedWatchedAndReset() throws Exception {
     cluster("'groups': {'web': ['IN HTTP(ACCEPT)']}");
     follow();

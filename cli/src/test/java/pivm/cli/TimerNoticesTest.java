@@ -23,6 +23,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.Cluster;
 
 /** Timers have no visible output, so pending decisions are sent by mail. */
@@ -107,6 +108,76 @@ class TimerNoticesTest {
 
     pivm("human").run("apply", "--yes");
     assertThat(mails()).hasSize(3);
+  }
+
+  @Test
+  void anErrorThatEndsAServiceIsToldOnce() throws IOException {
+    events = "failed";
+    declare("[{");
+    pivm("timer:cron").run("apply", "--yes");
+    assertThat(mails()).isEmpty();
+    var service = new HashMap<>(pivm("timer:pivm-guests").environment());
+    service.put("INVOCATION_ID", "1");
+    for (int run = 0; run < 2; run++) {
+      assertThat(InProcess.in(folder).with(service).run("apply", "--yes").exit())
+          .isEqualTo(ExitCode.BAD_MANIFEST);
+    }
+    assertThat(mails())
+        .singleElement()
+        .asString()
+        .startsWith("pivm-guests can't do its work.")
+        .contains(GuestManifests.FILE);
+  }
+
+  @Test
+  void whatCouldNotBeCheckedIsToldOnceWithItsReason() throws IOException {
+    events = "failed";
+    declare("[{'type': 'lxc', 'vmid': 100, 'template': 'EXISTING', 'memory': 512}]");
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().contains("/lxc/100/")
+                ? SimResponse.empty(500, "disk on fire")
+                : answer.apply(request));
+    pivm("timer:pivm-drift").run("drift");
+    assertThat(mails())
+        .singleElement()
+        .asString()
+        .contains("could not be checked", "lxc 100: its configuration");
+    pivm("timer:pivm-guests").run("apply", "--yes");
+    assertThat(mails()).hasSize(1);
+  }
+
+  @Test
+  void aStepThatTheRunLeavesOutIsToldWithItsReason() throws IOException {
+    events = "blocked";
+    declare("[]");
+    SafeFile.write(
+        folder.resolve("cluster/firewall.json"),
+        "{'groups': {'web': ['IN HTTP(ACCEPT)']}, 'nodes': {'pve-1': ['GROUP web']}}"
+            .replace('\'', '"'));
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.isWrite() && request.path().contains("/cluster/firewall/")) {
+            simulation
+                .cluster()
+                .change(cluster ->
+                    cluster.firewall().write("nodes/pve-1/host.fw", "[RULES]\nIN DNS(ACCEPT)\n"));
+          }
+          return answer.apply(request);
+        });
+    pivm("timer:pivm-guests").run("apply", "--yes");
+    assertThat(mails())
+        .singleElement()
+        .asString()
+        .contains("was left out", "pve-1 was changed by somebody else");
+  }
+
+  private void declare(String guests) throws IOException {
+    SafeFile.write(
+        folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE),
+        guests.replace('\'', '"'));
   }
 
   @Test

@@ -122,13 +122,16 @@ public final class DoctorCommand implements Command {
     }
   }
 
-  private void cluster(CommandCall call) {
+  private void cluster(CommandCall call) throws InterruptedException {
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       DoctorVersions.check(connection, seen, report);
       quorum(seen.cluster().quorate());
       history(connection.store(call.workspace()));
       new DoctorAccess(call, connection, seen, report).check();
+      if (connection.node() != null) {
+        new DoctorShells(connection.node(), report).check(seen);
+      }
       seen.unknown().forEach(one -> report.bad(one.subject(), one.reason()));
     } catch (PivmException unconnected) {
       report.bad("Proxmox VE", unconnected.lines().getFirst(), unconnected.exit());

@@ -86,6 +86,7 @@ public final class DriftCommand implements Command {
         TimerNotices.drift(call, answer(planned.plan(), source), fields(planned.plan()));
       }
       if (manager.context().actor() instanceof Actor.Timer) {
+        TimerNotices.unread(call, planned.plan());
         TimerNotices.backups(call, manager, planned.inventory());
         TimerNotices.promises(call, promises);
       }

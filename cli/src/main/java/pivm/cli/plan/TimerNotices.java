@@ -10,6 +10,8 @@ import pivm.engine.manager.connection.ClusterName;
 import pivm.engine.manager.query.BackupCoverage;
 import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.notice.Notice;
 import pivm.engine.notice.NoticeSender;
@@ -38,10 +40,38 @@ final class TimerNotices {
     if (run != null && summary != null) {
       boolean failed = run.count(StepStatus.FAILED) + run.count(StepStatus.UNSETTLED) > 0;
       notices.sendOnce(PlanNotices.of(summary, failed, run.run()).on(pages), now);
+      List<String> leftOut = outcome.leftOut();
+      if (!failed && !leftOut.isEmpty()) {
+        String title =
+            CountedNouns.of(leftOut.size(), "planned step was", "planned steps were")
+                + " left out.";
+        notices.sendOnce(
+            new Notice(Notice.Event.BLOCKED, title, leftOut, "pivm history").on(pages), now);
+      }
     }
+    unread(call, outcome.prepared().planned().plan());
     for (Notice notice :
         PlanNotices.of(PlanPrinter.report(outcome.prepared().planned()), call.output().dates())) {
       notices.sendOnce(notice.on(pages), now);
+    }
+  }
+
+  /** Reports what a plan couldn't compare. All timers use the same words, so it is sent once. */
+  static void unread(CommandCall call, Plan plan) throws InterruptedException {
+    unchecked(
+        call,
+        "object",
+        plan.coverage().unseen().stream().map(one -> one.subject() + ": " + one.reason()).toList());
+  }
+
+  private static void unchecked(CommandCall call, String noun, List<String> lines)
+      throws InterruptedException {
+    if (!lines.isEmpty()) {
+      String title = CountedNouns.of(lines.size(), noun) + " could not be checked.";
+      ClusterName.notices(call.workspace())
+          .sendOnce(
+              new Notice(Notice.Event.FAILED, title, lines, "pivm doctor"),
+              TimeSource.system().now());
     }
   }
 
@@ -56,6 +86,13 @@ final class TimerNotices {
   }
 
   static void promises(CommandCall call, PromiseReport promises) throws InterruptedException {
+    unchecked(
+        call,
+        "promise",
+        promises.problems().stream()
+            .filter(one -> !one.isBroken())
+            .map(one -> one.sentence())
+            .toList());
     if (promises.isBroken()) {
       promises.notify(ClusterName.notices(call.workspace()), TimeSource.system().now());
     }

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
@@ -37,6 +38,20 @@ public record ApplyOutcome(
       }
     }
     return well;
+  }
+
+  /** Returns a sentence for each step that the plan allowed, but that the run then left out. */
+  public List<String> leftOut() {
+    if (run == null || run.succeeded() || run.interrupted()) {
+      return List.of();
+    }
+    Set<String> allowed =
+        prepared.planned().reviewed().runnable().stream().map(Step::id).collect(Collectors.toSet());
+    return run.steps().stream()
+        .filter(step -> allowed.contains(step.step()) && step.omission() == StepOmission.NONE)
+        .filter(step -> step.status() == StepStatus.REFUSED || step.status() == StepStatus.SKIPPED)
+        .map(step -> step.step() + ": " + step.message())
+        .toList();
   }
 
   /** Returns the guests with a step whose result isn't known. */

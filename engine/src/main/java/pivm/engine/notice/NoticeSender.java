@@ -299,6 +299,7 @@ public final class NoticeSender {
 
   /** Sends a notification, unless it was sent before. */
   public void sendOnce(Notice notice, Instant now) throws InterruptedException {
+    ServiceJournal.write(notice);
     if (channels.isEmpty()) {
       return;
     }

@@ -215,7 +215,7 @@ record CommitResult(
           "is partly applied: "
               + CountedNouns.of(failed.size(), "step")
               + " failed. The rest will be retried.",
-          Stream.concat(failed.stream(), kept.stream()).toList(),
+          Stream.of(failed, kept, outcome.leftOut()).flatMap(List::stream).toList(),
           at);
     }
     if (approve != null) {
@@ -225,7 +225,9 @@ record CommitResult(
           StatusSentence.of("needs approval for " + CountedNouns.of(asked.size(), "change"))
               .typed(": " + approve)
               .and("." + (blocked().isEmpty() ? rest(held) : " Other changes are blocked.")),
-          Stream.of(asked, waitingToo(), kept, blocked()).flatMap(List::stream).toList(),
+          Stream.of(asked, waitingToo(), kept, blocked(), outcome.leftOut())
+              .flatMap(List::stream)
+              .toList(),
           at);
     }
     int open = remaining.guests().size() + remaining.resources().size();
@@ -324,6 +326,9 @@ record CommitResult(
     if (run == null) {
       return "";
     }
+    if (!outcome.leftOut().isEmpty()) {
+      return " Other changes were left out, and will be retried.";
+    }
     return run.interrupted() && !run.succeeded()
         ? " The run was stopped; the rest will be retried."
         : " The rest is applied" + exceptFor(held) + ".";
@@ -406,7 +411,7 @@ record CommitResult(
   }
 
   private List<String> obstacles() {
-    var all = new ArrayList<String>();
+    var all = new ArrayList<>(outcome.leftOut());
     for (Verdict verdict : now.reviewed().verdicts()) {
       if (verdict.stopsRun() || verdict.isBlocked()) {
         all.add((verdict.step() == null ? "" : verdict.step() + ": ") + verdict.message());

@@ -227,9 +227,12 @@ final class GuardedChange {
     if (stopped == null) {
       return work.wayBack() == WayBack.TIMER ? checkConfirmed() : done();
     }
-    return sender.wrote()
-        ? notAsPlanned(stopped)
-        : WorkEnd.refused(subject() + " wasn't changed: " + stopped);
+    if (sender.wrote()) {
+      return notAsPlanned(stopped);
+    }
+    String unchanged = subject() + " wasn't changed: " + stopped;
+    // Unlike somebody else's edit, a node without a timer isn't cured by planning again.
+    return timers.failedToStart() ? WorkEnd.failed(unchanged) : WorkEnd.refused(unchanged);
   }
 
   /** Returns which connections no longer work, after a second try; null if all do. */

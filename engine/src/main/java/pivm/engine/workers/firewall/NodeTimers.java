@@ -30,6 +30,7 @@ final class NodeTimers {
   private final WorkContext context;
   private final List<String> nodes = new ArrayList<>();
   private String id = "";
+  private boolean failedToStart;
   private Instant renewed = Instant.EPOCH;
 
   /**
@@ -61,6 +62,7 @@ final class NodeTimers {
         back.arm(node, SECONDS, id, scope.file());
         nodes.add(node);
       } catch (NodeRollback.CommandFailedException failed) {
+        failedToStart = true;
         throw new EditSender.Stopped(
             "the timer that would revert it can't be started on "
                 + node
@@ -132,6 +134,10 @@ final class NodeTimers {
       context.log(String.valueOf(failed.getMessage()));
       return false;
     }
+  }
+
+  boolean failedToStart() {
+    return failedToStart;
   }
 
   boolean areRunning() {
