@@ -1,0 +1,226 @@
+#!/usr/bin/env bash
+# Runs in the system that try-units.sh has booted. Each check gives an installed unit some work, and
+# then looks at the cluster or the node. Later checks build on earlier ones.
+# shellcheck disable=SC2317,SC2329 # check calls the functions by name.
+set -u
+[[ $(systemd-detect-virt --container) != none && $0 == /opt/units/checks.sh ]] || exit 64
+export PIVM_STANDBY=off
+# shellcheck source=packaging/units/node.sh
+. /opt/units/node.sh
+# shellcheck source=packaging/units/work.sh
+. /opt/units/work.sh
+
+failed=0
+check() {
+  local began=$SECONDS code
+  [[ ! -d /var/log/pivm ]] || truncate --size=0 /var/log/pivm/{pivm.log,mail}
+  (
+    set -eE
+    trap 'echo "failed: $BASH_COMMAND" >&2' ERR
+    "$1"
+  ) >/tmp/check.log 2>&1
+  code=$?
+  if ((code == 0)); then
+    printf '✓ %s (%d s)\n' "${1//_/ }" $((SECONDS - began))
+  else
+    failed=$((failed + 1))
+    printf '✗ %s\n' "${1//_/ }"
+    tail -n 25 /tmp/check.log /var/log/pivm/*.log | cut -c -400 | sed 's/^/    /'
+  fi
+}
+
+a_node_is_set_up() {
+  make_node
+  pvesh set /cluster/firewall/options --enable 1
+  pivm setup --yes --quiet --storage local-lvm
+  trust_simulator
+  pvesh set /access/acl --path / --users pivm@pve --roles Administrator
+  sed -i 's|"notifications": {}|"notifications": {"mail": "ops@example.org"}|' /etc/pivm/variables.json
+  echo '{"reboot": "never"}' | tee /etc/pivm/compute/{host/proxmox,guest/proxmox_lxc}_autoupdate.json
+}
+
+the_drift_timer_reads_both_nodes() {
+  declare_dns 10.0.0.53
+  systemctl start pivm-drift
+  grep 'pve-2.*10.0.0.53' /var/log/pivm/pivm.log
+  grep 10.0.0.53 /var/log/pivm/mail
+}
+
+the_drift_timer_says_what_it_cannot_read() {
+  mv /root/.ssh/id_ed25519 /root/key
+  trap 'mv /root/key /root/.ssh/id_ed25519; echo "{}" >network/host/proxmox_network_state.json' EXIT
+  fails systemctl start pivm-drift
+  is_reported pivm-drift 'pve-2.*Permission denied'
+}
+
+a_timer_says_why_it_cannot_begin() {
+  echo '[{' >"$guests"
+  trap 'echo "[]" >"$guests"' EXIT
+  fails systemctl start pivm-guests
+  is_reported pivm-guests proxmox_dsc_state.json
+}
+
+the_images_timer_downloads() {
+  echo '{"images": [{"os": "alpine", "source_page": "pveam", "pattern": "alpine-.*", "node": "pve-1"}]}' \
+    >storage/host/proxmox_iso_sync.json
+  fails cluster_has /nodes/pve-1/storage/local/content alpine
+  systemctl start pivm-images
+  cluster_has /nodes/pve-1/storage/local/content alpine
+}
+
+the_guests_timer_says_why_it_cannot_change_the_firewall() {
+  declare_ban 192.0.2.1
+  touch /var/lib/pivm/firewall-back
+  trap 'rm /var/lib/pivm/firewall-back' EXIT
+  fails systemctl start pivm-guests
+  is_reported pivm-guests 'firewall-back.*File exists'
+  pivm doctor --json | grep 'pivm-guests.timer[^}]*File exists'
+}
+
+the_guests_timer_changes_firewalls_guests_and_pools() {
+  declare_guests 21
+  echo '{"pools": [{"id": "shop"}]}' >cluster/pools.json
+  systemctl start pivm-guests
+  is_banned 192.0.2.1
+  guests_are_set_up 21
+  cluster_has /pools shop
+}
+
+the_guests_timer_works_without_a_token() {
+  echo '[{"type": "lxc", "vmid": 100, "template": "EXISTING", "memory": 640}]' >"$guests"
+  rm cluster/firewall.json
+  systemctl set-environment PIVM_PROXMOX_VIA=cli
+  trap 'systemctl unset-environment PIVM_PROXMOX_VIA' EXIT
+  rm -f /var/lib/lxc/file
+  systemctl start pivm-guests
+  cluster_has /nodes/pve-1/lxc/100/config '"memory":640'
+  [[ -u /var/lib/lxc/file ]]
+}
+
+the_update_timers_update_guests_and_nodes() {
+  systemctl start pivm-containers
+  cluster_has /nodes/pve-1/lxc/100/snapshot pre_
+  systemctl start pivm-vms
+  cluster_has /nodes/pve-1/qemu/211/snapshot pre_
+  offer_package 2
+  systemctl start pivm-hosts
+  has_package 2
+}
+
+the_rehearsal_timer_restores_a_backup() {
+  vzdump 100 --storage local
+  systemctl start pivm-rehearse
+  has_rehearsed 1
+}
+
+the_kit_timer_writes_a_kit() {
+  mkdir /srv/kits
+  pivm secret init >/dev/null
+  sed -i 's|"rails": {}|&, "kit": {"to": "/srv/kits"}|' variables.json
+  pivm setup --yes --quiet --no-proxmox
+  systemctl start pivm-kit
+  ls /srv/kits/*
+}
+
+the_scheduled_timer_starts_a_plan() {
+  local lead at
+  # On a busy machine, the time may have passed before PIVM reads it.
+  for lead in 10 90; do
+    at=$((EPOCHSECONDS + lead))
+    pivm guest shutdown 211 --yes --at "$(date -d "@$at" '+%F %T')" && break
+  done
+  cluster_has /nodes/pve-1/qemu/211/status/current '"status":"running"'
+  while ((EPOCHSECONDS <= at)); do sleep 1; done
+  systemctl start pivm-scheduled
+  cluster_has /nodes/pve-1/qemu/211/status/current '"status":"stopped"'
+}
+
+the_git_agent_says_why_it_cannot_change_the_firewall() {
+  systemctl enable --now pivm-guests.timer
+  git init --quiet --initial-branch=main /srv/repository
+  cp -r cluster compute network storage ./*.sh /srv/repository/
+  (cd /srv/repository && declare_ban 192.0.2.2 && commit)
+  rm -rf /var/lib/pivm/firewall-back
+  touch /var/lib/pivm/firewall-back
+  trap 'rm /var/lib/pivm/firewall-back' EXIT
+  systemctl set-environment PIVM_GITOPS_INTERVAL=5s
+  pivm gitops enable /srv/repository --yes
+  is_reported pivm-gitops 'firewall-back.*File exists'
+  pivm gitops status --json | grep 'firewall-back.*File exists'
+}
+
+the_git_agent_changes_firewalls_and_guests() {
+  (cd /srv/repository && declare_guests 22 && commit)
+  eventually grep -E 'is (partly )?applied' /var/log/pivm/pivm.log
+  is_banned 192.0.2.2
+  guests_are_set_up 22
+  is_confined pivm-gitops
+}
+
+the_server_changes_firewalls() {
+  systemctl stop pivm-gitops
+  (cd /srv/repository && declare_ban 192.0.2.3 && commit)
+  pivm setup --yes --quiet --no-proxmox --serve 127.0.0.1:8007
+  eventually grep -E 'is (partly )?applied' /var/log/pivm/pivm.log
+  is_banned 192.0.2.3
+  is_confined pivm-serve
+}
+
+the_server_updates_its_node() {
+  eventually page /login --data user=root@pam --data password=simulated
+  offer_package 3
+  approve 'do=update-nodes&of=pve-1'
+  eventually has_package 3
+}
+
+the_server_rehearses_a_backup() {
+  approve 'do=rehearse&of=100'
+  eventually has_rehearsed 2
+}
+
+the_server_opens_a_proposal() {
+  pct set 220 --memory 768
+  eventually propose 220
+}
+
+the_timers_take_over_from_git() {
+  systemctl stop pivm-serve
+  pivm gitops disable --yes 2>&1 | tee /tmp/advice
+  systemctl is-enabled pivm-drift.timer
+  systemctl is-active pivm-drift.timer
+  fails systemctl is-enabled pivm-guests.timer
+  grep -o 'systemctl enable .*' /tmp/advice | sh
+  systemctl is-enabled pivm-guests.timer
+  fails systemctl is-enabled pivm-images.timer
+  [[ -z $(find . -name '*.sh' ! -perm 755) ]]
+}
+
+uninstalling_leaves_no_unit() {
+  ./uninstall.sh --yes >/tmp/words 2>&1
+  fails grep 'made stays' /tmp/words
+  [[ -z $(find /etc/systemd/system -name 'pivm*') ]]
+  fails cluster_has /access/users pivm@pve
+}
+
+check a_node_is_set_up
+((failed == 0)) && cd /etc/pivm || exit 1
+check the_drift_timer_reads_both_nodes
+check the_drift_timer_says_what_it_cannot_read
+check a_timer_says_why_it_cannot_begin
+check the_images_timer_downloads
+check the_guests_timer_says_why_it_cannot_change_the_firewall
+check the_guests_timer_changes_firewalls_guests_and_pools
+check the_guests_timer_works_without_a_token
+check the_update_timers_update_guests_and_nodes
+check the_rehearsal_timer_restores_a_backup
+check the_kit_timer_writes_a_kit
+check the_scheduled_timer_starts_a_plan
+check the_git_agent_says_why_it_cannot_change_the_firewall
+check the_git_agent_changes_firewalls_and_guests
+check the_server_changes_firewalls
+check the_server_updates_its_node
+check the_server_rehearses_a_backup
+check the_server_opens_a_proposal
+check the_timers_take_over_from_git
+check uninstalling_leaves_no_unit
+((failed == 0)) && touch /passed
