@@ -23,7 +23,9 @@ record GuestListTool(ToolContext context) {
   private static final int MOST_NAMED = 8;
 
   ToolAnswer list(Json.Obj asked) throws InterruptedException {
-    SortedMap<Integer, GuestState> states = GuestStates.of(context.report(), context.dates());
+    SortedMap<Integer, GuestState> states =
+        GuestStates.of(
+            context.report(), context.guests().planned().request().activeHolds(), context.dates());
     Inventory seen = context.seen();
     String find = asked.text("find", "").strip();
     List<String> words =

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.query.ClusterQueries;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
@@ -18,6 +19,7 @@ import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.LoadReader;
+import pivm.engine.observe.StartObstacles;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.SpelledNumbers;
@@ -41,7 +43,11 @@ record GuestTools(ToolContext context) {
 
   ToolAnswer show(int vmid, String part) throws InterruptedException {
     GuestState state =
-        GuestStates.of(context.report(), context.dates()).getOrDefault(vmid, GuestState.SYNC);
+        GuestStates.of(
+                context.report(),
+                context.guests().planned().request().activeHolds(),
+                context.dates())
+            .getOrDefault(vmid, GuestState.SYNC);
     ObservedGuest known = context.seen().guest(vmid);
     if (known == null) {
       return ToolAnswer.error(
@@ -72,6 +78,10 @@ record GuestTools(ToolContext context) {
       case "preflight" -> lines.addAll(preflight(vmid));
       case "history" -> lines.addAll(history(vmid));
       default -> {
+        ClusterConnection connection = context.manager().connection();
+        new StartObstacles(connection.proxmox(), connection.observer())
+            .of(known.withConfig(guest.config()), context.seen())
+            .forEach(line -> lines.add(UntrustedText.sentence(line, context.seen())));
         lines.addAll(load(guest, load, text));
         lines.addAll(summary(known, guest.config()));
       }

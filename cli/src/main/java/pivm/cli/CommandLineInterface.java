@@ -162,6 +162,10 @@ public final class CommandLineInterface {
       (asked ? shell.out() : shell.err()).print(help().group(group));
       return asked ? ExitCode.DONE : ExitCode.WRONG_USAGE;
     }
+    List<String> onGuest = literal == null && !asked ? guessed.onGuestNamedLikeNoun(words) : null;
+    if (onGuest != null && hasGuest(words.get(1), onGuest)) {
+      return dispatch(onGuest);
+    }
     List<String> meant = guessed.translate(words);
     if (meant != null) {
       CommandEntry entry = Objects.requireNonNull(catalogue.find(meant));
@@ -177,6 +181,17 @@ public final class CommandLineInterface {
       throw guessed.unknown(words);
     }
     return run(literal, literal.arguments(words));
+  }
+
+  private boolean hasGuest(String name, List<String> line) throws IOException {
+    CommandEntry entry = Objects.requireNonNull(catalogue.find(line));
+    var parser = new CommandParser(entry);
+    try {
+      return new GuessedTargets(shell, parser.parse(entry.arguments(line)), parser.options())
+          .hasGuest(name);
+    } catch (PivmException otherCommand) {
+      return false;
+    }
   }
 
   /**

@@ -7,7 +7,9 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.guests.GuestAddCommand;
 import pivm.cli.terminal.CommandEntry;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -123,6 +125,40 @@ final class GuessedCommand {
   }
 
   /**
+   * Reads the noun in a line such as {@code restart dns} as the name of a guest.
+   *
+   * @return null if the line has no such reading
+   */
+  @Nullable List<String> onGuestNamedLikeNoun(List<String> typed) {
+    if (leading(typed) < 2
+        || synonyms.isNoun(typed.getFirst())
+        || !synonyms.isNoun(typed.get(1))
+        || (leading(typed) > 2 && "guest".equals(group(typed.get(1))))) {
+      return null;
+    }
+    boolean namesObject =
+        typed.subList(2, leading(typed)).stream()
+            .anyMatch(
+                word -> !word.contains("=") || !GuestAddCommand.isField(word.split("[=.]", 2)[0]));
+    List<String> line =
+        namesObject && orNull(typed) != null
+            ? null
+            : orNull(Stream.concat(Stream.of("guest"), typed.stream()).toList());
+    return line == null
+            || Objects.requireNonNull(catalogue.find(line)).name().matches("guest (list|add)")
+        ? null
+        : line;
+  }
+
+  private @Nullable List<String> orNull(List<String> typed) {
+    try {
+      return translate(typed);
+    } catch (PivmException noCommand) {
+      return null;
+    }
+  }
+
+  /**
    * Returns the noun of a line, such as {@code vm} for {@code qm stop 101}; empty if it has none.
    */
   String noun(List<String> typed) {
@@ -164,6 +200,9 @@ final class GuessedCommand {
       if (named.runs()
           && named.isNamedBy(words)
           && named.name().size() >= Math.min(2, leading(words))) {
+        if (typed.contains("--help") || typed.contains("-h")) {
+          return List.of((named.target() + " --help").split(" "));
+        }
         throw answer(typed, List.of("Write: pivm " + named.target()));
       }
     }

@@ -39,6 +39,10 @@ record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandO
     }
   }
 
+  boolean hasGuest(String name) throws IOException {
+    return namesAll(known(List.of(name)), List.of(name));
+  }
+
   private void checkGuests(GuestType type) throws IOException {
     List<String> words =
         IntStream.range(0, parsed.parameters().size())

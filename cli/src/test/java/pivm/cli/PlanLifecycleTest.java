@@ -530,10 +530,10 @@ class PlanLifecycleTest extends AssistantScene {
 
   @Test
   void aLockDoesNotUseUpAnApproval() throws Exception {
-    person("sim fault lock 104");
     String plan = task("'task': 'shut_down', 'targets': ['104']");
     approve(plan);
-    assertThat(apply(plan)).contains("locked", "still open");
+    person("sim fault lock 104");
+    assertThat(apply(plan)).contains("locked");
     person("sim fault end");
 
     assertThat(apply(plan)).contains(plan + ": done");
@@ -547,5 +547,13 @@ class PlanLifecycleTest extends AssistantScene {
     timer();
 
     assertThat(runs(100)).isFalse();
+  }
+
+  @Test
+  void showGuestSaysWhyAGuestCannotStart() throws InterruptedException {
+    person("sim fault lock 104");
+    manually(101, config -> config.put("ide2", "local:iso/gone.iso,media=cdrom"));
+    assertThat(tool("show_guest", "{'vmid': 104}")).contains("pct unlock 104");
+    assertThat(tool("show_guest", "{'vmid': 101}")).contains("gone.iso in its drive is missing");
   }
 }

@@ -164,6 +164,9 @@ public final class GuestAddCommand implements Command {
                     : "commit and push it, because the cluster follows git."));
     DesiredGuest entry =
         ManifestReader.read(file.toString(), Files.readString(file)).value().guest(vmid);
+    if (call.parsed().has("--yes")) {
+      call.printReason("note: --yes has no effect here, because only the manifest was edited.");
+    }
     if (!add && fields.contains("backup_job=")) {
       call.printProgress(BackupJobMembers.STILL_LISTED);
     }
@@ -212,7 +215,7 @@ public final class GuestAddCommand implements Command {
     }
   }
 
-  static boolean isField(String name) {
+  public static boolean isField(String name) {
     return FieldNames.find(name) != null;
   }
 

@@ -203,7 +203,9 @@ public final class GuestListCommand implements Command {
       throws InterruptedException {
     var states = new TreeMap<Integer, GuestState>();
     if (planned != null) {
-      states.putAll(GuestStates.of(PlanPrinter.report(planned), call.output().dates()));
+      states.putAll(
+          GuestStates.of(
+              PlanPrinter.report(planned), planned.request().activeHolds(), call.output().dates()));
       PreparedPlan open = manager.source() == null ? null : waitingCommit(call);
       if (open != null) {
         GuestStates.of(PlanPrinter.report(open.planned()), call.output().dates())

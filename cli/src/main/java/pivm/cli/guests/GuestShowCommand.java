@@ -38,6 +38,8 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.StartObstacles;
+import pivm.engine.rails.Hold;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.report.DateText;
 import pivm.engine.report.DeclaredIn;
@@ -97,6 +99,14 @@ public final class GuestShowCommand implements Command {
             .line(guest.node() + " is offline, so the settings, load and snapshots can't be read.");
         return ExitCode.DONE;
       }
+      List<String> remarks =
+          new ArrayList<>(
+              new StartObstacles(connection.proxmox(), connection.observer()).of(guest, seen));
+      Hold hold = planned == null ? null : planned.request().activeHold(vmid);
+      if (hold != null) {
+        remarks.add("It " + call.output().dates().moments(hold.explanation()));
+      }
+      remarks.forEach(line -> call.output().line(PrintableText.line(line) + "\n"));
       fields(call.output(), guest, planned);
       load(call.output(), guest, declared, new LoadReader(connection.proxmox()).guest(guest));
       printRestorePoints(
@@ -136,7 +146,10 @@ public final class GuestShowCommand implements Command {
     if (planned == null) {
       return "declared, not compared";
     }
-    GuestState state = GuestStates.of(PlanPrinter.report(planned), call.output().dates()).get(vmid);
+    GuestState state =
+        GuestStates.of(
+                PlanPrinter.report(planned), planned.request().activeHolds(), call.output().dates())
+            .get(vmid);
     return state == null ? "in sync with " + source.words() : source.text(state, 1);
   }
 

@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import pivm.cli.plan.ApplyFlow;
@@ -21,7 +20,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
 
-/** {@code pivm rollback}: rolls a guest back to a snapshot, and then puts the guest on hold. */
+/** {@code pivm rollback}: rolls a guest back to a snapshot. */
 public final class RollbackCommand implements Command {
   private final FollowedCluster followed;
 
@@ -51,11 +50,16 @@ public final class RollbackCommand implements Command {
       Request request = new Request.Act(vmid, new GuestActionPlanner.Rollback(snapshot));
       Hold before = manager.answers().holds().get(vmid);
       ExitCode exit = new ApplyFlow(call, manager, request).apply();
-      if (!Objects.equals(manager.answers().holds().get(vmid), before)) {
+      Hold hold = manager.answers().holds().get(vmid);
+      if (hold != null && !hold.equals(before)) {
         call.printProgress(
             "Guest "
                 + vmid
-                + " is on hold until its manifest entry changes. To release it earlier: pivm guest release "
+                + " is on hold until "
+                + (hold.until() == null
+                    ? "its manifest entry changes"
+                    : call.output().dates().moment(hold.until()))
+                + ". To release it earlier: pivm guest release "
                 + vmid);
       }
       return exit;

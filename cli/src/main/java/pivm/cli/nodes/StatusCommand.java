@@ -322,6 +322,7 @@ public final class StatusCommand implements Command {
         .put("foreign", report.foreign().size())
         .put("differences", report.changes().size())
         .put("blocked", report.blockedOrHeld())
+        .put("held", planned.request().activeHolds().size())
         .put("unknown", report.unknown().size())
         .put("waiting", report.waiting().size())
         .put("complete", report.coverage().complete())

@@ -13,6 +13,8 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Answer;
+import pivm.engine.rails.Hold;
+import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
@@ -20,11 +22,14 @@ import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
 import pivm.engine.report.OutputMedium;
+import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.plan.PlanReport;
 
 /** The summary of the cluster: one line with the main result, then a table with details. */
 final class StatusRows {
+  private static final int MOST_HOLDS = 3;
+
   private final OutputMedium screen;
   private final TextTable.Builder table = TextTable.of("", "");
   private boolean empty = true;
@@ -33,6 +38,7 @@ final class StatusRows {
   private final Map<GuestState, List<String>> states = new LinkedHashMap<>();
   private final List<Answer> declined;
   private final int questions;
+  private final ReviewRequest review;
   private final DeclaredIn source;
 
   /**
@@ -44,6 +50,7 @@ final class StatusRows {
       @Nullable PlanningResult commit,
       DeclaredIn source) {
     this.source = source;
+    this.review = planned.request();
     this.screen = screen;
     this.report = PlanPrinter.report(planned);
     ReviewedPlan asking = (commit == null ? planned : commit).reviewed();
@@ -128,6 +135,21 @@ final class StatusRows {
       add(
           Character.toUpperCase(label.charAt(0)) + label.substring(1),
           names.size() + "  " + GuestStates.some(names));
+    }
+    List<Hold> holds = review.activeHolds();
+    if (holds.size() > MOST_HOLDS) {
+      add(
+          "On hold",
+          GuestStates.some(holds.stream().map(one -> review.asSubject(one.vmid()).name()).toList())
+              + ", so changes and updates skip them. For the reason: pivm guest show GUEST");
+    } else {
+      holds.forEach(one ->
+          add(
+              "On hold",
+              PrintableText.line(
+                  review.asSubject(one.vmid()).name()
+                      + " "
+                      + screen.dates().moments(one.explanation()))));
     }
     for (Answer decline : declined) {
       add(

@@ -103,16 +103,27 @@ public final class StoragesCommand implements Command {
   }
 
   private static String holds(Storage storage) {
-    if (storage.content().size() > 4) {
+    if (storage
+        .content()
+        .containsAll(
+            List.of("images", "rootdir", "iso", "vztmpl", "backup", "snippets", "import"))) {
       return "everything";
     }
     return String.join(
         ", ",
         storage.content().stream()
-            .map(kind -> StorageContent.kind(kind) + "s")
+            .map(kind -> owners(kind, storage) + StorageContent.kind(kind) + "s")
             .distinct()
             .sorted()
             .toList());
+  }
+
+  private static String owners(String content, Storage storage) {
+    return switch (content) {
+      case "images" -> storage.content().contains("rootdir") ? "" : "VM ";
+      case "rootdir" -> storage.content().contains("images") ? "" : "container ";
+      default -> "";
+    };
   }
 
   private static Json.Obj form(StoragePlace place) {

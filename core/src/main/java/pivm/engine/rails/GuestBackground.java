@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -21,9 +22,11 @@ public record GuestBackground(
     SortedMap<Integer, FormerGuestRecord> former,
     SortedMap<Integer, Duration> backupTimes,
     SortedMap<Integer, Instant> made,
-    Map<Integer, FormerMemory> memory) {
+    Map<Integer, FormerMemory> memory,
+    Set<Integer> staleLocks) {
   public GuestBackground {
     memory = Map.copyOf(memory);
+    staleLocks = Set.copyOf(staleLocks);
     preflights = Collections.unmodifiableSortedMap(new TreeMap<>(preflights));
     former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
     backupTimes = Collections.unmodifiableSortedMap(new TreeMap<>(backupTimes));

@@ -77,6 +77,15 @@ public record Hold(
         + ")";
   }
 
+  /** Adds what the hold means, and how to end it. */
+  public String explanation() {
+    return finding()
+        + ", so changes and updates skip it. "
+        + (cause == Cause.UNFINISHED
+            ? "If that was interrupted: pivm resume"
+            : "To end the hold: pivm guest release " + vmid);
+  }
+
   /**
    * True if the verdict blocks a step because of a hold. Such a verdict doesn't indicate a problem
    * with the guest.

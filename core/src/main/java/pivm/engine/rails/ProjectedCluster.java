@@ -48,6 +48,7 @@ public final class ProjectedCluster {
   private final Map<Integer, Long> kept = new HashMap<>();
   private final PredictedState state;
   private @Nullable AddressUse addresses;
+  private @Nullable Inventory outcome;
   private @Nullable MoveChecker moves;
 
   public ProjectedCluster(ReviewRequest request) {
@@ -92,6 +93,16 @@ public final class ProjectedCluster {
       }
     }
     return guests.values();
+  }
+
+  /** Returns the cluster after the whole plan. */
+  public Inventory outcome() {
+    Inventory known = outcome;
+    if (known == null) {
+      known = PredictedState.after(inventory(), plan().steps(), request.now());
+      outcome = known;
+    }
+    return known;
   }
 
   /** Returns the addresses of all guests after the whole plan. */

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -68,7 +69,7 @@ public record ReviewRequest(
         List.of(),
         new GuestOverrides(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), List.of()),
         new GuestBackground(
-            new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), Map.of()),
+            new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), Map.of(), Set.of()),
         new ConnectionAccess(null, null, new TreeSet<>(), null),
         new ReviewTime(now, WindowState.NONE));
   }
@@ -101,7 +102,8 @@ public record ReviewRequest(
                 background.former(),
                 background.backupTimes(),
                 background.made(),
-                background.memory()));
+                background.memory(),
+                background.staleLocks()));
   }
 
   public ReviewRequest withGiven(List<Answer> confirmations) {
@@ -186,14 +188,20 @@ public record ReviewRequest(
                 known,
                 background.backupTimes(),
                 background.made(),
-                background.memory()));
+                background.memory(),
+                background.staleLocks()));
   }
 
   public ReviewRequest withBackupTimes(SortedMap<Integer, Duration> known) {
     return with(draft ->
         draft.background =
             new GuestBackground(
-                preflights(), background.former(), known, background.made(), background.memory()));
+                preflights(),
+                background.former(),
+                known,
+                background.made(),
+                background.memory(),
+                background.staleLocks()));
   }
 
   public ReviewRequest withMade(SortedMap<Integer, Instant> known) {
@@ -204,7 +212,8 @@ public record ReviewRequest(
                 background.former(),
                 background.backupTimes(),
                 known,
-                background.memory()));
+                background.memory(),
+                background.staleLocks()));
   }
 
   public ReviewRequest withFormerMemory(Map<Integer, FormerMemory> known) {
@@ -215,7 +224,20 @@ public record ReviewRequest(
                 background.former(),
                 background.backupTimes(),
                 background.made(),
-                known));
+                known,
+                background.staleLocks()));
+  }
+
+  public ReviewRequest withStaleLocks(Set<Integer> vmids) {
+    return with(draft ->
+        draft.background =
+            new GuestBackground(
+                preflights(),
+                background.former(),
+                background.backupTimes(),
+                background.made(),
+                background.memory(),
+                vmids));
   }
 
   /** Replaces the readings. */
@@ -344,6 +366,11 @@ public record ReviewRequest(
           hosts.put(vmid, found);
         });
     return new Dependencies(inventory(), hosts);
+  }
+
+  /** Returns the holds that are in force, whether or not they block a change. */
+  public List<Hold> activeHolds() {
+    return holds().keySet().stream().map(this::activeHold).filter(Objects::nonNull).toList();
   }
 
   /** Returns the hold that is in force for a declared guest; null if there is none. */

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.rails.Hold;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanLine;
 import pivm.engine.report.plan.PlanLines;
@@ -36,6 +37,14 @@ public final class GuestStates {
     for (Subject foreign : report.foreign()) {
       states.putIfAbsent(foreign.address().vmid(), GuestState.FOREIGN);
     }
+    return Collections.unmodifiableSortedMap(states);
+  }
+
+  /** Includes the guests that are on hold although they match their entries. */
+  public static SortedMap<Integer, GuestState> of(
+      PlanReport report, List<Hold> holds, DateText dates) {
+    var states = new TreeMap<>(of(report, dates));
+    holds.forEach(hold -> states.putIfAbsent(hold.vmid(), GuestState.HELD));
     return Collections.unmodifiableSortedMap(states);
   }
 

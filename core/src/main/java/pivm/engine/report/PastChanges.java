@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.EarlierNames;
 
 /** Summarizes the changes of a past run: {@code db-01 restarted, web-01 to web-34: cores 2 → 4}. */
 public final class PastChanges {
@@ -69,6 +71,16 @@ public final class PastChanges {
   }
 
   private static String past(ChangeSummary change) {
+    if (change.vmid() != 0
+        && (change.action() == ChangeAction.CREATE || change.action() == ChangeAction.DESTROY)) {
+      Set<String> fields = EarlierNames.values(change).keySet();
+      if (fields.contains("backup")) {
+        return "restored";
+      }
+      if (change.action() == ChangeAction.DESTROY && fields.contains("template")) {
+        return "re-created";
+      }
+    }
     return switch (change.action()) {
       case CREATE ->
           switch (change.about().address().kind()) {

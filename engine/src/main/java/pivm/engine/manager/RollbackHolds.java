@@ -1,25 +1,46 @@
 package pivm.engine.manager;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Hold;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.SnapshotTree;
+import pivm.engine.report.plan.PlanReport;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunResult;
+import pivm.proxmox.ProxmoxException;
 
 /**
  * Puts guests on hold right before a rollback. Without the hold, the next apply would revert the
- * rollback if the run were interrupted. A guest that turns out not to be rolled back is released.
+ * rollback if the run were interrupted. A guest that turns out not to be rolled back is released,
+ * and so is one that still matches its entry.
  */
 final class RollbackHolds implements PlanRenewal {
+
+  /** Long enough to skip one weekly update. */
+  private static final Duration AFTER_UPDATE = Duration.ofDays(8);
 
   private final PipelineContext context;
   private final DesiredState entries;
@@ -27,6 +48,7 @@ final class RollbackHolds implements PlanRenewal {
   private final AnswerStore answers;
   private SortedMap<Integer, Hold> before = new TreeMap<>();
   private List<Step> rollbacks = List.of();
+  private Set<Integer> updated = Set.of();
 
   /**
    * @param entries the entries of the guests to roll back
@@ -50,6 +72,11 @@ final class RollbackHolds implements PlanRenewal {
         hold(entry, snapshot);
       }
     }
+    updated =
+        rollbacks.stream()
+            .map(Step::vmid)
+            .filter(vmid -> revertsUpdate(vmid, approved.inventory()))
+            .collect(Collectors.toSet());
     return approved;
   }
 
@@ -60,6 +87,9 @@ final class RollbackHolds implements PlanRenewal {
       List<Step> made = planned.stream().filter(step -> mayHaveRun(step, result)).toList();
       Hold earlier = before.get(entry.vmid());
       if (made.size() == planned.size()) {
+        if (!made.isEmpty() && result.succeeded() && matches(entry)) {
+          shorten(entry);
+        }
         continue;
       }
       if (!made.isEmpty() && made.getLast().operation() instanceof Operation.Rollback reached) {
@@ -70,6 +100,64 @@ final class RollbackHolds implements PlanRenewal {
         answers.release(entry.vmid());
       }
     }
+  }
+
+  private boolean matches(DesiredGuest entry) {
+    try {
+      PlanningResult now =
+          new Pipeline(context).plan(new DesiredState(List.of(entry)), Pipeline.ReviewInput.none());
+      return PlanReport.of(now.reviewed(), now.inventory(), now.preflights(), null).inSync();
+    } catch (ProxmoxException unread) {
+      return false;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** No apply would revert the rollback, but the next update might. */
+  private void shorten(DesiredGuest entry) {
+    Hold hold = answers.holds().get(entry.vmid());
+    if (hold == null || hold.cause() != Hold.Cause.ROLLED_BACK) {
+      return;
+    }
+    if (updated.contains(hold.vmid())) {
+      answers.hold(
+          new Hold(
+              hold.vmid(),
+              hold.since(),
+              hold.cause(),
+              hold.reason(),
+              hold.entry(),
+              hold.since().plus(AFTER_UPDATE)));
+    } else {
+      answers.release(hold.vmid());
+    }
+  }
+
+  /** True if PIVM has upgraded the guest's packages since the snapshot. */
+  private boolean revertsUpdate(int vmid, Inventory seen) {
+    Instant taken =
+        Optional.ofNullable(seen.guest(vmid))
+            .map(ObservedGuest::snapshots)
+            .map(all -> SnapshotTree.named(snapshot, all))
+            .map(Snapshot::taken)
+            .orElse(Instant.EPOCH);
+    JournalRecord.Intent upgrade = null;
+    for (Run run : new History(context.store()).runsAffecting(vmid)) {
+      for (JournalRecord one : run.records().reversed()) {
+        if (one instanceof JournalRecord.Intent sent && sent.operation().vmid() == vmid) {
+          if (sent.operation() instanceof Operation.TakeSnapshot take
+              && take.name().equals(snapshot)) {
+            return upgrade != null;
+          }
+          if (upgrade == null && sent.operation() instanceof PatchOperation.Upgrading) {
+            upgrade = sent;
+          }
+        }
+      }
+    }
+    return upgrade != null && (OwnSnapshot.isName(snapshot) || upgrade.at().isAfter(taken));
   }
 
   private List<Step> of(DesiredGuest entry) {

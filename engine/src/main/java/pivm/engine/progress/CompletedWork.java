@@ -21,6 +21,17 @@ import pivm.engine.run.history.Run;
 
 /** Summarizes the results of a past run. The run may have skipped guests or failed. */
 public final class CompletedWork {
+  /** A change isn't made as long as one of these steps is missing. */
+  private static final List<Class<? extends Operation>> ESSENTIAL =
+      List.of(
+          Operation.Create.class,
+          Operation.Clone.class,
+          Operation.Destroy.class,
+          Operation.Rollback.class,
+          Operation.Migrate.class,
+          Operation.MoveDisk.class,
+          Operation.Configure.class);
+
   private static final Set<String> SAVING =
       Set.of("snapshot", "delete-snapshot", "backup", "remove-backup");
 
@@ -82,10 +93,20 @@ public final class CompletedWork {
       if (result.equals("done")) {
         touched.add(step.vmid());
       } else if (!isOfDrain(step.id())
-          && (!result.equals("skipped") || step.id().action().equals("destroy"))) {
+          && (!result.equals("skipped")
+              || step.id().is(Operation.Destroy.class)
+              || step.id().is(Operation.Create.class))) {
         // A restart may still be pending when everything else is done.
         unfinished.add(step.vmid());
       }
+    }
+    JournalRecord.RunStarted start = run.started();
+    if (start != null && run.wasCutOff()) {
+      Set<String> begun =
+          run.steps().stream().map(Run.StepRecord::step).collect(Collectors.toSet());
+      start.steps().stream()
+          .filter(step -> !begun.contains(step.text()) && ESSENTIAL.stream().anyMatch(step::is))
+          .forEach(step -> unfinished.add(step.vmid()));
     }
     // If the run only got as far as shutting the guest down, the guest doesn't count as destroyed.
     // Objects other than guests can't be told apart here.

@@ -82,6 +82,10 @@ public record GuestOverview(
 
     GuestStates.of(view.next().report(), view.dates())
         .forEach((vmid, state) -> states.putIfAbsent(vmid, state));
+    view.planned()
+        .request()
+        .activeHolds()
+        .forEach(hold -> states.putIfAbsent(hold.vmid(), GuestState.HELD));
     Map<Integer, StateReason> why = why(view);
     var next = ScheduledChanges.of(view).guests();
     // A commit's changes may be waiting for the maintenance window; these differences don't count

@@ -28,6 +28,8 @@ import pivm.proxmox.schema.ProxmoxVersion;
  */
 final class StartAttempt {
 
+  static final String ACTIVATE = "find out why it isn't active there";
+
   private final Inventory inventory;
   private final @Nullable ObservedGuest guest;
   private final String node;
@@ -146,9 +148,7 @@ final class StartAttempt {
           disksArrive && !defined
               ? node + " has no storage " + id
               : "storage " + id + " is not available on " + node,
-          defined
-              ? "find out why it isn't active there"
-              : "put " + item.key() + " on a storage that " + node + " has");
+          defined ? ACTIVATE : "put " + item.key() + " on a storage that " + node + " has");
       return null;
     }
     return storage;
@@ -212,7 +212,9 @@ final class StartAttempt {
           iso ? Cause.ISO : Cause.SNIPPET,
           item.key(),
           item.name() + role + " is missing on " + node,
-          "copy the file there, or put it on shared storage");
+          atHome()
+              ? "put the file there, or " + (iso ? "empty " : "remove ") + item.key()
+              : "copy the file there, or put it on shared storage");
     }
   }
 

@@ -65,6 +65,25 @@ public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
     return new StartAttempt(inventory, guest, node, true).check(needs);
   }
 
+  /**
+   * Returns why a guest certainly can't start where it is; null if no reason is known. HA tries the
+   * other nodes too, and a start activates a storage that is merely inactive.
+   */
+  public static @Nullable Finding obstacle(Inventory inventory, ObservedGuest guest) {
+    List<Finding> against = on(inventory, guest, guest.node()).with(Answer.NO);
+    if (against.isEmpty()
+        || (guest.byHa()
+            && inventory.nodes().keySet().stream()
+                .anyMatch(node ->
+                    inventory.online(node) && on(inventory, guest, node).answer() != Answer.NO))) {
+      return null;
+    }
+    return against.stream()
+        .filter(one -> guest.running() || !one.remedy().equals(StartAttempt.ACTIVATE))
+        .findFirst()
+        .orElse(null);
+  }
+
   public Answer answer() {
     return findings.isEmpty() ? Answer.YES : findings.getFirst().answer();
   }

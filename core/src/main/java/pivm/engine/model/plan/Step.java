@@ -79,6 +79,14 @@ public record Step(
     return operation instanceof Work work && work.has(trait);
   }
 
+  /** True if the step may start or restart its guest. */
+  public boolean boots() {
+    return operation instanceof Operation.Start
+        || operation instanceof Operation.Reboot
+        || has(WorkDescription.Trait.STARTS_GUEST)
+        || has(WorkDescription.Trait.RESTARTS_GUEST);
+  }
+
   /** Returns the id together with what the step acts on. */
   public StepId stepId() {
     return new StepId(id, operation.address(), JournalNames.of(operation));

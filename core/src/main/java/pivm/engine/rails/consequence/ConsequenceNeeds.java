@@ -16,11 +16,12 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.ObjectOperation;
-import pivm.engine.model.operation.Operation;
+import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * The facts that have to be read before a plan's consequences can be told. Most plans need none.
@@ -74,17 +75,14 @@ public final class ConsequenceNeeds {
         affected.stream()
             .anyMatch(will -> HostingChanges.addsLoad(before.guest(will.vmid()), will));
     Set<Integer> started =
-        steps.stream()
-            .filter(step -> step.operation() instanceof Operation.Start)
-            .map(Step::vmid)
-            .collect(Collectors.toSet());
+        steps.stream().filter(Step::boots).map(Step::vmid).collect(Collectors.toSet());
     List<ObservedGuest> hosted = new ArrayList<>();
     for (ObservedGuest will : affected) {
       ObservedGuest was = before.guest(will.vmid());
       boolean ha = will.byHa() || (was != null && was.byHa());
       boolean differs =
           was == null
-              ? ha
+              ? ha || needsFiles(will)
               : HostingChanges.needsDiffer(was, will) || !Objects.equals(was.ha(), will.ha());
       if (all
           || differs
@@ -96,7 +94,15 @@ public final class ConsequenceNeeds {
         hosted.add(was == null ? will : was);
       }
     }
+    started.stream().map(before::guest).filter(Objects::nonNull).forEach(hosted::add);
     return hosted;
+  }
+
+  /** The other needs of a new guest have been checked when it was placed. */
+  private static boolean needsFiles(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return config != null
+        && StartNeeds.of(config).items().stream().anyMatch(item -> !item.content().isEmpty());
   }
 
   /** Returns the nodes of the guests whose backup jobs change. */

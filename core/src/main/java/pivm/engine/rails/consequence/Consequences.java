@@ -186,6 +186,7 @@ public final class Consequences {
     ReplicaChanges.storages(guest);
     HostingChanges.start(guest);
     HostingChanges.nextStart(guest);
+    HostingChanges.startOrder(guest);
     HostingChanges.leftHa(guest);
     HostingChanges.leftAlone(guest);
     if (own.getOrDefault(vmid, List.of()).stream().anyMatch(step -> starts(step, guest.was()))) {

@@ -7,6 +7,7 @@ import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.StartCheck;
@@ -44,6 +45,13 @@ final class HostingChanges {
   static void start(GuestComparison guest) {
     ObservedGuest was = guest.was();
     ObservedGuest will = guest.will();
+    StartCheck.Finding obstacle =
+        was == null && !will.template()
+            ? StartCheck.obstacle(guest.after().inventory(), will)
+            : null;
+    if (obstacle != null) {
+      guest.note(Topic.START, Direction.CHANGED, "can't start yet: " + obstacle.reason());
+    }
     if (was == null || will.template() || (!needsDiffer(was, will) && guest.sameHosting())) {
       return;
     }
@@ -56,6 +64,36 @@ final class HostingChanges {
           Approval.of("leave {} unable to start on " + will.node()).about("no-start", will.node()));
     } else if (before.answer() == StartCheck.Answer.NO && after.answer() == StartCheck.Answer.YES) {
       guest.note(Topic.START, Direction.BETTER, "can start again");
+    }
+  }
+
+  /** Each node only orders its own guests, and leaves HA's to HA (see {@link StartupSetting}). */
+  static void startOrder(GuestComparison guest) {
+    ObservedGuest was = guest.was();
+    ObservedGuest will = guest.will();
+    StartupSetting setting = StartupSetting.of(will);
+    if (will.template()
+        || setting.order() == StartupSetting.LAST
+        || (was != null
+            && StartupSetting.of(was).order() == setting.order()
+            && was.byHa() == will.byHa())) {
+      return;
+    }
+    if (will.byHa() || !setting.onBoot()) {
+      guest.note(
+          Topic.START,
+          Direction.CHANGED,
+          "its start order has no effect at boot, because "
+              + (will.byHa() ? "HA starts it" : "onboot is off"));
+    } else if (was != null
+        && guest.after().inventory().guests().values().stream()
+            .anyMatch(other ->
+                !other.node().equals(will.node())
+                    && StartupSetting.of(other).order() != StartupSetting.LAST)) {
+      guest.note(
+          Topic.START,
+          Direction.CHANGED,
+          "its start order only applies among the guests on " + will.node());
     }
   }
 

@@ -104,6 +104,9 @@ public record EvacuationPlanner(
   }
 
   private GuestMove planMove(ObservedGuest guest, MoveTargets targets) {
+    if (inventory.nodes().size() == 1) {
+      return staying(guest, "there is no other node");
+    }
     String obstacle = obstacle(guest, targets);
     boolean byHa = haMaintenance && guest.byHa() && targets.anyChoiceOfHaWorks(guest);
     String target = "";
@@ -168,7 +171,9 @@ public record EvacuationPlanner(
         switch (policy) {
           case SHUTDOWN -> MoveMethod.SHUT_DOWN;
           case STAY -> MoveMethod.STAYS;
-          case ASK, REFUSE -> MoveMethod.UNDECIDED;
+          // The only node can't be switched off in any other way.
+          case ASK -> inventory.nodes().size() == 1 ? MoveMethod.SHUT_DOWN : MoveMethod.UNDECIDED;
+          case REFUSE -> MoveMethod.UNDECIDED;
         };
     if (chosen.shutDown().contains(guest.vmid())) {
       method = MoveMethod.SHUT_DOWN;

@@ -35,6 +35,7 @@ import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.OtherManagersRail;
 import pivm.engine.rails.rule.RamRail;
 import pivm.engine.rails.rule.RightsRail;
+import pivm.engine.rails.rule.StartRail;
 
 /** Reviews one plan. */
 final class PlanReview {
@@ -77,6 +78,7 @@ final class PlanReview {
     plan = guarded.plan();
     this.request = request.withPlan(plan);
     cluster = new ClusterReview(this.request);
+    rules.add(new StartRail());
     rules.add(new RamRail());
     rules.add(new BlastRadiusRail());
   }

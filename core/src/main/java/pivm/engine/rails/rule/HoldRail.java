@@ -31,7 +31,8 @@ public final class HoldRail implements RailRule {
     // A backup doesn't change the guest.
     if (proceeds
         || BackupPurpose.of(step.operation()) == BackupPurpose.REQUESTED
-        || rollsBackAgain(step, hold, request)) {
+        || rollsBackAgain(step, hold, request)
+        || onlyKeepsSnapshots(step, hold, request)) {
       return List.of();
     }
     return List.of(
@@ -51,5 +52,16 @@ public final class HoldRail implements RailRule {
         && request.plan().steps().stream()
             .anyMatch(
                 one -> one.vmid() == step.vmid() && one.operation() instanceof Operation.Rollback);
+  }
+
+  /** Taking or deleting a snapshot on request doesn't revert a rollback. */
+  private static boolean onlyKeepsSnapshots(Step step, Hold hold, ReviewRequest request) {
+    return hold.cause() == Hold.Cause.ROLLED_BACK
+        && request.named().contains(step.vmid())
+        && request.plan().steps().stream()
+            .filter(one -> one.vmid() == step.vmid())
+            .allMatch(one ->
+                one.operation() instanceof Operation.TakeSnapshot
+                    || one.operation() instanceof Operation.DeleteSnapshot);
   }
 }

@@ -58,6 +58,11 @@ public final class LockRail implements RailRule {
               Verdict.blocked(Rail.LOCK, step.id(), guest.subject(), "is suspended to disk")
                   .advising("start it, then try again"));
     }
+    if (!waited && before.request().background().staleLocks().contains(guest.vmid())) {
+      return List.of(
+          Verdict.blocked(Rail.LOCK, step.id(), guest.subject(), stale(guest))
+              .advising(unlock(guest)));
+    }
     String bound = SpelledNumbers.age(before.request().policy().lockWait());
     return List.of(
         waited
@@ -80,7 +85,20 @@ public final class LockRail implements RailRule {
 
   /** Says how to remove a lock that a failed task has left. */
   public static String unlocking(ObservedGuest guest) {
-    return "if no task is running for it, run as root on %s: %s unlock %d"
-        .formatted(guest.node(), guest.type() == GuestType.QEMU ? "qm" : "pct", guest.vmid());
+    return "if no task is running for it, " + unlock(guest);
+  }
+
+  /** Describes a lock that nothing will remove, as the rest of a sentence about its guest. */
+  public static String stale(ObservedGuest guest) {
+    return "is locked (" + guest.lock() + "), but no task is running for it";
+  }
+
+  public static String unlock(ObservedGuest guest) {
+    return "run as root on %s: %s %s %d"
+        .formatted(
+            guest.node(),
+            guest.type() == GuestType.QEMU ? "qm" : "pct",
+            "mounted".equals(guest.lock()) ? "unmount" : "unlock",
+            guest.vmid());
   }
 }

@@ -58,7 +58,12 @@ public final class ImageFinder {
       return new FoundImage(word, null);
     }
     Inventory inventory = observer.observe(ObservationRequest.of(new TreeSet<>()));
-    String content = type == GuestType.LXC ? "vztmpl" : "import";
+    boolean installer = word.contains(":iso/") || word.toLowerCase(Locale.ROOT).endsWith(".iso");
+    if (installer && type == GuestType.LXC) {
+      throw new PivmException(
+          ExitCode.FAILED, word + " is an ISO image, which only a VM can start from; add --vm");
+    }
+    String content = installer ? "iso" : type == GuestType.LXC ? "vztmpl" : "import";
     SortedSet<String> volumes = volumes(inventory, content);
     String existing = volumes.contains(word) ? word : newest(word, volumes);
     if (existing != null) {

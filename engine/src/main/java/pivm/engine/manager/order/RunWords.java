@@ -91,7 +91,6 @@ record RunWords(State state, String run, String told, boolean untouched, Set<Int
 
   private static boolean isLock(Verdict verdict, RunResult result) {
     return verdict.rail() == Rail.LOCK
-        && !verdict.isBlocked()
         && result.steps().stream()
             .anyMatch(
                 step -> step.step().equals(verdict.step()) && step.status() == StepStatus.SKIPPED);

@@ -46,6 +46,7 @@ import pivm.engine.observe.CreationTimes;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.StaleLocks;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -510,6 +511,9 @@ public final class Pipeline {
             plan.steps().stream().anyMatch(Step::onGuest)
                 ? new FormerMemories(context.store()).read(inventory, context.time().now())
                 : Map.of())
+        .withStaleLocks(
+            new StaleLocks(context.proxmox(), context.observer())
+                .among(plan.steps().stream().map(Step::vmid).toList(), inventory))
         .withIdentity(context.connection().user());
   }
 

@@ -108,7 +108,9 @@ final class RebootPlan {
           opening);
     }
     return assemble(
-        List.of(change(preflight, emptying.plan().changes(), returns)), inventory.unknown());
+        List.of(
+            change(preflight, emptying.plan().changes(), returns, inventory.nodes().size() > 1)),
+        inventory.unknown());
   }
 
   private boolean hasRestarted(NodeRestart.@Nullable Before before) {
@@ -160,7 +162,8 @@ final class RebootPlan {
             .back(id, guests));
   }
 
-  private Change change(HostPreflight preflight, List<Change> emptying, boolean returns) {
+  private Change change(
+      HostPreflight preflight, List<Change> emptying, boolean returns, boolean restartsContainers) {
     List<String> notes = new ArrayList<>(preflight.lines());
     List<MarkedNote> marked = new ArrayList<>(preflight.notes());
     List<String> facts = new ArrayList<>(preflight.facts());
@@ -171,7 +174,8 @@ final class RebootPlan {
     }
     notes.add(
         returns
-            ? "its guests return afterwards, and containers restart once more"
+            ? "its guests return afterwards"
+                + (restartsContainers ? ", and containers restart once more" : "")
             : "it stays out of service afterwards");
     return new Change(
         MaintenanceOperation.KIND,

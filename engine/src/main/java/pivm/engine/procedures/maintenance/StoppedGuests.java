@@ -9,6 +9,7 @@ import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
@@ -99,11 +100,19 @@ public final class StoppedGuests {
         .toList();
   }
 
-  /** Warns about guests that keep running while a guest they need is shut down. */
+  /** Warns about guests that are shut down although others need them, or that can't start again. */
   public static List<String> missed(Evacuation guests, Inventory inventory, StartOrder order) {
     List<Integer> off = guests.vmids(move -> move.way() == Evacuation.MoveMethod.SHUT_DOWN);
     List<String> warnings = new ArrayList<>();
     for (Evacuation.GuestMove move : guests.of(Evacuation.MoveMethod.SHUT_DOWN)) {
+      StartCheck.Finding obstacle = StartCheck.obstacle(inventory, move.guest());
+      if (obstacle != null) {
+        warnings.add(
+            "warning: "
+                + move.guest().subject()
+                + " is shut down, and wouldn't start again: "
+                + obstacle.reason());
+      }
       List<ObservedGuest> left =
           order.neededBy(move.guest().vmid()).stream()
               .filter(vmid -> !off.contains(vmid))

@@ -42,11 +42,12 @@ class HostUpdateGuestsTest extends HostUpdateScene {
   }
 
   @Test
-  void aSingleNodeHasNobodyToTakeItsGuests() throws InterruptedException {
-    use(cluster("pve-01"));
-    assertThat(blocks(plan(AGREED, null))).contains("there is no other node", "vm 201 vm201");
-    PlanningResult planned = plan("{\"reboot\": \"if-required\", \"drain\": \"shutdown\"}", null);
-    assertThat(planned.reviewed().blocked()).isFalse();
+  void aSingleNodeShutsItsGuestsDownAndStartsThemAgain() throws InterruptedException {
+use(cluster("pve-01"));
+RunResult result = run(AGREED, null);
+assertThat(result.succeeded()).as(result.toString()).isTrue();
+node("pve-01", node -> assertThat(node.boots()).isEqualTo(2));
+cluster.change(state -> assertThat(state.guests()).allMatch(guest -> guest.isRunning()));
   }
 
   @Test

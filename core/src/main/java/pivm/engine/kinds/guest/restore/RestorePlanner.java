@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.change.GuestRemoval;
+import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -184,7 +185,15 @@ public record RestorePlanner(
           .forEach(one -> notes.add("it may not start, because " + one.reason()));
     }
     return restoring(
-        restore, found.volume().id(), disks, chain, notes, subject(desired, inventory), inventory);
+        restore,
+        found.volume().id(),
+        disks,
+        chain,
+        notes,
+        old == null && desired.guest(vmid) == null
+            ? Subject.guest(kind, vmid, Objects.toString(saved.value(GuestDiff.nameKey(kind)), ""))
+            : subject(desired, inventory),
+        inventory);
   }
 
   /** A guest that has only lost its configuration has newer data than any backup. */

@@ -1,0 +1,74 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import pivm.simulator.shape.Shape;
+import pivm.simulator.state.Guest;
+
+/** A start that can't succeed is refused in the plan, before anything is stopped or created. */
+class StartObstaclesTest {
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          100 | ide2       | local:iso/gone.iso,media=cdrom | gone.iso in its drive is missing
+          100 | hostpci0   | mapping=gpu                    | pci/gpu doesn't exist
+          101 | hookscript | local:snippets/gone.sh         | gone.sh (hookscript) is missing
+          101 | net1       | name=eth1,bridge=vmbr9         | has no bridge vmbr9
+          101 | lock       | snapshot                       | pct unlock 101
+          """)
+  void thePlanAndTheGuestsSummaryNameTheObstacle(int vmid, String key, String value, String reason)
+      throws IOException {
+    try (var scene =
+        new RestoreScene(Shape.SINGLE, folder, "Datastore.Allocate", "Mapping.Audit")) {
+      scene.set(vmid, key, value);
+      assertThat(scene.run("guest show " + vmid)).contains(reason);
+      assertThat(scene.run("guest reboot " + vmid + " --yes"))
+          .contains(reason)
+          .doesNotContain("--confirm", "exit DONE");
+      assertThat(scene.<Boolean>guest(vmid, Guest::isRunning)).isTrue();
+      scene.api(
+          "POST",
+          "/nodes/pve-1/" + (vmid == 100 ? "qemu/" : "lxc/") + vmid + "/status/stop",
+          "skiplock=1");
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+      assertThat(scene.run("guest start " + vmid + " --yes"))
+          .contains(reason, "blocked")
+          .doesNotContain("failed", "exit DONE");
+    }
+  }
+
+  @Test
+  void aNewGuestWithoutItsSnippetIsNotCreated() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder, "Datastore.Allocate")) {
+      scene.declare(
+          """
+          [{"vmid": 300, "type": "vm", "hostname": "new", "template": "local:iso/debian-13.iso",
+            "storage": "local-lvm:8", "state": "running", "cloud_init": {"user": "me"},
+            "options": {"cicustom": "user=local:snippets/gone.yaml"}}]
+          """);
+      assertThat(scene.run("apply --yes")).contains("gone.yaml (cicustom) is missing");
+      assertThat(scene.api("GET", "/cluster/resources")).doesNotContain("qemu/300");
+    }
+  }
+
+  @Test
+  void aStartOrderThatProxmoxIgnoresIsNoted() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.api("POST", "/cluster/ha/resources", "sid=ct:101");
+      assertThat(scene.run("guest set 101 options.startup=order=2 --direct"))
+          .contains("start order has no effect at boot, because HA starts it");
+    }
+  }
+}
