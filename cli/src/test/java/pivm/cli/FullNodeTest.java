@@ -53,7 +53,9 @@ class FullNodeTest {
         "snapshot 101 one --yes; rollback 101 one",
         "snapshot 100 one --yes; rollback 100 one",
         "guest restore 101 --start",
-        "guest recreate 101", "node maintenance pve-1; node maintenance pve-1 --end --yes", "guest shutdown 101; undo --yes",
+        "guest recreate 101",
+        "node maintenance pve-1; node maintenance pve-1 --end --yes",
+        "guest shutdown 101; undo --yes",
         "guest set 101 memory=256; apply --yes; undo --yes",
         "guest shutdown 100; guest stop 101; guest start 100 --yes; guest start 101 --yes"
       })

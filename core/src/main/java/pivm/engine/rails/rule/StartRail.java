@@ -1,11 +1,11 @@
 package pivm.engine.rails.rule;
 
-import pivm.engine.rails.GuestDisk;
-import pivm.engine.model.outage.GuestOutcome;
 import java.util.List;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
@@ -23,8 +23,13 @@ public final class StartRail implements RailRule {
     // The plan itself may provide the bridge or the file.
     StartCheck.Finding obstacle = StartCheck.obstacle(before.outcome(), guest);
     ObservedGuest now = before.inventory().guest(step.vmid());
-// The storages of new disks are checked when their guest is planned.
-if (obstacle == null || (now == null && obstacle.cause() == GuestOutcome.Cause.STORAGE && GuestDisk.isDisk(guest.type(), obstacle.key()))) { return List.of(); }
+    // The storages of new disks are checked when their guest is planned.
+    if (obstacle == null
+        || (now == null
+            && obstacle.cause() == GuestOutcome.Cause.STORAGE
+            && GuestDisk.isDisk(guest.type(), obstacle.key()))) {
+      return List.of();
+    }
     return List.of(
         Verdict.blocked(
                 Rail.PLAN,

@@ -43,11 +43,11 @@ class HostUpdateGuestsTest extends HostUpdateScene {
 
   @Test
   void aSingleNodeShutsItsGuestsDownAndStartsThemAgain() throws InterruptedException {
-use(cluster("pve-01"));
-RunResult result = run(AGREED, null);
-assertThat(result.succeeded()).as(result.toString()).isTrue();
-node("pve-01", node -> assertThat(node.boots()).isEqualTo(2));
-cluster.change(state -> assertThat(state.guests()).allMatch(guest -> guest.isRunning()));
+    use(cluster("pve-01"));
+    RunResult result = run(AGREED, null);
+    assertThat(result.succeeded()).as(result.toString()).isTrue();
+    node("pve-01", node -> assertThat(node.boots()).isEqualTo(2));
+    cluster.change(state -> assertThat(state.guests()).allMatch(guest -> guest.isRunning()));
   }
 
   @Test
