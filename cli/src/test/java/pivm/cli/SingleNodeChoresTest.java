@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.shape.Shape;
 
 /** Everyday commands on a single node, and what PIVM says about them afterwards. */
@@ -97,6 +98,25 @@ class SingleNodeChoresTest {
           .contains("1 guest to create");
       assertThat(scene.run("snapshot remove --help")).contains("--delete").endsWith("exit DONE");
       assertThat(scene.run("storages")).doesNotContain("everything");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"guest reboot 101", "guest move-disk 101 rootfs other"})
+  void resumeUsesItsConfirmationOnce(String line) throws IOException {
+    try (var scene = scene()) {
+      scene.api("POST", "/storage", "storage=other", "type=dir", "path=/other", "content=rootdir");
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+      var failed = new AtomicBoolean();
+      scene
+          .simulation
+          .cluster()
+          .intercept((call, answer) ->
+              call.path().endsWith("/status/shutdown") && !failed.getAndSet(true)
+                  ? SimResponse.empty(500, "disk full")
+                  : answer.apply(call));
+      assertThat(scene.approved(line)).contains("disk full");
+      assertThat(scene.approved("resume --yes")).endsWith("exit DONE");
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,42 @@ class StartObstaclesTest {
       scene.api("POST", "/cluster/ha/resources", "sid=ct:101");
       assertThat(scene.run("guest set 101 options.startup=order=2 --direct"))
           .contains("start order has no effect at boot, because HA starts it");
+    }
+  }
+
+  @Test
+  void aMissingInstallerIsNeitherAttachedNorDestroyedFor() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.declare(
+          """
+          [{"vmid": 100, "type": "vm", "hostname": "db", "template": "local:iso/debian-13.iso",
+            "state": "stopped", "storage": "local-lvm:32",
+            "options": {"ide0": "local:iso/gone.iso,media=cdrom"}}]
+          """);
+      assertThat(scene.run("apply --yes")).contains("can't get its ide0");
+      scene.set(100, "ide0", "local:iso/gone.iso,media=cdrom");
+      assertThat(scene.run("guest recreate 100"))
+          .contains("can't get its ide0")
+          .doesNotContain("--confirm");
+    }
+  }
+
+  @Test
+  void aStaleLockBlocksEveryAction() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.set(100, "lock", "snapshot");
+      for (String line :
+          List.of(
+              "snapshot 100 one",
+              "guest backup 100",
+              "guest stop 100",
+              "guest remove 100",
+              "guest restore 100")) {
+        assertThat(scene.run(line + " --yes"))
+            .as(line)
+            .contains("qm unlock 100", "Nothing was changed")
+            .doesNotContain("--confirm");
+      }
     }
   }
 }

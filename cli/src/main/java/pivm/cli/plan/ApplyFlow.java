@@ -57,6 +57,7 @@ public final class ApplyFlow implements ApplyClient {
   private @Nullable String awaited;
   private @Nullable AccessApproval approval;
   private Consumer<@Nullable PlanningResult> check = _ -> {};
+  private boolean confirms = true;
   private boolean shows = true;
   private boolean printsResult = true;
   private boolean asks = true;
@@ -110,6 +111,12 @@ public final class ApplyFlow implements ApplyClient {
    */
   ApplyFlow checking(Consumer<@Nullable PlanningResult> stillWanted) {
     check = stillWanted;
+    return this;
+  }
+
+  /** Ignores {@code --confirm}, whose ids an earlier run of the same command has used up. */
+  ApplyFlow withoutConfirmations() {
+    confirms = false;
     return this;
   }
 
@@ -194,7 +201,8 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   private ExitCode applied() throws InterruptedException {
-    ApplyOutcome outcome = manager.apply(request, call.parsed().confirmations(), this);
+    ApplyOutcome outcome =
+        manager.apply(request, confirms ? call.parsed().confirmations() : List.of(), this);
     ended = outcome;
     RunResult run = outcome.run();
     if (manager.context().actor() instanceof Actor.Timer) {

@@ -191,7 +191,7 @@ public final class PlanPrinter {
                   : "");
     }
     if (!planned.plan().steps().isEmpty()) {
-      return unblocking(reviewed).orElse("Next: pivm plan, once that has finished");
+      return unblocking(reviewed).orElse("Next: pivm plan, once that has changed");
     }
     for (Change change : report(planned).waiting()) {
       if (change.vmid() != null) {

@@ -36,6 +36,7 @@ import pivm.engine.workspace.Workspace;
  */
 public final class ResumeCommand implements Command {
   private final Set<Integer> warned = new HashSet<>();
+  private boolean hasRun;
 
   @Override
   public void declare(CommandOptions options) {
@@ -61,6 +62,13 @@ public final class ResumeCommand implements Command {
     }
   }
 
+  private ExitCode apply(ApplyFlow flow) throws InterruptedException {
+    ExitCode exit = (hasRun ? flow.withoutConfirmations() : flow).apply();
+    ApplyOutcome outcome = flow.outcome();
+    hasRun |= outcome != null && outcome.run() != null;
+    return exit;
+  }
+
   /** A run that is in progress would look like an interrupted one. */
   private static Store.Held turn(CommandCall call, ClusterManager manager)
       throws InterruptedException {
@@ -78,7 +86,7 @@ public final class ResumeCommand implements Command {
     List<ExitCode> ends = new ArrayList<>();
     for (int vmid : restores) {
       var flow = new ApplyFlow(call, manager, new Request.Resume(vmid));
-      ExitCode exit = flow.apply();
+      ExitCode exit = apply(flow);
       if (exit == ExitCode.DONE) {
         call.printProgress(
             "The interrupted work on guest " + vmid + " is finished. Next: pivm plan.");
@@ -166,18 +174,22 @@ public final class ResumeCommand implements Command {
       ApplyOutcome outcome = null;
       if (rest != null) {
         var flow = new ApplyFlow(call, own, rest).checking(stillOpen);
-        exit = flow.apply();
+        exit = apply(flow);
         outcome = flow.outcome();
       }
       boolean edited =
           begun.request() instanceof Request.Act act && updateEntries(call, own, act, outcome);
+      if (outcome != null
+          && begun.request() instanceof Request.Act(_, GuestActionPlanner.Reboot _, _)) {
+        stopped.removeAll(outcome.wellDone(stopped));
+      }
       // The guests run again even if the work on them fails.
       if (exit != ExitCode.UNCONFIRMED && !stopped.isEmpty()) {
         var start = new Request.Act(stopped, new GuestActionPlanner.Start());
-        exit = ExitCode.of(List.of(exit, new ApplyFlow(call, own, start).apply()));
+        exit = ExitCode.of(List.of(exit, apply(new ApplyFlow(call, own, start))));
       }
       if (exit == ExitCode.DONE && sets != null && !begun.request().equals(rest)) {
-        exit = new ApplyFlow(call, own, sets).apply();
+        exit = apply(new ApplyFlow(call, own, sets));
       }
       if (own.hasOutdatedEntries()) {
         call.printReason(

@@ -76,16 +76,22 @@ public final class ConsequenceNeeds {
             .anyMatch(will -> HostingChanges.addsLoad(before.guest(will.vmid()), will));
     Set<Integer> started =
         steps.stream().filter(Step::boots).map(Step::vmid).collect(Collectors.toSet());
+    Set<Integer> made =
+        steps.stream()
+            .filter(step -> step.operation().makesGuest())
+            .map(Step::vmid)
+            .collect(Collectors.toSet());
     List<ObservedGuest> hosted = new ArrayList<>();
     for (ObservedGuest will : affected) {
       ObservedGuest was = before.guest(will.vmid());
       boolean ha = will.byHa() || (was != null && was.byHa());
       boolean differs =
           was == null
-              ? ha || needsFiles(will)
+              ? ha
               : HostingChanges.needsDiffer(was, will) || !Objects.equals(was.ha(), will.ha());
       if (all
           || differs
+          || (made.contains(will.vmid()) && needsFiles(will))
           || (ha && !Objects.equals(before.cluster().replication(), after.cluster().replication()))
           || (ha && started.contains(will.vmid()))
           || (ha && was != null && !was.running() && will.running())

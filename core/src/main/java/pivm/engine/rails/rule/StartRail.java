@@ -1,21 +1,65 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.StartCheck;
+import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.Verdict;
+import pivm.proxmox.GuestType;
 
-/** Blocks a start or restart that would fail, so that the guest isn't stopped or created for it. */
+/**
+ * Blocks a step that would fail for lack of a file, bridge or device, before its guest is stopped,
+ * destroyed or created for it.
+ */
 public final class StartRail implements RailRule {
 
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {
+    return switch (step.operation()) {
+      case Operation.Create create when !create.restores() ->
+          attaching(step, create.type(), create.parameters(), before);
+      case Operation.Configure change -> attaching(step, change.type(), change.set(), before);
+      default -> starting(step, before);
+    };
+  }
+
+  /** Proxmox looks for a file as soon as it is attached, except for those of cloud-init. */
+  private static List<Verdict> attaching(
+      Step step, GuestType type, Map<String, Setting> settings, ProjectedCluster before) {
+    var values = new TreeMap<>(Setting.values(settings));
+    values
+        .entrySet()
+        .removeIf(one -> !one.getKey().equals("hookscript") && !one.getValue().contains(":iso/"));
+    if (values.isEmpty()) {
+      return List.of();
+    }
+    return StartCheck.arriving(
+            before.outcome(), null, StartNeeds.of(type, values), before.node(step))
+        .with(StartCheck.Answer.NO)
+        .stream()
+        .filter(one ->
+            one.cause() == GuestOutcome.Cause.ISO || one.cause() == GuestOutcome.Cause.SNIPPET)
+        .map(one ->
+            Verdict.blocked(
+                    Rail.PLAN,
+                    step.id(),
+                    before.subject(step),
+                    "can't get its " + one.key() + ": " + one.reason())
+                .advising("put the file there, or name another one"))
+        .toList();
+  }
+
+  private static List<Verdict> starting(Step step, ProjectedCluster before) {
     ObservedGuest guest = step.boots() ? before.predicted(step.vmid()) : null;
     if (guest == null || StartCheck.obstacle(before.inventory(), guest) == null) {
       return List.of();
