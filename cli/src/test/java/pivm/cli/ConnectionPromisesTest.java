@@ -269,4 +269,14 @@ class ConnectionPromisesTest extends CollectionsFixture {
         .containsPattern("needs another change, which is blocked: lxc 202 db[^.]*hold")
         .doesNotContain("change the rules");
   }
+
+  @Test
+  void aClonesSetThatKeepsAFormerMemberIsNamed() throws IOException {
+    guests(existing(202, "'firewall': ['IN PostgreSQL(ACCEPT) -source @web']"));
+    applied(here().run("apply", "--yes"));
+    ConnectionPlansTest.guest(simulation, 203, "twin", "10.0.0.3/24");
+    simulation.cluster().change(cluster -> cluster.firewall().copy(202, 203));
+    assertThat(pivm("guest", "remove", "web"))
+        .contains("copy of @web in lxc 203 twin keeps 10.0.0.1");
+  }
 }

@@ -155,6 +155,9 @@ public final class FirewallPlanner {
     removal.dropUnusedSets(tidied);
     if (drafts.values().stream().anyMatch(OwnerDraft::changes)) {
       inventory = facts.withTraffic(inventory);
+      drafts.values().stream()
+          .filter(draft -> !draft.followed.isEmpty())
+          .forEach(new CopiedSets(state(), drafts.keySet(), then)::noteIn);
     }
     var review =
         new DraftReview(
