@@ -153,7 +153,7 @@ class FirewallFromGitTest extends FollowedScene {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aPullRequestThatBreaksAPromiseFails(boolean hidden) throws Exception {
-    cluster(PROMISE);
+    cluster(PROMISE.replace("]", ", 'never internet -> 203 25']"));
     try (var gitea = new GiteaStandIn(folder.resolve("gitea"), git)) {
       gitea.hidden = hidden;
       String token = "file:" + Files.writeString(folder.resolve("token"), "deploy-bot\n");
@@ -167,13 +167,16 @@ class FirewallFromGitTest extends FollowedScene {
           "--yes");
       run(ExitCode.DONE, "gitops", "connect", "--forge-token", token);
       git.run("checkout", "-q", "-B", "ssh");
+      cluster(PROMISE);
       guests("10.5.0.1", "IN SSH(ACCEPT)");
       git.run("push", "-q", gitea.git().folder().toString(), "ssh");
       gitea.pull("reviewer", "example/infra", "ssh", "Open SSH");
       look(ExitCode.DONE);
       assertThat(gitea.comments.values())
           .singleElement()
-          .satisfies(one -> assertThat(one.text("body")).contains("blocked", "promise"));
+          .satisfies(one ->
+              assertThat(one.text("body"))
+                  .contains("blocked", "break a promise", "203 25\" is dropped"));
       assertThat(gitea.statuses.getLast().text("status")).isEqualTo("failure");
     }
   }
@@ -192,5 +195,49 @@ class FirewallFromGitTest extends FollowedScene {
     assertThat(Files.readString(folder.resolve("mails"))).containsOnlyOnce("Subject:");
     write(FirewallFiles.guest(203), ON);
     look(ExitCode.DONE);
+  }
+
+  @Test
+  void onlyAPersonDropsAPromise() throws Exception {
+    cluster(PROMISE);
+    follow();
+    look(ExitCode.DONE);
+    cluster("'promises': ['never internet -> 203 22, 23', 'never internet -> bd']");
+    look(ExitCode.DONE);
+    assertThat(look(ExitCode.DONE).out()).contains("nothing matches bd");
+
+    cluster("'promises': ['never internet -> 203 23', 'never internet -> bd']");
+    guests("10.5.0.1", "IN SSH(ACCEPT) -source @201");
+    String refused = pivm().run("gitops", "run", "--once").out().replaceAll("\\s+", " ");
+    assertThat(refused).contains("drops or weakens 1 promise", "never internet -> 203 22, 23");
+    assertThat(file(FirewallFiles.guest(203))).isEqualTo(ON);
+
+    run(ExitCode.DONE, "gitops", "resume", refused.replaceFirst(".*gitops resume (\\w+).*", "$1"));
+    guests("10.5.0.1", "IN HTTP(ACCEPT) -source @201");
+    look(ExitCode.DONE);
+    assertThat(file(FirewallFiles.guest(203))).contains("HTTP");
+  }
+
+  @Test
+  void whatARevertLeavesInForceIsNamedUntilTheNextCommit() throws Exception {
+    git.write("cluster/pools.json", "{\"pools\": [{\"id\": \"support\"}]}");
+    cluster("'nodes': {'pve-1': ['IN HTTP(ACCEPT) -source 10.9.9.9']}");
+    commit("Support", CONTAINER.formatted(201, "\"pool\": \"support\""));
+    follow();
+    look(ExitCode.DONE);
+    git.write("cluster/pools.json", "{\"pools\": []}");
+    cluster("");
+    commit("Revert", CONTAINER.formatted(201, "\"restart\": \"allowed\""));
+    for (int i = 0; i < 2; i++) {
+      assertThat(look(ExitCode.DONE).out().replaceAll("\\s+", " "))
+          .containsOnlyOnce("pve-1: the list of firewall rules is no longer declared")
+          .contains(
+              "membership of the pool support",
+              "\"state\": \"absent\"",
+              "restarts no longer need approval");
+    }
+    cluster("'nodes': {'pve-1': []}");
+    assertThat(look(ExitCode.DONE).out()).doesNotContain("no longer");
+    assertThat(file(FirewallFiles.node("pve-1"))).doesNotContain("HTTP");
   }
 }

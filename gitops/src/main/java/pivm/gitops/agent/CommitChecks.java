@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.edit.ManifestDifference;
+import pivm.engine.manager.edit.UnplannedEdits;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RequestedFields.CommitPart;
@@ -172,6 +174,37 @@ final class CommitChecks {
       return tree.declaredIfValid() == null ? null : tree;
     } catch (GitException unusable) {
       return null;
+    }
+  }
+
+  /**
+   * A promise would bind no commit if a commit could delete it.
+   *
+   * @throws CommitRefusal if one is dropped or weakened after the last commit that a person
+   *     accepted
+   */
+  void keepsPromises(CommitTree before, CommitTree next, AgentState state)
+      throws CommitRefusal, GitException, InterruptedException {
+    String id = state.accepted();
+    CommitTree accepted = id != null && mirror.descends(next.commit(), id) ? find(id) : null;
+    List<String> dropped = UnplannedEdits.droppedPromises(before.workspace(), next.workspace());
+    if (accepted != null
+        && accepted.declaredIfValid() != null
+        && UnplannedEdits.droppedPromises(accepted.workspace(), next.workspace()).isEmpty()) {
+      return;
+    }
+    if (!dropped.isEmpty()) {
+      throw new CommitRefusal(
+          StatusSentence.of(
+                  "Commit "
+                      + next.commit().title()
+                      + " drops or weakens "
+                      + CountedNouns.of(dropped.size(), "promise")
+                      + ", so a person has to accept it. Nothing was changed.")
+              .typed(
+                  " If that is intended: "
+                      + settings.command("gitops resume " + next.commit().shortId())),
+          dropped);
     }
   }
 

@@ -20,6 +20,7 @@ import pivm.engine.manager.query.BackupCoverage;
 import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.PromiseResult;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
@@ -109,7 +110,12 @@ record DriftWatch(CommitRun runs, Store store) {
       RequestedFields both = left.and(RequestedFields.allOf(guests));
       return runs.apply(tree, both, state, shutdown).comparedAt(now);
     }
-    return state.compared(status(tree, planned, since, state, now), now);
+    SyncStatus status = status(tree, planned, since, state, now);
+    return state.compared(
+        status.state() == SyncStatus.State.APPLIED
+            ? status.and(promises.problems().stream().map(PromiseResult::sentence).toList())
+            : status,
+        now);
   }
 
   /** Returns the guests whose manual changes are reverted automatically. */

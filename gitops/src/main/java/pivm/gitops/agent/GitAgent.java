@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.edit.UnplannedEdits;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.CountedNouns;
@@ -95,6 +96,7 @@ public final class GitAgent {
       // killed.
       return after.status();
     }
+    after = withNotes(after, before.status());
     if (!after.equals(before)) {
       after.keep(store, before);
     }
@@ -111,6 +113,14 @@ public final class GitAgent {
    */
   boolean isUnread() {
     return unread;
+  }
+
+  /** A status about a newer commit, or about the repository, gets none. */
+  private AgentState withNotes(AgentState state, SyncStatus earlier) {
+    List<String> notes = new CommitNotes(store).of(state.applied());
+    return notes.isEmpty() || !state.status().sentence().equals(state.outcome().sentence())
+        ? state
+        : state.with(state.status().and(notes).after(earlier));
   }
 
   private AgentState after(AgentState before, ShutdownSignal shutdown) throws InterruptedException {
@@ -254,6 +264,9 @@ public final class GitAgent {
       CommitTree before = checks.find(base);
       DesiredState was = before == null ? null : before.declaredIfValid();
       refuseEmpty(next, now, was, state);
+      if (before != null && (first == null || rings.before().isEmpty())) {
+        checks.keepsPromises(before, next, state);
+      }
       RequestedFields own =
           checks.touched(before, next, now, CommitWork.between(before, was, next, now));
       RequestedFields delta =
@@ -267,6 +280,13 @@ public final class GitAgent {
       AgentState applied = runs.apply(next, delta, state, shutdown);
       if (head.id().equals(applied.applied())) {
         checks.keep(head);
+        if (before != null && was != null) {
+          new CommitNotes(store)
+              .keep(
+                  head.id(),
+                  new UnplannedEdits(before.workspace(), was, next.workspace(), now)
+                      .notes(state.requested()));
+        }
         forgetReverted(own, state, applied);
       }
       checks.manifests().forget(List.of(head.id()), time.now().minus(RETENTION));

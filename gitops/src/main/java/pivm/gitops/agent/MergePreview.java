@@ -15,6 +15,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.TrialReport;
 import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.manager.edit.UnplannedEdits;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -185,6 +186,18 @@ public record MergePreview(
     } catch (CommitRefusal wrong) {
       throw wrong.failure();
     }
+  }
+
+  /** Returns what a merge changes that its plan doesn't show; empty if a commit has errors. */
+  public List<String> notes(Commit before, Commit after) throws GitException, InterruptedException {
+    CommitTree base = tree(before);
+    CommitTree next = tree(after);
+    DesiredState was = base.declaredIfValid();
+    DesiredState now = next.declaredIfValid();
+    return was == null || now == null
+        ? List.of()
+        : new UnplannedEdits(base.workspace(), was, next.workspace(), now)
+            .notes(RequestedFields.NONE);
   }
 
   private ManagerCaller caller(Commit commit) {

@@ -66,6 +66,17 @@ public record SyncStatus(
     return new SyncStatus(state, sentence, plain, all, since);
   }
 
+  /** Adds the details that it lacks. */
+  SyncStatus and(List<String> more) {
+    return new SyncStatus(
+        state,
+        sentence,
+        plain,
+        Stream.concat(details.stream(), more.stream().filter(one -> !details.contains(one)))
+            .toList(),
+        since);
+  }
+
   /** Returns the earlier status if nothing has changed, so that the original timestamp is kept. */
   SyncStatus after(SyncStatus before) {
     boolean same =

@@ -114,7 +114,15 @@ record MergeEffects(
             part.text()
                 + "\nFor a fork, only the guests' settings are compared: no firewall rules, promises or other manifests.\n");
       }
-      return tries && planned != null ? tried(cluster, merged, planned) : planned(planned);
+      Summary plan = tries && planned != null ? tried(cluster, merged, planned) : planned(planned);
+      List<String> notes = cluster.notes(base, merged);
+      return plan == null || notes.isEmpty()
+          ? plan
+          : new Summary(
+              plan.good(),
+              plan.complete(),
+              plan.status(),
+              plan.text() + "\nEdits that no plan shows:\n\n" + PlanComment.code(notes));
     } catch (PivmException wrong) {
       if (wrong.exit() != ExitCode.BAD_MANIFEST) {
         // An internal error doesn't belong in a comment.
