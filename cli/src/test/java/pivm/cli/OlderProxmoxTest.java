@@ -47,10 +47,11 @@ class OlderProxmoxTest extends CollectionsFixture {
       delimiter = '|',
       textBlock =
           """
-          9.0.3  | 9.2.11 | guest set 103 options.allow-ksm=0 | allow-ksm needs Proxmox VE 9.0.12 or later, but pve-1 has 9.0.3
-          9.1.1  | 9.2.11 | guest set 101 options.mp0=local-lvm:1,mp=/srv,keepattrs=1 | keepattrs=1 in mp0 needs
-          9.2.11 | 9.1.1  | datacenter-options set crs=ha=dynamic | update pve-2 first
-          9.2.11 | 9.1.1  | node-options set pve-2 location=latitude=1,longitude=2 | location needs
+              9.0.3  | 9.2.11 | guest set 103 options.allow-ksm=0 | allow-ksm needs Proxmox VE 9.0.12 or later, but pve-1 has 9.0.3
+              9.1.1  | 9.2.11 | guest set 101 options.mp0=local-lvm:1,mp=/srv,keepattrs=1 | keepattrs=1 in mp0 needs
+              9.2.11 | 9.1.1  | datacenter-options set crs=ha=dynamic | update pve-2 first
+              9.2.11 | 9.1.1  | node-options set pve-2 location=latitude=1,longitude=2 | location needs
+              9.2.11 | 9.1.1  | guest set 101 ha.state=stopped ha.auto-rebalance=false | auto-rebalance needs
           9.2.11 | 9.1.1  | cpu-model add fleet reported-model=kvm64 | writing a CPU model needs
           """)
   void aChangeIsBlockedUntilItsNodesAreUpdated(

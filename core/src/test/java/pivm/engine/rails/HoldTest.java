@@ -126,7 +126,7 @@ class HoldTest {
       return Stream.of(type.getEnumConstants()).filter(one -> !one.equals(value)).findFirst().get();
     }
     return switch (value) {
-      case null -> "other";
+      case null -> type == Boolean.class ? (Object) false : "other";
       case Boolean flag -> !flag;
       case Integer number -> number + 1;
       case String text -> text + "x";

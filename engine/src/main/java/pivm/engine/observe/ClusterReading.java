@@ -113,7 +113,8 @@ final class ClusterReading {
         row.text("state", "started"),
         row.has("failback") ? row.flag("failback") : null,
         number(row, "max_restart"),
-        number(row, "max_relocate"));
+        number(row, "max_relocate"),
+        row.has("auto-rebalance") ? row.flag("auto-rebalance") : null);
   }
 
   private static @Nullable Integer number(Json.Obj row, String name) {

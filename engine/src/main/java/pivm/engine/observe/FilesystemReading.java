@@ -138,7 +138,8 @@ final class FilesystemReading {
               state == null ? "started" : state,
               failback == null ? null : (Boolean) BooleanText.isOn(failback),
               TextSets.vmid(section.value("max_restart")),
-              TextSets.vmid(section.value("max_relocate"))));
+              TextSets.vmid(section.value("max_relocate")),
+              BooleanText.parse(section.value("auto-rebalance"))));
     }
     return services;
   }

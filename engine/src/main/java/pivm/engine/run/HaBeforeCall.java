@@ -45,7 +45,8 @@ record HaBeforeCall(SortedMap<String, String> settings, List<Json.Obj> rules) {
     resource.members().keySet().forEach(name -> settings.put(name, resource.text(name, "")));
     settings.keySet().removeAll(Set.of("sid", "type", "digest", "group"));
     settings.put("state", resource.text("state", "started").replace("enabled", "started"));
-    settings.replace("failback", Boolean.toString(resource.flag("failback")));
+    List.of("failback", "auto-rebalance")
+        .forEach(flag -> settings.replace(flag, Boolean.toString(resource.flag(flag))));
     return settings;
   }
 

@@ -47,7 +47,13 @@ public final class ReasonFinder {
   private static final Set<String> NO_CONFIG_KEYS = Set.of("power", "node", "pool");
   private static final String HA_RULES = "ha.rules";
   private static final Set<String> HA_FIELDS =
-      Set.of("ha.state", "ha.failback", "ha.max_restart", "ha.max_relocate", HA_RULES);
+      Set.of(
+          "ha.state",
+          "ha.failback",
+          "ha.max_restart",
+          "ha.max_relocate",
+          "ha.auto-rebalance",
+          HA_RULES);
 
   private final ClusterManager manager;
   private final ObservedGuest guest;

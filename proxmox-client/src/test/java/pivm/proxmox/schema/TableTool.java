@@ -23,6 +23,8 @@ public final class TableTool {
     var guests = SharedFacts.read(records, "guest-config-properties.json");
     return Map.of(
         "guest-keys.tsv", GuestKeyTable.make(guests),
-        "api-calls.tsv", ApiCallTable.make(SharedFacts.read(records, "api-schema.json"), guests));
+        "api-calls.tsv",
+            ApiCallTable.make(
+                SchemaAdditions.to(SharedFacts.read(records, "api-schema.json")), guests));
   }
 }

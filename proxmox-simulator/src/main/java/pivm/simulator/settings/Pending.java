@@ -62,7 +62,7 @@ public final class Pending {
     return settings.rows(RUNNING + SDN + "/" + section);
   }
 
-  static Map<String, Doc> view(Table.TableRequest request, String table) {
+  public static Map<String, Doc> view(Table.TableRequest request, String table) {
     var set = request.settings().rows(table);
     if (request.wants(SET)) {
       return together(request.settings().rows(RUNNING + table), set);

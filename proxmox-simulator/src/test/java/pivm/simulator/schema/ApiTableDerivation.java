@@ -29,6 +29,22 @@ final class ApiTableDerivation {
     return new ApiTableDerivation(schema).run(served);
   }
 
+  /** Adds the parameters, formats and calls that the recorded schema lacks. */
+  static void complete(Doc schema, Doc added) {
+    List<Doc> methods = new ArrayList<>(docs(schema.get("methods")));
+    for (Doc method : methods) {
+      for (var more : doc(added.get("parameters")).entries()) {
+        if (text(method, "method", "").matches("POST|PUT")
+            && text(method, "path", "").matches(more.getKey())) {
+          doc(doc(method.get("parameters")).get("properties")).putAll(doc(more.getValue()));
+        }
+      }
+    }
+    methods.addAll(docs(added.get("methods")));
+    schema.put("methods", methods);
+    doc(schema.get("formats")).putAll(doc(added.get("formats")));
+  }
+
   private String run(Collection<String> served) {
     Map<String, Doc> methods = new TreeMap<>();
     for (var method : docs(schema.get("methods"))) {

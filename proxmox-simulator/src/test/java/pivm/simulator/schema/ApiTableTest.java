@@ -16,12 +16,15 @@ import pivm.simulator.testing.SharedRecords;
 class ApiTableTest {
   private static final Path TABLE =
       Path.of("src/main/resources/pivm/simulator/schema/api-table.tsv");
+  private static final Path ADDITIONS =
+      Path.of("../proxmox-client/src/test/resources/pivm/proxmox/schema/schema-additions.json");
 
   @Test
   void theTableIsTheOneDerivedFromTheSchema() throws IOException {
     var shared = SharedRecords.folder();
     assumeTrue(shared != null, "no shared/pve beside the repository: nothing to compare with");
     var schema = JsonIn.readDoc(Files.readString(shared.resolve("api-schema.json")));
+    ApiTableDerivation.complete(schema, JsonIn.readDoc(Files.readString(ADDITIONS)));
     String derived = ApiTableDerivation.derive(schema, Api.served());
     if (Boolean.getBoolean("pivm.table.write")) {
       Files.writeString(TABLE, derived);

@@ -140,9 +140,7 @@ public final class CollectionPlanner implements KindPlanner {
     }
     if (declared.others() == DesiredGuest.Others.REMOVE) {
       SortedMap<String, SortedMap<String, String>> others = undeclared(facts);
-      others
-          .keySet()
-          .removeIf(id -> !requested().mayRemove(id) || row.rules().isSpared(id, reader));
+      others.keySet().removeIf(id -> !requested().mayRemove(id) || isSpared(id));
       others.forEach((id, values) ->
           all.add(new ObjectDifference(id, ChangeAction.DESTROY, values, new TreeMap<>())));
     }
@@ -357,7 +355,9 @@ public final class CollectionPlanner implements KindPlanner {
     if (declared.others() != DesiredGuest.Others.IGNORE) {
       undeclared(now).keySet().stream()
           .filter(id ->
-              declared.others() == DesiredGuest.Others.REPORT || row.rules().isSpared(id, reader))
+              declared.others() == DesiredGuest.Others.REPORT
+                  ? whyUnmanaged(id) == null
+                  : isSpared(id))
           .forEach(id ->
               changes.add(
                   new Change(
@@ -368,9 +368,11 @@ public final class CollectionPlanner implements KindPlanner {
                       "undeclared",
                       List.of(),
                       List.of(
-                          "it is not in "
-                              + row.manifest()
-                              + "; to add it, run pivm import --all"))));
+                          Objects.requireNonNullElse(
+                              whyUnmanaged(id),
+                              "it is not in "
+                                  + row.manifest()
+                                  + "; to add it, run pivm import --all")))));
     }
     List<UnreadPart> unknown = unknown(wanted.keySet());
     row.rules()
@@ -383,6 +385,14 @@ public final class CollectionPlanner implements KindPlanner {
           }
         });
     return new Fragment(changes, steps, obstacles, List.of(), unknown, new TreeMap<>(), List.of());
+  }
+
+  private boolean isSpared(String id) {
+    return whyUnmanaged(id) != null || row.rules().isSpared(id, reader);
+  }
+
+  private @Nullable String whyUnmanaged(String id) {
+    return row.rules().whyUnmanaged(Objects.requireNonNull(found.objects().get(id)));
   }
 
   /** Removals come last, so a change that they make room for needs a second run. */

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
@@ -42,6 +43,19 @@ public interface CollectionRules {
    */
   default boolean isBuiltIn(String id, Json.Obj seen) {
     return false;
+  }
+
+  /**
+   * Returns why no entry can describe an object; null if one can. Such an object is never imported,
+   * changed or removed.
+   */
+  default @Nullable String whyUnmanaged(Json.Obj seen) {
+    return null;
+  }
+
+  /** Returns the objects that belong with the collection, but that have no manifest. */
+  default List<UnreadPart> withoutManifest(ObjectReader reader) {
+    return List.of();
   }
 
   /** True for an object that {@code "others": "remove"} only reports. */

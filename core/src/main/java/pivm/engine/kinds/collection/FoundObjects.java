@@ -19,4 +19,12 @@ public record FoundObjects(
     objects.forEach((id, object) -> values.put(id, row.values(object)));
     return values;
   }
+
+  /** Returns the reason for each object that PIVM leaves alone, by id. */
+  public SortedMap<String, String> unmanaged(ClusterCollection row) {
+    var reasons = new TreeMap<String, String>();
+    objects.forEach(
+        (id, object) -> reasons.compute(id, (_, _) -> row.rules().whyUnmanaged(object)));
+    return reasons;
+  }
 }

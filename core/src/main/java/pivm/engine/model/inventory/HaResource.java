@@ -8,16 +8,30 @@ import org.jspecify.annotations.Nullable;
  * @param state the requested state; {@code enabled}, which Proxmox still accepts, is treated as
  *     {@code started} (pve-ha-manager, src/PVE/HA/Config.pm)
  * @param failback null if unknown
+ * @param autoRebalance null if it isn't set
  */
 public record HaResource(
     String state,
     @Nullable Boolean failback,
     @Nullable Integer maxRestart,
-    @Nullable Integer maxRelocate) {
+    @Nullable Integer maxRelocate,
+    @Nullable Boolean autoRebalance) {
   private static final String STARTED = "started";
 
   public HaResource {
     state = state.equals("enabled") ? STARTED : state;
+  }
+
+  public HaResource(
+      String state,
+      @Nullable Boolean failback,
+      @Nullable Integer maxRestart,
+      @Nullable Integer maxRelocate) {
+    this(state, failback, maxRestart, maxRelocate, null);
+  }
+
+  public HaResource withState(String other) {
+    return new HaResource(other, failback, maxRestart, maxRelocate, autoRebalance);
   }
 
   /**
@@ -36,5 +50,10 @@ public record HaResource(
   /** Returns true if HA leaves the guest alone. */
   public boolean ignores() {
     return state.equals("ignored");
+  }
+
+  /** True if HA may move the guest to balance the load. */
+  public boolean isBalanced() {
+    return !Boolean.FALSE.equals(autoRebalance);
   }
 }

@@ -199,6 +199,7 @@ public record ObservedGuest(
       case "ha.state" -> ha == null ? null : ha.state();
       case "ha.failback" -> ha == null ? null : Objects.toString(ha.failback(), null);
       case "ha.max_restart" -> ha == null ? null : Objects.toString(ha.maxRestart(), null);
+      case "ha.auto-rebalance" -> ha == null ? null : Objects.toString(ha.autoRebalance(), null);
       case "ha.max_relocate" -> ha == null ? null : Objects.toString(ha.maxRelocate(), null);
       default -> config == null ? null : config.next(field);
     };

@@ -9,13 +9,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state {@code started}, {@code stopped}, {@code disabled} or {@code ignored}
  * @param rules names of HA rules that must include this guest
+ * @param autoRebalance false if HA must not move the guest to balance the load
  */
 public record HighAvailability(
     @Nullable String state,
     @Nullable Boolean failback,
     @Nullable Integer maxRestart,
     @Nullable Integer maxRelocate,
-    List<String> rules) {
+    List<String> rules,
+    @RecordText.OmittedIfNull @Nullable Boolean autoRebalance) {
 
   /** HA must not manage the guest. */
   public static final HighAvailability NONE =
@@ -23,6 +25,28 @@ public record HighAvailability(
 
   public HighAvailability {
     rules = List.copyOf(rules);
+  }
+
+  public HighAvailability(
+      @Nullable String state,
+      @Nullable Boolean failback,
+      @Nullable Integer maxRestart,
+      @Nullable Integer maxRelocate,
+      List<String> rules) {
+    this(state, failback, maxRestart, maxRelocate, rules, null);
+  }
+
+  /** The holds and approvals of earlier releases hash this text. */
+  @Override
+  public String toString() {
+    return "HighAvailability[state=%s, failback=%s, maxRestart=%s, maxRelocate=%s, rules=%s%s]"
+        .formatted(
+            state,
+            failback,
+            maxRestart,
+            maxRelocate,
+            rules,
+            autoRebalance == null ? "" : ", autoRebalance=" + autoRebalance);
   }
 
   /** Written out, because the first call of a generated method costs a new process several ms. */
@@ -33,11 +57,12 @@ public record HighAvailability(
         && Objects.equals(failback, that.failback)
         && Objects.equals(maxRestart, that.maxRestart)
         && Objects.equals(maxRelocate, that.maxRelocate)
+        && Objects.equals(autoRebalance, that.autoRebalance)
         && rules.equals(that.rules);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(state, failback, maxRestart, maxRelocate, rules);
+    return Objects.hash(state, failback, maxRestart, maxRelocate, rules, autoRebalance);
   }
 }

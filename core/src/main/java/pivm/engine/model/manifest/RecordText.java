@@ -1,5 +1,9 @@
 package pivm.engine.model.manifest;
 
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,6 +32,11 @@ final class RecordText {
     boolean asBefore();
   }
 
+  /** Like {@link Added}, for a plain value. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.RECORD_COMPONENT)
+  @interface OmittedIfNull {}
+
   static String of(@Nullable Object value) {
     return switch (value) {
       case null -> "null";
@@ -47,7 +56,11 @@ final class RecordText {
     for (RecordComponent component : record.getClass().getRecordComponents()) {
       try {
         Object value = component.getAccessor().invoke(record);
-        if (!(value instanceof Added added && added.asBefore())) {
+        boolean omitted =
+            value instanceof Added added
+                ? added.asBefore()
+                : value == null && component.isAnnotationPresent(OmittedIfNull.class);
+        if (!omitted) {
           texts.add(component.getName() + ":" + of(value));
         }
       } catch (ReflectiveOperationException hidden) {

@@ -120,6 +120,7 @@ public final class CallFields {
     ha("failback", wanted.failback());
     ha("max_restart", wanted.maxRestart());
     ha("max_relocate", wanted.maxRelocate());
+    ha("auto-rebalance", wanted.autoRebalance());
     if (before.running() ? set.stops() : set.starts()) {
       add("power", power(), set.stops() ? "stopped" : "running");
     }

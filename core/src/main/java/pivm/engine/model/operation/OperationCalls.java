@@ -190,6 +190,7 @@ public final class OperationCalls {
     call = ha.state() == null ? call : call.with("state", ha.state());
     call = ha.failback() == null ? call : call.with("failback", ha.failback());
     call = ha.maxRestart() == null ? call : call.with("max_restart", ha.maxRestart());
+    call = ha.autoRebalance() == null ? call : call.with("auto-rebalance", ha.autoRebalance());
     return ha.maxRelocate() == null ? call : call.with("max_relocate", ha.maxRelocate());
   }
 

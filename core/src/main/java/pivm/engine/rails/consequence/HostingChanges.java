@@ -1,6 +1,7 @@
 package pivm.engine.rails.consequence;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaManager;
@@ -261,7 +262,8 @@ final class HostingChanges {
         && after.nodes().size() > 1
         && was != null
         && was.running()
-        && !was.byHa()
+        && !isBalanced(was)
+        && isBalanced(guest.will())
         && guest.will().running()) {
       boolean restarts = was.type() == GuestType.LXC;
       guest.worse(
@@ -275,6 +277,10 @@ final class HostingChanges {
                       : "let HA migrate {} at any time")
               .about("rebalanced"));
     }
+  }
+
+  private static boolean isBalanced(ObservedGuest guest) {
+    return guest.byHa() && Objects.requireNonNull(guest.ha()).isBalanced();
   }
 
   /** Only HA starts a guest on another node. */

@@ -83,12 +83,7 @@ final class GuestDraft {
   void request(PowerState state) {
     power(state);
     if (ha != null && !ha.ignores()) {
-      ha =
-          new HaResource(
-              state == PowerState.RUNNING ? "started" : "stopped",
-              ha.failback(),
-              ha.maxRestart(),
-              ha.maxRelocate());
+      ha = ha.withState(state == PowerState.RUNNING ? "started" : "stopped");
     }
   }
 

@@ -448,7 +448,8 @@ public final class PredictedState {
             ha.state() == null ? old.state() : ha.state(),
             ha.failback() == null ? old.failback() : ha.failback(),
             ha.maxRestart() == null ? old.maxRestart() : ha.maxRestart(),
-            ha.maxRelocate() == null ? old.maxRelocate() : ha.maxRelocate());
+            ha.maxRelocate() == null ? old.maxRelocate() : ha.maxRelocate(),
+            ha.autoRebalance() == null ? old.autoRebalance() : ha.autoRebalance());
     if (set.stops() || (set.starts() && guest.power != PowerState.RUNNING)) {
       guest.power(set.stops() ? PowerState.STOPPED : PowerState.RUNNING);
     }
@@ -461,7 +462,8 @@ public final class PredictedState {
               attachment.fields().getOrDefault("state", "started"),
               attachment.field("failback").equals("0") ? Boolean.FALSE : null,
               null,
-              null);
+              null,
+              BooleanText.parse(attachment.fields().get("auto-rebalance")));
       guest.power = guest.ha.keepsRunning() ? PowerState.RUNNING : guest.power;
     }
     cluster = ClusterEffects.reattached(cluster, before.cluster(), guest.guest(), attachment);

@@ -221,6 +221,7 @@ record ReplacementSteps(Disaster loss, String node, List<GuestForecast> guests) 
         + " --state "
         + ha.state()
         + (Boolean.FALSE.equals(ha.failback()) ? " --failback 0" : "")
+        + (ha.isBalanced() ? "" : " --auto-rebalance 0")
         + (ha.maxRestart() == null ? "" : " --max_restart " + ha.maxRestart())
         + (ha.maxRelocate() == null ? "" : " --max_relocate " + ha.maxRelocate());
   }

@@ -84,6 +84,11 @@ public record ObjectAdoption(
         FoundObjects found = reading.objects(row);
         seen.putAll(found.objects());
         unread.addAll(found.unread().values());
+        for (var alone : found.unmanaged(row).entrySet()) {
+          seen.remove(alone.getKey());
+          leftOut.add(new UnreadPart(row.asSubject(alone.getKey()), alone.getValue()));
+        }
+        leftOut.addAll(row.rules().withoutManifest(reading));
       } catch (ProxmoxException refused) {
         String reason = ObjectReader.reason(refused);
         if (refused instanceof ProxmoxException.Refused unknown && unknown.status() == 501) {

@@ -38,7 +38,14 @@ public final class SyncedValues {
 
   private static final List<String> NO_CONFIG_KEYS =
       List.of(
-          "power", "node", "pool", "ha.state", "ha.failback", "ha.max_restart", "ha.max_relocate");
+          "power",
+          "node",
+          "pool",
+          "ha.state",
+          "ha.failback",
+          "ha.max_restart",
+          "ha.max_relocate",
+          "ha.auto-rebalance");
 
   /** For each VMID: {@code cores=1d memory=14nq}, after a {@link #stamp} if all values matched. */
   private final Json.Obj known;

@@ -158,7 +158,7 @@ public final class HaApi {
     }
     SectionValues.checkOneLine(call, prefix);
     for (String key : Call.list(call.get("delete"))) {
-      if (!key.matches("state|group|comment|failback|max_restart|max_relocate")) {
+      if (!key.matches("state|group|comment|failback|auto-rebalance|max_restart|max_relocate")) {
         throw ApiError.die(prefix + "no such option '" + key + "'");
       }
     }

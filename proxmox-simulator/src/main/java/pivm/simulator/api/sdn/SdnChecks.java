@@ -1,6 +1,7 @@
 package pivm.simulator.api.sdn;
 
 import java.math.BigInteger;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,11 +36,17 @@ record SdnChecks(Call call, String noun, String id, String failure) {
               "",
               ON_BRIDGE
                   + " exitnodes exitnodes-local-routing exitnodes-primary advertise-subnets"
-                  + " disable-arp-nd-suppression rt-import vxlan-port mac");
-      case "evpn controller" -> Plugin.of("asn", "", "peers fabric");
+                  + " disable-arp-nd-suppression rt-import vxlan-port mac secondary-controllers");
+      case "evpn controller" ->
+          Plugin.of(
+              "asn",
+              "",
+              "peers fabric nodes bgp-mode peer-group-name ebgp-multihop route-map-in route-map-out");
       case "bgp controller" ->
           Plugin.of(
-              "node asn peers", "", "bgp-multipath-as-path-relax ebgp ebgp-multihop loopback");
+              "node asn peers",
+              "",
+              "bgp-multipath-as-path-relax ebgp ebgp-multihop loopback route-map-in route-map-out");
       case "isis controller" -> Plugin.of("node isis-domain isis-net isis-ifaces", "", "loopback");
       case "netbox ipam" -> Plugin.of("url token", "", "fingerprint");
       case "phpipam ipam" -> Plugin.of("url token section", "", "fingerprint");
@@ -71,7 +78,9 @@ record SdnChecks(Call call, String noun, String id, String failure) {
       case "controller" -> controller(row);
       case "fabric" ->
           refuse(
-              !row.has("ip_prefix") && !row.has("ip6_prefix"),
+              !text(row, "protocol").equals("wireguard")
+                  && !row.has("ip_prefix")
+                  && !row.has("ip6_prefix"),
               "fabric '" + id + "' does not have an IP prefix configured");
       case "node" -> fabricNode(row);
       default -> {}
@@ -94,7 +103,12 @@ record SdnChecks(Call call, String noun, String id, String failure) {
 
   private void unused(String section, String message) {
     rows(section)
-        .forEach((user, row) -> refuse(id.equals(row.text(noun)), message.replace("%s", user)));
+        .forEach((user, row) ->
+            refuse(
+                id.equals(row.text(noun))
+                    || (row.get("secondary-" + noun + "s") instanceof List<?> more
+                        && more.contains(id)),
+                message.replace("%s", user)));
   }
 
   private void zone(@Nullable Doc old, Doc row) {
@@ -221,12 +235,37 @@ record SdnChecks(Call call, String noun, String id, String failure) {
     SdnAddresses.writeSubnet(call.cluster().settings(), id, gateway, failure);
   }
 
+  private void secondEvpn(Doc other, Doc row) {
+    if (!same(other, row, "type")) {
+      return;
+    }
+    refuse(
+        call.cluster().node(call.entryNode()).isBefore("9.2"),
+        "only 1 global evpn controller can be defined");
+    boolean apart =
+        row.has("nodes")
+            && other.has("nodes")
+            && Collections.disjoint(Call.list(row.text("nodes")), Call.list(other.text("nodes")));
+    refuse(
+        !apart && !same(other, row, "asn"),
+        "all EVPN controllers on a node must have the same ASN configured");
+    String group = Objects.requireNonNullElse(row.text("peer-group-name"), "VTEP");
+    refuse(
+        group.equals(Objects.requireNonNullElse(other.text("peer-group-name"), "VTEP")),
+        "cannot have two controllers with same peer-group-name configured (" + group + ")");
+  }
+
   private void controller(Doc row) {
+    for (String field : List.of("route-map-in", "route-map-out")) {
+      String map = text(row, field);
+      refuse(
+          !map.isEmpty()
+              && rows("route-maps/entries").values().stream()
+                  .noneMatch(entry -> map.equals(entry.text("route-map-id"))),
+          "route map " + map + " does not exist!");
+    }
     if (text(row, "type").equals("evpn")) {
-      others("controllers")
-          .values()
-          .forEach(other ->
-              refuse(same(other, row, "type"), "only 1 global evpn controller can be defined"));
+      others("controllers").values().forEach(other -> secondEvpn(other, row));
       refuse(
           row.has("peers") == row.has("fabric"), "must have exactly one of peers / fabric defined");
     }
@@ -238,6 +277,13 @@ record SdnChecks(Call call, String noun, String id, String failure) {
     refuse(fabric == null, "fabric '" + name + "' does not exist in configuration");
     refuse(
         !same(fabric, row, "protocol"), "node has a different protocol than the referenced fabric");
+    if (text(row, "protocol").equals("wireguard")) {
+      return;
+    }
+    for (String field : List.of("role", "asn")) {
+      refuse(
+          text(row, "protocol").equals("bgp") && !row.has(field), "missing field `" + field + "`");
+    }
     refuse(!row.has("ip") && !row.has("ip6"), "node '" + id + "' does not have an IP configured");
     for (String field : List.of("ip", "ip6")) {
       if (row.has(field)) {

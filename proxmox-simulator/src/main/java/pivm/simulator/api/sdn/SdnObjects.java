@@ -10,6 +10,7 @@ import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
 import pivm.simulator.json.Doc;
 import pivm.simulator.schema.ApiTable;
+import pivm.simulator.settings.Pending;
 import pivm.simulator.settings.Table;
 import pivm.simulator.settings.Tables;
 
@@ -31,6 +32,10 @@ record SdnObjects(String noun, Table table) {
     SdnObjects nodes = serve(router, "node", FABRIC_NODES + "/{fabric_id}/{node_id}");
     Table subnets = serve(router, "subnet", SUBNETS + "/{subnet}").table;
     router.get(subnets.path(), c -> shown(c, subnets.read(asked(c, "GET", subnets.path()))));
+    // These can only be listed; tests put them into the settings.
+    for (String path : List.of(SdnApi.SDN + "/prefix-lists", SdnApi.SDN + "/route-maps/entries")) {
+      router.get(path, c -> List.copyOf(Pending.view(asked(c, "GET", path), path).values()));
+    }
     router.get(FABRIC_NODES, c -> nodes.listBelow(c, fabrics));
     router.get(
         SdnApi.SDN + "/fabrics/all",
@@ -170,6 +175,9 @@ record SdnObjects(String noun, Table table) {
     }
     if (String.valueOf(row.text("alias")).chars().anyMatch(one -> one > 127)) {
       row.remove("alias");
+    }
+    if (noun.equals("fabric") && "bgp".equals(row.text("protocol")) && !row.has("bfd")) {
+      row.put("bfd", 0);
     }
     if (row.has("vrf-vxlan") && !row.has("mac")) {
       row.put(

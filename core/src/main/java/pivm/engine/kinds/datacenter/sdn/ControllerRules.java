@@ -1,11 +1,16 @@
 package pivm.engine.kinds.datacenter.sdn;
 
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.ChangeAction;
 
 /** From the plugins in pve-network, {@code src/PVE/Network/SDN/Controllers}. */
@@ -41,7 +46,9 @@ final class ControllerRules implements CollectionRules {
     var sdn = new SdnFacts(facts);
     if ("evpn".equals(change.after().get("type"))) {
       needPeers(change, review);
+      besideOthers(change, facts, review);
     }
+    RouteFilter.checkReferences(change, facts.reader(), review);
     if (change.written().containsKey("node")) {
       sdn.sharing(SdnRows.CONTROLLERS, change, "node")
           .filter(other ->
@@ -55,5 +62,37 @@ final class ControllerRules implements CollectionRules {
     if (change.action() != ChangeAction.CREATE) {
       review.risk("interrupt {}", "the traffic that it routes");
     }
+  }
+
+  @Override
+  public List<UnreadPart> withoutManifest(ObjectReader reader) {
+    return RouteFilter.leftAlone(reader);
+  }
+
+  /** The EVPN controllers on a node share one BGP router. */
+  private static void besideOthers(
+      ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    Map<String, String> own = change.after();
+    facts
+        .objects()
+        .forEach((id, other) -> {
+          if (id.equals(change.id()) || !"evpn".equals(other.get("type"))) {
+            return;
+          }
+          if (peerGroup(own).equals(peerGroup(other))) {
+            review.block("it needs another peer-group-name than the EVPN controller " + id);
+          }
+          if (!Objects.equals(own.get("asn"), other.get("asn"))
+              && !Collections.disjoint(
+                  SdnFacts.nodes(own.get("nodes"), facts.inventory()),
+                  SdnFacts.nodes(other.get("nodes"), facts.inventory()))) {
+            review.block(
+                "it shares a node with the EVPN controller " + id + ", so it needs the same asn");
+          }
+        });
+  }
+
+  private static String peerGroup(Map<String, String> controller) {
+    return controller.getOrDefault("peer-group-name", "VTEP");
   }
 }

@@ -3,10 +3,10 @@ package pivm.engine.kinds.datacenter.sdn;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
@@ -34,6 +34,16 @@ final class FabricNodeRules implements CollectionRules {
         Objects.requireNonNullElseGet(
             facts.objects(SdnRows.FABRICS).get(SdnRows.FABRIC_NODES.owner(change.id())),
             TreeMap::new);
+    String protocol = fabric.getOrDefault("protocol", "");
+    Json.Obj seen =
+        change.action() == ChangeAction.CREATE
+            ? null
+            : facts.reader().object(SdnRows.FABRIC_NODES, change.id());
+    String unmanaged = seen == null ? FabricRules.whyUnmanaged(protocol) : whyUnmanaged(seen);
+    if (unmanaged != null) {
+      review.block(unmanaged);
+      return;
+    }
     if (change.action() != ChangeAction.CREATE) {
       new NodeTraffic(facts, review)
           .reroute(
@@ -58,17 +68,42 @@ final class FabricNodeRules implements CollectionRules {
           .sharing(SdnRows.FABRIC_NODES, change, name)
           .forEach(other -> review.block(other + " has the same " + name));
     }
+    if (protocol.equals("bgp") != change.after().containsKey("asn")) {
+      review.block(
+          protocol.equals("bgp")
+              ? "with bgp, it needs the field asn"
+              : "asn is only a field of the protocol bgp");
+    }
     String node = SdnRows.FABRIC_NODES.key(change.id());
     if (facts.inventory().node(node) == null) {
       review.block("there is no node " + node);
     }
     for (Map<String, String> link : links(Setting.values(change.written()))) {
-      if ("ospf".equals(fabric.get("protocol"))
-          && !Set.of("name", "ip").containsAll(link.keySet())) {
-        review.block("with ospf, an interface only has a name and an ip");
+      if (!linkParts(protocol).containsAll(link.keySet())) {
+        review.block(
+            "with "
+                + protocol
+                + ", an interface only has "
+                + String.join(", ", linkParts(protocol)));
       }
       free(node, link.getOrDefault("name", ""), change, facts, review);
     }
+  }
+
+  @Override
+  public @Nullable String whyUnmanaged(Json.Obj seen) {
+    String ofFabric = FabricRules.whyUnmanaged(seen.text("protocol", ""));
+    return ofFabric == null && "external".equals(seen.text("role"))
+        ? "PIVM leaves a fabric's external peers alone and can't re-create them; manage them in Proxmox"
+        : ofFabric;
+  }
+
+  private static List<String> linkParts(String protocol) {
+    return switch (protocol) {
+      case "ospf" -> List.of("name", "ip", "network_type");
+      case "bgp" -> List.of("name");
+      default -> List.of("name", "ip", "ip6", "hello_multiplier");
+    };
   }
 
   private static void free(

@@ -7,7 +7,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.proxmox.ApiCall;
 
-/** Each write of a fabric's node has to repeat the fabric's protocol. */
+/** Each write of a fabric's node has to repeat the fabric's protocol, and with BGP its role. */
 final class FabricNodeShape extends KeyedShape {
   FabricNodeShape() {
     super("node_id");
@@ -15,13 +15,15 @@ final class FabricNodeShape extends KeyedShape {
 
   @Override
   public List<ApiCall> calls(ClusterCollection row, ObjectDifference change, ObjectFacts facts) {
-    return super.calls(row, change, facts).stream()
-        .map(call ->
-            change.removes()
-                ? call
-                : call.with(
-                    "protocol",
-                    new SdnFacts(facts).field(SdnRows.FABRICS, row.owner(change.id()), "protocol")))
+    List<ApiCall> calls = super.calls(row, change, facts);
+    if (change.removes()) {
+      return calls;
+    }
+    String protocol =
+        new SdnFacts(facts).field(SdnRows.FABRICS, row.owner(change.id()), "protocol");
+    return calls.stream()
+        .map(call -> call.with("protocol", protocol))
+        .map(call -> protocol.equals("bgp") ? call.with("role", "internal") : call)
         .toList();
   }
 }

@@ -2,13 +2,17 @@ package pivm.engine.kinds.datacenter.sdn;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.config.Subnet;
+import pivm.proxmox.json.Json;
 
 /** From proxmox-ve-rs, {@code proxmox-ve-config/src/sdn/fabric}. */
 final class FabricRules implements CollectionRules {
@@ -18,19 +22,61 @@ final class FabricRules implements CollectionRules {
     String protocol = values.getOrDefault("protocol", "");
     List<String> foreign =
         switch (protocol) {
-          case "ospf" -> List.of("ip6_prefix", "hello_interval", "csnp_interval");
-          case "openfabric" -> List.of("area");
+          case "ospf" ->
+              List.of(
+                  "ip6_prefix",
+                  "hello_interval",
+                  "csnp_interval",
+                  "bfd",
+                  "route_map_in",
+                  "route_map_out");
+          case "openfabric" ->
+              List.of("area", "redistribute", "bfd", "route_map_in", "route_map_out");
+          case "bgp" -> List.of("area", "hello_interval", "csnp_interval");
           default -> List.of();
         };
     foreign.stream()
         .filter(values::containsKey)
         .forEach(name ->
             problems.put(name, "is not a field of the protocol " + protocol + "; leave it out"));
+    if (protocol.equals("wireguard")) {
+      problems.put(
+          "protocol",
+          "is wireguard, which PIVM doesn't manage; remove the entry, and set the fabric up in Proxmox");
+    }
+    if (values
+        .getOrDefault("redistribute", "")
+        .lines()
+        .anyMatch(line -> protocol.equals(CollectionField.parts(line).get("source")))) {
+      problems.put("redistribute", "can't have the fabric's own protocol as its source");
+    }
     return problems;
   }
 
   @Override
+  public @Nullable String whyUnmanaged(Json.Obj seen) {
+    return whyUnmanaged(seen.text("protocol", ""));
+  }
+
+  /**
+   * Proxmox creates WireGuard's private keys itself, so no revert or rebuild could bring them back.
+   */
+  static @Nullable String whyUnmanaged(String protocol) {
+    return Set.of("", "openfabric", "ospf", "bgp").contains(protocol)
+        ? null
+        : "PIVM leaves "
+            + protocol
+            + " fabrics alone and can't re-create them; manage them in Proxmox";
+  }
+
+  @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    String unmanaged = whyUnmanaged(change.before().getOrDefault("protocol", ""));
+    if (unmanaged != null) {
+      review.block(unmanaged);
+      return;
+    }
+    RouteFilter.checkReferences(change, facts.reader(), review);
     var traffic = new NodeTraffic(facts, review);
     if (change.action() != ChangeAction.CREATE) {
       traffic.reroute(change.before());

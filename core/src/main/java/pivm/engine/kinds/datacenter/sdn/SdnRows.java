@@ -4,6 +4,7 @@ import java.util.List;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.Family;
+import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectType;
 import pivm.engine.kinds.collection.SecretForm;
@@ -72,19 +73,28 @@ public final class SdnRows {
               "2 to 8 letters or digits, with dashes inside")
           .seenWith("/sdn/fabrics/{id}", AUDIT, ALLOCATE)
           .changedWith("/sdn/fabrics", ALLOCATE)
-          .field("protocol", "Routing protocol between the nodes")
+          .field("protocol", "Routing protocol between the nodes; PIVM leaves wireguard alone")
           .field("ip_prefix", "Network of the nodes' IPv4 addresses")
-          .field("ip6_prefix", "Network of the nodes' IPv6 addresses (openfabric)")
+          .field("ip6_prefix", "Network of the nodes' IPv6 addresses (openfabric, bgp)")
           .field("area", "Area, as a number or an IPv4 address (ospf)")
           .field("hello_interval", "Seconds between hello packets (openfabric)")
           .field("csnp_interval", "Seconds between sequence number packets (openfabric)")
+          .field("bfd", "true: failed links are detected with BFD (bgp)")
+          .field(
+              "redistribute",
+              "Other routes to announce, each as source=connected or source=static,route-map=NAME (ospf, bgp)")
+          .field("route_filter", "Prefix list of the routes that the nodes accept")
+          .field("route_map_in", "Route map for received routes (bgp)")
+          .field("route_map_out", "Route map for announced routes (bgp)")
+          .format("redistribute", FieldFormat.ANY.unordered())
+          .parts("redistribute", "source")
           .format("ip_prefix", SdnValues.prefix(false))
           .format("ip6_prefix", SdnValues.prefix(true))
           .format("area", SdnValues.AREA)
           .form("hello_interval", CollectionField.Form.WHOLE)
           .form("csnp_interval", CollectionField.Form.WHOLE)
           .fixed("protocol")
-          .staysSet("ip_prefix", "ip6_prefix")
+          .staysSet("ip_prefix", "ip6_prefix", "bfd")
           .harmlessOnly()
           .rules(new FabricRules());
 
@@ -102,10 +112,11 @@ public final class SdnRows {
           .field(
               "interfaces",
               "Links to the other nodes, each as name=eno2 or name=eno2,ip=10.9.1.0/31")
+          .field("asn", "Number of the node's autonomous system (bgp)")
           .format("ip6", SdnValues.SPELLED)
           .format("interfaces", SdnValues.SPELLED.unordered())
           .parts("interfaces", "name")
-          .computed("protocol", "fabric_id")
+          .computed("protocol", "fabric_id", "role")
           .harmlessOnly()
           .rules(new FabricNodeRules());
 
@@ -125,7 +136,13 @@ public final class SdnRows {
           .field("fabric", "Fabric whose nodes are the peers (evpn)")
           .field("node", "Node that it runs on (bgp, isis)")
           .field("ebgp", "true: the peers are in another autonomous system (bgp)")
-          .field("ebgp-multihop", "Most hops to such a peer (bgp)")
+          .field("ebgp-multihop", "Most hops to such a peer (evpn, bgp)")
+          .field("nodes", "Nodes that it runs on; default: all (evpn)")
+          .field("bgp-mode", "Whether its peers are in another autonomous system (evpn)")
+          .field(
+              "peer-group-name", "Name for its peers, which must differ between controllers (evpn)")
+          .field("route-map-in", "Route map for received routes (evpn, bgp)")
+          .field("route-map-out", "Route map for announced routes (evpn, bgp)")
           .field("loopback", "Interface with the source address (bgp, isis)")
           .field("isis-domain", "Name of the domain (isis)")
           .field("isis-net", "Network entity title (isis)")
@@ -134,10 +151,12 @@ public final class SdnRows {
           .refers("fabric", FABRICS)
           .types(
               List.of(
-                  ObjectType.of("evpn", "asn* peers fabric"),
+                  ObjectType.of(
+                      "evpn",
+                      "asn* peers fabric nodes bgp-mode ebgp-multihop peer-group-name route-map-in route-map-out"),
                   ObjectType.of(
                       "bgp",
-                      "node* asn* peers* bgp-multipath-as-path-relax ebgp ebgp-multihop loopback"),
+                      "node* asn* peers* bgp-multipath-as-path-relax ebgp ebgp-multihop loopback route-map-in route-map-out"),
                   ObjectType.of("isis", "node* isis-domain* isis-net* isis-ifaces* loopback")))
           .harmlessOnly()
           .rules(new ControllerRules());
@@ -158,6 +177,7 @@ public final class SdnRows {
           .field("fabric", "Fabric whose nodes are the peers (vxlan)")
           .field("vxlan-port", "UDP port of the tunnels (vxlan, evpn)")
           .field("controller", "Its controller (evpn)")
+          .field("secondary-controllers", "Further controllers that announce its routes (evpn)")
           .field("vrf-vxlan", "VXLAN id for routing between its vnets (evpn)")
           .field("exitnodes", "Nodes that route to the outside (evpn)")
           .field("exitnodes-primary", "The preferred one of these (evpn)")
@@ -182,6 +202,8 @@ public final class SdnRows {
           .refers("reversedns", DNS)
           .refers("fabric", FABRICS)
           .refers("controller", CONTROLLERS)
+          .refers("secondary-controllers", CONTROLLERS)
+          .format("secondary-controllers", SdnValues.NAMES)
           .types(
               List.of(
                   ObjectType.of("simple", ANY_ZONE + "dhcp"),
@@ -194,7 +216,7 @@ public final class SdnRows {
                       ANY_ZONE
                           + "controller* vrf-vxlan* mac+ exitnodes exitnodes-local-routing"
                           + " exitnodes-primary advertise-subnets disable-arp-nd-suppression"
-                          + " bridge-disable-mac-learning rt-import vxlan-port")))
+                          + " bridge-disable-mac-learning rt-import vxlan-port secondary-controllers")))
           .harmlessOnly(ZoneRules.HARMLESS.toArray(String[]::new))
           .harmlessIfNew(ZoneRules.HARMLESS_IF_NEW::contains)
           .rules(new ZoneRules());

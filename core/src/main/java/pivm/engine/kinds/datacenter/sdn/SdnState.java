@@ -22,9 +22,11 @@ public record SdnState(ObjectReader reader) {
 
   /** Names the objects that have been edited, but not applied. */
   public List<String> pending() {
-    return SdnRows.FAMILY.rows().stream()
-        .filter(SdnRows.FAMILY.commit()::covers)
-        .flatMap(row -> pending(row).stream().map(row::subject))
+    return Stream.concat(
+            SdnRows.FAMILY.rows().stream()
+                .filter(SdnRows.FAMILY.commit()::covers)
+                .flatMap(row -> pending(row).stream().map(row::subject)),
+            RouteFilter.pending(reader))
         .toList();
   }
 
@@ -45,13 +47,14 @@ public record SdnState(ObjectReader reader) {
   }
 
   /** A new fabric has even its name among the pending fields. */
+  static String key(Json.Obj listed, String name) {
+    return listed.text(name, listed.get("pending").asObject().text(name, ""));
+  }
+
   private List<String> edited(String path, String... keys) {
     return reader.call(withPending(path)).objects().stream()
         .filter(one -> one.has("state"))
-        .map(one ->
-            Stream.of(keys)
-                .map(key -> one.text(key, one.get("pending").asObject().text(key, "")))
-                .collect(Collectors.joining("/")))
+        .map(one -> Stream.of(keys).map(key -> key(one, key)).collect(Collectors.joining("/")))
         .sorted()
         .toList();
   }

@@ -18,6 +18,11 @@ final class SdnValues {
   static final FieldFormat PEERS =
       FieldFormat.named("ip-list")
           .normalized(text -> CollectionField.set(CollectionField.words(spelled(text))));
+
+  /** A list that is sent element by element, but may be written with commas. */
+  static final FieldFormat NAMES =
+      FieldFormat.ANY.normalized(text -> String.join("\n", CollectionField.words(text)));
+
   static final FieldFormat MAC =
       FieldFormat.matching(".[02468ACE].*", "a unicast address")
           .normalized(text -> text.toUpperCase(Locale.ROOT));

@@ -69,8 +69,10 @@ final class ZoneRules implements CollectionRules {
     if (after.containsKey("dnszone") && !after.containsKey("dns")) {
       review.block("dnszone requires the field dns");
     }
-    controllerProblem(sdn.field(SdnRows.CONTROLLERS, after.getOrDefault("controller", ""), "type"))
-        .ifPresent(review::block);
+    for (String controller : SdnRows.ZONES.uses(SdnRows.CONTROLLERS, change.id(), after)) {
+      controllerProblem(sdn.field(SdnRows.CONTROLLERS, controller, "type"))
+          .ifPresent(review::block);
+    }
     sdn.sharing(SdnRows.ZONES, change, "vrf-vxlan")
         .forEach(other -> review.block("the zone " + other + " has the same vrf-vxlan"));
     if (change.action() == ChangeAction.CHANGE) {

@@ -429,6 +429,9 @@ public final class GuestImport {
     if (ha.maxRestart() != null) {
       fields.put("max_restart", ha.maxRestart());
     }
+    if (ha.autoRebalance() != null) {
+      fields.put("auto-rebalance", ha.autoRebalance());
+    }
     if (ha.maxRelocate() != null) {
       fields.put("max_relocate", ha.maxRelocate());
     }

@@ -188,6 +188,10 @@ public final class PlacementPlanner {
     field("ha.failback", present == null ? null : present.failback(), wanted.failback());
     field("ha.max_restart", present == null ? null : present.maxRestart(), wanted.maxRestart());
     field("ha.max_relocate", present == null ? null : present.maxRelocate(), wanted.maxRelocate());
+    field(
+        "ha.auto-rebalance",
+        present == null ? null : present.autoRebalance(),
+        wanted.autoRebalance());
     if (fields.size() > before) {
       chain.add(
           "ha",

@@ -146,6 +146,7 @@ public final class GuestValues {
     }
     if (ha != null && !ha.equals(HighAvailability.NONE)) {
       ha(values, ha.state(), ha.failback(), ha.maxRestart(), ha.maxRelocate());
+      put(values, "ha.auto-rebalance", ha.autoRebalance());
       ha.rules().forEach(rule -> values.put("ha.rules." + rule, FieldSelection.SET));
     }
     return values;
@@ -172,6 +173,7 @@ public final class GuestValues {
     HaResource ha = guest.ha();
     if (ha != null) {
       ha(values, ha.state(), ha.failback(), ha.maxRestart(), ha.maxRelocate());
+      put(values, "ha.auto-rebalance", ha.autoRebalance());
     }
     return values;
   }

@@ -191,7 +191,12 @@ public final class RequestedEntry {
               && !requested.has(GuestValues.POWER);
       return staysOff
           ? new HighAvailability(
-              "stopped", ha.failback(), ha.maxRestart(), ha.maxRelocate(), ha.rules())
+              "stopped",
+              ha.failback(),
+              ha.maxRestart(),
+              ha.maxRelocate(),
+              ha.rules(),
+              ha.autoRebalance())
           : ha;
     }
     return observed.ha() == null || requested.parts("ha").isEmpty()
@@ -201,7 +206,8 @@ public final class RequestedEntry {
             requested.has("ha.failback") ? ha.failback() : null,
             requested.has("ha.max_restart") ? ha.maxRestart() : null,
             requested.has("ha.max_relocate") ? ha.maxRelocate() : null,
-            ha.rules().stream().filter(rule -> requested.has("ha.rules." + rule)).toList());
+            ha.rules().stream().filter(rule -> requested.has("ha.rules." + rule)).toList(),
+            requested.has("ha.auto-rebalance") ? ha.autoRebalance() : null);
   }
 
   /**

@@ -129,10 +129,16 @@ final class FormerEntry {
     }
     Map<String, String> values =
         Map.of(
-            "state", Objects.toString(declared.state(), ""),
-            "failback", Objects.toString(declared.failback(), ""),
-            "max_restart", Objects.toString(declared.maxRestart(), ""),
-            "max_relocate", Objects.toString(declared.maxRelocate(), ""));
+            "state",
+            Objects.toString(declared.state(), ""),
+            "failback",
+            Objects.toString(declared.failback(), ""),
+            "max_restart",
+            Objects.toString(declared.maxRestart(), ""),
+            "auto-rebalance",
+            Objects.toString(declared.autoRebalance(), ""),
+            "max_relocate",
+            Objects.toString(declared.maxRelocate(), ""));
     return was.members().keySet().stream()
         .filter(name ->
             !values.getOrDefault(name, "").isEmpty() && !was.get(name).equals(then.get(name)))

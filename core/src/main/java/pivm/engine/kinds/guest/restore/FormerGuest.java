@@ -18,6 +18,7 @@ import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
@@ -148,7 +149,7 @@ record FormerGuest(
         power = PowerState.valueOf(known(field).toUpperCase(Locale.ROOT));
         if (ha != null && !ha.ignores()) {
           String state = power == PowerState.RUNNING ? "started" : "stopped";
-          ha = new HaResource(state, ha.failback(), ha.maxRestart(), ha.maxRelocate());
+          ha = ha.withState(state);
         }
       }
     }
@@ -183,7 +184,12 @@ record FormerGuest(
                   fields.get("ha.max_relocate"),
                   is == null ? null : is.maxRelocate(),
                   "1",
-                  Integer::valueOf));
+                  Integer::valueOf),
+              setting(
+                  fields.get("ha.auto-rebalance"),
+                  is == null ? null : is.autoRebalance(),
+                  "true",
+                  BooleanText::isOn));
     }
 
     /** An entry can't unset an HA setting, so one that wasn't set gets its default. */

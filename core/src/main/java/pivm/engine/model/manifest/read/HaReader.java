@@ -41,7 +41,8 @@ final class HaReader {
         reader.flag(members.get("failback")),
         reader.integer(members.get("max_restart")),
         reader.integer(members.get("max_relocate")),
-        reader.names(members.get("rules")));
+        reader.names(members.get("rules")),
+        reader.flag(members.get("auto-rebalance")));
   }
 
   private static @Nullable String problem(JsonTree.Obj object, String name) {

@@ -70,6 +70,11 @@ public final class SchemaFields {
               new FieldShape.Whole(0, 1_000_000),
               BOTH,
               "Maximum number of relocations after a failed start")
+          .add(
+              "auto-rebalance",
+              new FieldShape.Flag(),
+              BOTH,
+              "false: HA doesn't move the guest to balance the load")
           .add("rules", new FieldShape.Names(), BOTH, "HA rules that include this guest");
 
   /** The fields of {@code setup}. */
