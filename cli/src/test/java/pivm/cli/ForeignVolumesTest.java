@@ -24,6 +24,8 @@ class ForeignVolumesTest {
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     scene = new RestoreScene(Shape.SINGLE, folder);
+    // The nightly job must not run in the middle of a test.
+    scene.api("PUT", "/cluster/backup/nightly", "schedule=2099-01-01");
     scene
         .simulation
         .cluster()

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,8 @@ class HomeLabTest {
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     scene = new RestoreScene(Shape.HOMELAB, folder);
+    // The nightly job must not run in the middle of a test.
+    scene.api("PUT", "/cluster/backup/nightly", "schedule=2099-01-01");
   }
 
   @AfterEach
@@ -54,5 +58,75 @@ class HomeLabTest {
     scene.set(104, "dev0", "/dev/fuse");
     assertThat(scene.run("guest restore 104"))
         .contains("since that backup: dev0, lxc.apparmor.profile");
+  }
+
+  @Test
+  void aTagNeedsNoBackupAndBackupsNameTheBindMount() throws IOException {
+    declare(FILES + ", 'options': {'tags': 'nas'}");
+    assertThat(scene.run("apply --yes")).doesNotContain("backed up").endsWith("exit DONE");
+    assertThat(scene.run("backups")).containsPattern("files .{0,40} mp0 ");
+  }
+
+  @Test
+  void turningCloudInitOffRemovesTheDrive() throws IOException {
+    declare(
+        "'type': 'vm', 'vmid': 106, 'hostname': 'docker', 'restart': 'allowed', 'cloud_init': {'enable': false}");
+    assertThat(scene.run("apply --yes")).contains("ide2").endsWith("exit DONE");
+    assertThat(scene.<Boolean>guest(106, guest -> guest.config().has("ide2"))).isFalse();
+  }
+
+  @Test
+  void aNewTemplateNeedsNoApprovalButCannotHaveASetup() throws IOException {
+    String entry =
+        "'type': 'vm', 'vmid': 900, 'hostname': 'base', 'storage': 'local-lvm:4', 'state': 'template'";
+    declare(entry + ", 'setup': {'packages': ['curl']}");
+    assertThat(scene.run("apply --yes")).contains("would lack its setup").endsWith("exit BLOCKED");
+    declare(entry);
+    assertThat(scene.run("apply --yes")).endsWith("exit DONE");
+  }
+
+  @Test
+  void anIdMapIsPointedToItsMountPoint() throws IOException {
+    declare(FILES + ", 'options': {'lxc.idmap': 'u 0 100000 1000'}");
+    assertThat(scene.run("validate")).contains("idmap= on the mount point");
+  }
+
+  @Test
+  void anUndeclaredGuestThatIsGoneHasTheNameInItsBackup() {
+    scene
+        .simulation
+        .cluster()
+        .change(cluster -> cluster.removeGuest(Objects.requireNonNull(cluster.findGuest(101))));
+    assertThat(scene.run("guest restore 101 --dry-run"))
+        .contains("1 guest to create", "lxc 101 wiki");
+  }
+
+  @Test
+  void aBackupServerThatHidesItsSizeTakesBackups() {
+    scene
+        .simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .storages()
+                .define(
+                    "pbs",
+                    "pbs",
+                    Map.of("content", "backup", "server", "10.213.8.6", "datastore", "main"),
+                    0));
+    assertThat(scene.run("guest backup 100 --storage pbs --yes")).endsWith("exit DONE");
+  }
+
+  @Test
+  void variablesThatATokenCannotReadAreUnknown() throws IOException {
+    scene.set(101, "entrypoint", "/app");
+    declare(FILES + ", 'options': {'env': 'TZ=CET'}");
+    scene.api("PUT", "/access/roles/PIVM", "privs=VM.Audit,Sys.Audit,Datastore.Audit,Pool.Audit");
+    assertThat(scene.run("plan"))
+        .contains("can't be read without VM.Config.Options")
+        .doesNotContain("TZ");
+    assertThat(scene.run("import 101")).contains("the entry lacks them");
+    scene.set(103, "env", "TZ=CET");
+    assertThat(scene.run("plan")).contains("VM.Config.Options").doesNotContain("TZ");
   }
 }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Preflight.Reading;
@@ -67,9 +68,14 @@ public final class LossText {
     return losses.sentences;
   }
 
-  /** The disks and their total size: {@code scsi0, 32 GiB}. */
+  /** The guest's own disks and their total size: {@code scsi0, 32 GiB}. */
   static String disks(Preflight check) {
-    List<Preflight.Disk> disks = check.disks();
+    List<Preflight.Disk> disks =
+        check.disks().stream()
+            .filter(disk ->
+                !disk.volume().startsWith("/")
+                    && !new VolumeName(disk.volume(), "").isForeignTo(check.vmid()))
+            .toList();
     if (disks.isEmpty()) {
       return "no disk";
     }

@@ -98,7 +98,7 @@ class ProtectionTest {
   }
 
   @Test
-  void aPathOfTheHostIsInNoBackupWhateverItSays() {
+  void aBindMountKeepsNeitherAChangeNorAnUpgradeFromItsBackup() {
     World world =
         world()
             .lxc(
@@ -112,9 +112,14 @@ class ProtectionTest {
         "configure",
         new Operation.Configure(
             GuestType.LXC, 210, settings("mp0=/srv/data,mp=/srv"), new TreeSet<>()));
+    assertThat(said(world.review(), Rail.SNAPSHOT, "210/configure")).contains("is backed up to");
+
+    world.step(
+        "upgrade",
+        new PatchOperation.Upgrade(
+            210, "apt", false, new PatchOperation.Terms(null, false, false, 60, 60)));
     assertThat(said(world.review(), Rail.SNAPSHOT, "210/configure"))
-        .startsWith("blocked: ")
-        .contains("mp0 is a path on the host, which backups don't include");
+        .contains("is backed up to", "doesn't contain mp0");
   }
 
   /** Upgrades and conversions to a template affect all disks of a guest. */

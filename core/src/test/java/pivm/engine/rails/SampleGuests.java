@@ -91,6 +91,7 @@ final class SampleGuests {
         new TreeMap<>(),
         null,
         false,
+        DesiredGuest.SurplusDrive.KEEP,
         power,
         null,
         DesiredGuest.NodePolicy.ANY,

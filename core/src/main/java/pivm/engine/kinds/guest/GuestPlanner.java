@@ -19,6 +19,7 @@ import pivm.engine.kinds.guest.compare.RequestedEntry;
 import pivm.engine.kinds.guest.compare.UnknownValueGuard;
 import pivm.engine.kinds.guest.create.CreationPlanner;
 import pivm.engine.model.inventory.DiskKeeper;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -150,6 +151,11 @@ public final class GuestPlanner implements KindPlanner {
     }
     if (guest.ha() != null && !inventory.cluster().haSeen()) {
       return done(GuestPlan.unknown(guest.asSubject(), "its HA state could not be read"));
+    }
+    if (!absent
+        && (guest.origin() instanceof Origin.Image || guest.settings().containsKey(ImageMark.ENV))
+        && ImageMark.isHidden(observed, inventory.rights())) {
+      return done(GuestPlan.unknown(guest.asSubject(), ImageMark.whyHidden(guest.vmid())));
     }
     if (observed.config() == null) {
       return done(

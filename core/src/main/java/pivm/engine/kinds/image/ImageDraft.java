@@ -275,12 +275,19 @@ final class ImageDraft {
     }
   }
 
-  /** Compares the checksums if both are known; otherwise compares the source's ETag or date. */
+  /**
+   * Compares the checksums if both are known; otherwise the ETags or dates, or else the versions.
+   */
   private static boolean changed(ImageRecord imageRecord, OfferedFile offer) {
     if (imageRecord.source() != null
         && offer.checksum() != null
         && imageRecord.source().algorithm().equals(offer.checksum().algorithm())) {
       return !imageRecord.source().equals(offer.checksum());
+    }
+    if (!imageRecord.version().isEmpty()
+        && !offer.version().isEmpty()
+        && (imageRecord.mark() == null || offer.mark() == null)) {
+      return !imageRecord.version().equals(offer.version());
     }
     return imageRecord.mark() != null
         && offer.mark() != null

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 
@@ -69,6 +70,21 @@ public record ImageMark(@Nullable ImageReference image, SortedMap<String, String
     } catch (IllegalArgumentException damaged) {
       return null;
     }
+  }
+
+  /**
+   * True if Proxmox may have left a container's {@code env} out (pve-container, src/PVE/LXC.pm
+   * {@code delete_read_restricted_options}).
+   */
+  public static boolean isHidden(ObservedGuest guest, AccessRights rights) {
+    return guest.type() == GuestType.LXC
+        && guest.value(ENV) == null
+        && !rights.has("/vms/" + guest.vmid(), "VM.Config.Options");
+  }
+
+  /** Says what {@link #isHidden} means for a container. */
+  public static String whyHidden(int vmid) {
+    return "its image and variables can't be read without VM.Config.Options on /vms/" + vmid;
   }
 
   /** Returns the key for a further root disk; null if all are taken. */

@@ -68,7 +68,15 @@ public record Storage(
    * @param total the capacity in bytes; null if unknown
    * @param available the available space in bytes; null if unknown
    */
-  public record Use(boolean active, @Nullable Long total, @Nullable Long available) {}
+  public record Use(boolean active, @Nullable Long total, @Nullable Long available) {
+    public Use {
+      // Proxmox reports zeros for a working storage whose size it doesn't know.
+      if (active && total != null && total == 0) {
+        total = null;
+        available = null;
+      }
+    }
+  }
 
   /**
    * A volume.
@@ -234,5 +242,14 @@ public record Storage(
    */
   public boolean hidesBackups() {
     return !enabled() && content().contains("backup") && !id().equals("local");
+  }
+
+  /**
+   * True for a working backup server that reports no size. It does so if the login only has rights
+   * on a namespace (proxmox-backup, src/api2/admin/datastore.rs {@code status}).
+   */
+  public boolean hidesSpace(String node) {
+    Use there = use.get(node);
+    return isBackupServer() && there != null && there.active() && there.total() == null;
   }
 }

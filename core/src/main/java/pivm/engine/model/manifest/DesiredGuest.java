@@ -58,6 +58,7 @@ public record DesiredGuest(
     SequencedMap<String, Setting> creation,
     @Nullable String defaultStorage,
     boolean cloudInitDrive,
+    SurplusDrive surplusDrive,
     Power power,
     @Nullable String node,
     NodePolicy nodePolicy,
@@ -108,6 +109,18 @@ public record DesiredGuest(
     @Override
     public boolean asBefore() {
       return this == ASK;
+    }
+  }
+
+  /** What happens to a cloud-init drive that the entry doesn't ask for. */
+  public enum SurplusDrive implements RecordText.Added {
+    KEEP,
+    /** The entry turns cloud-init off. */
+    REMOVE;
+
+    @Override
+    public boolean asBefore() {
+      return this == KEEP;
     }
   }
 
@@ -187,6 +200,7 @@ public record DesiredGuest(
         creation,
         defaultStorage,
         cloudInitDrive,
+        surplusDrive,
         power,
         node,
         nodePolicy,
@@ -247,6 +261,7 @@ public record DesiredGuest(
         creation,
         defaultStorage,
         cloudInitDrive,
+        surplusDrive,
         ignored.contains("state") ? Power.UNMANAGED : power,
         ignored.contains("node") ? null : node,
         ignored.contains("node") ? NodePolicy.ANY : nodePolicy,
@@ -311,6 +326,7 @@ public record DesiredGuest(
         creation,
         defaultStorage,
         cloudInitDrive,
+        surplusDrive,
         power,
         home,
         nodePolicy,

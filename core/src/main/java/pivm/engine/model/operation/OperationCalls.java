@@ -161,7 +161,9 @@ public final class OperationCalls {
       return call;
     }
     return migrate.type() == GuestType.QEMU
-        ? call.with("online", true).with("with-local-disks", true)
+        ? call.with("online", true)
+            .with("with-local-disks", true)
+            .with("with-conntrack-state", true)
         : call.with("restart", true);
   }
 

@@ -7,7 +7,8 @@ import java.util.TreeSet;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.operation.Work;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.WorkDescription.Trait;
 import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.PlanBasis;
@@ -24,6 +25,8 @@ import pivm.engine.rails.restore.SafetyBackup;
 
 /** Adds a backup step if a snapshot can't protect a guest during a change, or blocks the change. */
 final class BackupSteps {
+  private static final String UNPROTECTED = "change without a snapshot or backup";
+
   private final ObservedGuest guest;
   private final int vmid;
   private final List<Step> changes;
@@ -44,11 +47,10 @@ final class BackupSteps {
    */
   void add(String why) {
     var touched = new TreeSet<String>();
-    List<GuestDisk> disks = GuestDisk.of(guest);
-    changes.forEach(step -> touched.addAll(SnapshotRail.touched(step.operation(), disks)));
+    changes.forEach(step -> touched.addAll(atRisk(step)));
     Step first = changes.getFirst();
     var edit = new SmallEdit(vmid, changes, request);
-    if (edit.proceedsWithoutBackup(safeguards, why)) {
+    if (edit.proceedsUnprotected(safeguards, why)) {
       return;
     }
     switch (FallbackBackup.choose(guest, touched, meaning(), request)) {
@@ -64,6 +66,7 @@ final class BackupSteps {
                 + " old, protects "
                 + vmid
                 + ", because nothing has changed since that backup"
+                + notCovered()
                 + notRestorable()
                 + removalNote(recent.older()),
             new Protection(Substitute.RECENT_BACKUP, ""));
@@ -77,6 +80,7 @@ final class BackupSteps {
         var done = new TreeSet<>(serves());
         done.add(backup.id());
         removeOlder(create.older(), done, first);
+        Long available = create.available();
         String how =
             " is backed up to "
                 + create.operation().storage()
@@ -86,11 +90,10 @@ final class BackupSteps {
                 + create.disturbance()
                 + "; at most "
                 + SpelledNumbers.size(create.bytes())
-                + " of "
-                + SpelledNumbers.size(create.available())
-                + " free"
+                + (available == null ? "" : " of " + SpelledNumbers.size(available) + " free")
                 + lastDuration()
                 + ")"
+                + notCovered()
                 + notRestorable();
         safeguards.allowed(
             first,
@@ -102,6 +105,58 @@ final class BackupSteps {
       }
       case FallbackBackup.None none -> unprotected(why, none);
     }
+  }
+
+  /** Returns the keys that the backup must cover for a step. */
+  private SortedSet<String> atRisk(Step step) {
+    List<GuestDisk> disks = GuestDisk.of(guest);
+    SortedSet<String> keys = SnapshotRail.touched(step.operation(), disks);
+    for (GuestDisk disk : disks) {
+      if (!disk.inBackup() && mayBeLeftOut(disk, step)) {
+        keys.remove(disk.key());
+      }
+    }
+    return keys;
+  }
+
+  /** Neither settings nor packages are stored on the node's folders or on others' volumes. */
+  private boolean mayBeLeftOut(GuestDisk disk, Step step) {
+    if (step.operation() instanceof Operation.Configure
+        || step.operation() instanceof Operation.SetDiskOptions) {
+      return !disk.belongsTo(vmid);
+    }
+    return installs(step)
+        && !disk.equals(GuestDisk.system(guest))
+        && (!disk.belongsTo(vmid)
+            || (isAccepted() && safeguards.mayRest(step, permission(), UNPROTECTED, request)));
+  }
+
+  private static boolean installs(Step step) {
+    return step.operation() instanceof PatchOperation || step.operation() instanceof SetupOperation;
+  }
+
+  private String notCovered() {
+    List<String> keys =
+        GuestDisk.of(guest).stream().filter(disk -> !disk.inBackup()).map(GuestDisk::key).toList();
+    return keys.isEmpty() || changes.stream().noneMatch(BackupSteps::installs)
+        ? ""
+        : "; the backup doesn't contain " + SpelledNumbers.list(keys);
+  }
+
+  /** True if a manifest allows the changes without protection. */
+  private boolean isAccepted() {
+    DesiredGuest entry = request.entry(vmid);
+    return (entry != null && entry.unsnapshottableAccepted())
+        || changes.stream().allMatch(step -> step.has(Trait.UNPROTECTED));
+  }
+
+  private Question permission() {
+    DesiredGuest entry = request.entry(vmid);
+    return entry == null
+        ? Question.standing(
+            request.subject(vmid), ManifestPermission.NO_SNAPSHOT, changes.getFirst())
+        : Question.standing(
+            request.subject(vmid), ManifestPermission.NO_SNAPSHOT, Hold.entry(entry));
   }
 
   private String notRestorable() {
@@ -157,12 +212,8 @@ final class BackupSteps {
   }
 
   private void unprotected(String why, FallbackBackup.None none) {
-    DesiredGuest entry = request.entry(vmid);
-    boolean accepted =
-        changes.stream()
-            .allMatch(step -> step.operation() instanceof Work work && work.has(Trait.UNPROTECTED));
     boolean wanted = BackupFirst.isAsked(vmid, request);
-    if (!wanted && (accepted || (entry != null && entry.unsnapshottableAccepted()))) {
+    if (!wanted && isAccepted()) {
       Step first = changes.getFirst();
       String message =
           vmid
@@ -171,13 +222,7 @@ final class BackupSteps {
               + why
               + ", and "
               + none.reason();
-      Question permission =
-          entry == null
-              ? Question.standing(request.subject(vmid), ManifestPermission.NO_SNAPSHOT, first)
-              : Question.standing(
-                  request.subject(vmid), ManifestPermission.NO_SNAPSHOT, Hold.entry(entry));
-      if (safeguards.usePermission(
-          first, permission, "change without a snapshot or backup", request)) {
+      if (safeguards.usePermission(first, permission(), UNPROTECTED, request)) {
         safeguards.allowed(first, message, new Protection(Substitute.NONE, message));
       } else {
         String asked = message + Question.ONLY_BY_PERSON;

@@ -35,6 +35,7 @@ sealed interface FallbackBackup {
    * A new backup.
    *
    * @param bytes the backup's maximum size
+   * @param available null if the storage doesn't tell
    * @param older the backups that it replaces
    * @param atProtectedLimit true if an older backup must lose its protection first, because the
    *     limit of protected backups is reached
@@ -42,7 +43,7 @@ sealed interface FallbackBackup {
   record Create(
       Operation.Backup operation,
       long bytes,
-      long available,
+      @Nullable Long available,
       String disturbance,
       List<String> older,
       boolean atProtectedLimit)
@@ -177,7 +178,7 @@ sealed interface FallbackBackup {
     return new Create(
         new Operation.Backup(guest.type(), guest.vmid(), best.id(), mode, notes),
         bytes,
-        available == null ? 0 : available,
+        available,
         disturbance(guest, mode),
         OwnBackups.of(guest, inventory),
         ProtectedBackups.full(guest, best, inventory) != null);
@@ -203,9 +204,9 @@ sealed interface FallbackBackup {
       String full = ProtectedBackups.full(guest, storage, served.inventory());
       if (served.serves(guest, storage)) {
         reasons.add(storage.id() + " is served by " + guest.subject() + " itself");
-      } else if (available == null) {
+      } else if (available == null && !storage.hidesSpace(node)) {
         reasons.add("the free space of " + storage.id() + " on " + node + " is unknown");
-      } else if (available < bytes) {
+      } else if (available != null && available < bytes) {
         reasons.add(
             storage.id()
                 + " has "

@@ -220,7 +220,8 @@ public final class GuestProtection {
     }
     ChangeEffect effect = effect(of, changes.getFirst());
     if (effect == ChangeEffect.PAUSE
-        && new SmallEdit(vmid, changes, request).proceedsWithoutPause(safeguards)) {
+        && new SmallEdit(vmid, changes, request)
+            .proceedsUnprotected(safeguards, "a snapshot would pause it")) {
       return false;
     }
     SnapshotSteps.Taken taken = own.take(changes, description(), effect);

@@ -54,7 +54,7 @@ final class SmallEdit {
    *
    * @param why the reason why no snapshot is possible
    */
-  boolean proceedsWithoutBackup(GuestSafeguards safeguards, String why) {
+  private boolean proceedsAsDeclared(GuestSafeguards safeguards, String why) {
     if (!small || entry == null || !isAccepted()) {
       return false;
     }
@@ -76,16 +76,15 @@ final class SmallEdit {
   }
 
   /**
-   * True if the changes are made without a snapshot, because taking one would pause the VM. Tags
-   * and the description are notes about a guest; it runs the same whatever they say.
+   * True if the changes are made without a backup, or without a snapshot that would pause the VM.
+   * Tags and the description are notes about a guest; it runs the same whatever they say.
    */
-  boolean proceedsWithoutPause(GuestSafeguards safeguards) {
-    String why = "a snapshot would pause it";
+  boolean proceedsUnprotected(GuestSafeguards safeguards, String why) {
     if (!small
         || !changes.stream()
             .allMatch(
                 step -> NOTES.containsAll(SnapshotRail.touched(step.operation(), List.of())))) {
-      return proceedsWithoutBackup(safeguards, why);
+      return proceedsAsDeclared(safeguards, why);
     }
     safeguards.allowed(
         changes.getFirst(),

@@ -235,7 +235,8 @@ final class StepRecheck {
                   return size == null ? 0 : size;
                 })
                 .sum();
-    if (available == null || available < needed) {
+    boolean hidden = storage != null && guest != null && storage.hidesSpace(guest.node());
+    if (available == null ? !hidden : available < needed) {
       blocked(
           worse,
           backup.storage()

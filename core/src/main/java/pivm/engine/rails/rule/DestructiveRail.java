@@ -61,6 +61,12 @@ public final class DestructiveRail implements RailRule {
                   Rail.DESTRUCTIVE, step.id(), guest.subject() + " only exists during this run")
               .with(new VerdictDetail.Permitted()));
     }
+    if (step.operation() instanceof Operation.ConvertToTemplate && guest != null && guest.ours()) {
+      return List.of(
+          Verdict.allowed(
+                  Rail.DESTRUCTIVE, step.id(), guest.subject() + " is created as a template")
+              .with(new VerdictDetail.Permitted()));
+    }
     Verdict obstacle = obstacle(step, actions, before);
     if (obstacle != null) {
       return List.of(obstacle);

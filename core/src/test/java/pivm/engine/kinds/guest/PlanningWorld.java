@@ -149,7 +149,12 @@ public final class PlanningWorld {
         id,
         before -> {
           var use = new TreeMap<String, Storage.Use>();
-          nodes.keySet().forEach(node -> use.put(node, new Storage.Use(true, bytes, bytes)));
+          nodes
+              .keySet()
+              .forEach(node ->
+                  use.put(
+                      node,
+                      new Storage.Use(true, bytes == null ? null : Math.max(1, bytes), bytes)));
           return before.withUse(use);
         });
   }

@@ -147,4 +147,14 @@ class ImagePlannerTest extends ImagePlanScene {
         .extracting(one -> one.subject())
         .containsExactly("image os on pve-2");
   }
+
+  @Test
+  void withoutChecksumAndETagAnotherVersionIsOtherContent() {
+    brought("pve-1", NEW, "1.1");
+    offer = offer.withChecksum(null).withContent(1000L, null);
+    DesiredImages declared = declared("", ENTRY + ", \"node\": \"pve-1\"}");
+    assertThat(plan(declared).steps()).isEmpty();
+    offer = offer.withVersion("1.2");
+    assertThat(ids(plan(declared))).containsExactly("images/pve-1/local:iso/os-1.1.iso/replace");
+  }
 }

@@ -68,6 +68,7 @@ public final class RandomEntry {
         creation,
         null,
         cloudInit,
+        DesiredGuest.SurplusDrive.KEEP,
         power,
         node,
         pinned ? DesiredGuest.NodePolicy.PIN : DesiredGuest.NodePolicy.ANY,

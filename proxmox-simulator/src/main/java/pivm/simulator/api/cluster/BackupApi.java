@@ -93,13 +93,17 @@ final class BackupApi {
             .config()
             .values()
             .forEach((key, value) -> {
-              if (Keys.holdsVolume(guest.kind(), key)) {
+              if (Keys.isDrive(guest.kind(), key)) {
+                boolean included =
+                    key.startsWith("mp")
+                        ? value.contains("backup=1") && Drive.parse(value).storage() != null
+                        : !value.contains("backup=0");
                 volumes.add(
                     new Doc()
                         .put("id", key)
                         .put("name", Drive.parse(value).volume())
-                        .put("included", value.contains("backup=0") ? 0 : 1)
-                        .put("reason", value.contains("backup=0") ? "backup=no" : "enabled"));
+                        .put("included", included ? 1 : 0)
+                        .put("reason", included ? "enabled" : "backup=no"));
               }
             });
         guests.add(

@@ -7,6 +7,7 @@ import pivm.simulator.api.call.Figures;
 import pivm.simulator.api.call.History;
 import pivm.simulator.api.call.Router;
 import pivm.simulator.api.call.Values;
+import pivm.simulator.config.GuestConfig;
 import pivm.simulator.config.Kind;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
@@ -27,7 +28,7 @@ public final class GuestApi {
   public void register(Router router) {
     router.get(list, this::list);
     router.get(one + "/config", this::config);
-    router.get(one + "/pending", c -> Values.pending(guest(c).config()));
+    router.get(one + "/pending", c -> Values.pending(readable(c)));
     router.get(one + "/status/current", c -> status(c, guest(c)));
     router.get(one + "/rrddata", c -> History.of(c, guest(c)));
     new SnapshotApi(kind).register(router);
@@ -57,8 +58,20 @@ public final class GuestApi {
     return found;
   }
 
-  private Doc config(Call call) {
+  /**
+   * Proxmox means to leave {@code env} out, but version 9.2 refuses the whole call (pve-container,
+   * src/PVE/LXC.pm {@code delete_read_restricted_options}).
+   */
+  private GuestConfig readable(Call call) {
     var config = guest(call).config();
+    if (config.has("env")) {
+      call.permissions().check("/vms/" + call.vmid(), "VM.Config.Options");
+    }
+    return config;
+  }
+
+  private Doc config(Call call) {
+    var config = readable(call);
     var name = call.get("snapshot");
     if (name == null) {
       return Values.config(config, call.flag("current"));

@@ -242,7 +242,9 @@ final class VzdumpRun {
 
   private void finish(Guest guest, Instant started) {
     cluster.storages().active(storage.id(), task.node());
-    if (storage.space(task.node()).available() < Backups.size(guest)) {
+    // A backup server with the size 0 stands for one that hides its size.
+    boolean unlimited = storage.isBackupServer() && storage.space(task.node()).total() == 0;
+    if (!unlimited && storage.space(task.node()).available() < Backups.size(guest)) {
       task.log("zstd: error 70 : Write error : cannot write block : No space left on device");
       throw ApiError.die("vma_queue_write: write error - Broken pipe");
     }

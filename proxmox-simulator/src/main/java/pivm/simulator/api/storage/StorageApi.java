@@ -77,7 +77,7 @@ public final class StorageApi {
         var doc = figures(storage, node).put("storage", storage.id());
         if (storage.isActive(node.name())) {
           var space = storage.space(node.name());
-          doc.put("used_fraction", (double) space.used() / space.total());
+          doc.put("used_fraction", (double) space.used() / Math.max(1, space.total()));
         }
         found.add(doc);
       }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import pivm.engine.kinds.guest.GuestPlanner;
+import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -71,6 +72,11 @@ public final class GuestAdoption {
     for (int i = 0; i < guests.size(); i++) {
       String subject = guests.get(i).subject();
       entries.get(i).notes().forEach(note -> notes.add(subject + ": " + note));
+      ObservedGuest guest = guests.get(i);
+      if (guest.value(ImageMark.ENTRYPOINT) != null
+          && ImageMark.isHidden(guest, inventory.rights())) {
+        notes.add(subject + ": " + ImageMark.whyHidden(guest.vmid()) + ", so the entry lacks them");
+      }
     }
     return notes;
   }

@@ -2,6 +2,7 @@ package pivm.engine.kinds.guest.compare;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
@@ -24,6 +25,16 @@ public final class CloudInitDrive {
   /** Returns the keys of the cloud-init drives among a VM's values. */
   public static List<String> keys(Map<String, String> values) {
     return values.keySet().stream().filter(key -> is(key, values.get(key))).toList();
+  }
+
+  /** Returns the keys of the drives that go because the entry turns cloud-init off. */
+  public static List<String> unwanted(DesiredGuest desired, GuestConfig config) {
+    return desired.surplusDrive() == DesiredGuest.SurplusDrive.KEEP
+        ? List.of()
+        : Stream.concat(keys(config.values()).stream(), keys(config.nextValues()).stream())
+            .distinct()
+            .filter(key -> !desired.settings().containsKey(key) && !desired.ignored().contains(key))
+            .toList();
   }
 
   /** True if the given VM config value describes a cloud-init drive. */

@@ -63,6 +63,8 @@ public final class GuestDiff {
     }
     others(found);
     cloudInitDrive(found);
+    CloudInitDrive.unwanted(desired, config)
+        .forEach(key -> compare(key, new Setting.Unset(), found));
     if (found.isEmpty()) {
       return found;
     }

@@ -136,7 +136,12 @@ public final class GuestValues {
     }
     put(values, "node", entry.pinned() ? entry.node() : null);
     put(values, POWER, entry.power() == DesiredGuest.Power.UNMANAGED ? null : word(entry.power()));
-    put(values, CLOUD_INIT, entry.cloudInitDrive() ? FieldSelection.SET : null);
+    put(
+        values,
+        CLOUD_INIT,
+        entry.cloudInitDrive()
+            ? FieldSelection.SET
+            : entry.surplusDrive() == DesiredGuest.SurplusDrive.REMOVE ? "off" : null);
     values.putAll(entry.firewall().values());
     values.put(RESTART, word(entry.restart()));
     values.put(OTHERS, word(entry.others()));

@@ -84,6 +84,9 @@ public final class RequestedEntry {
     if (!requested.has(GuestValues.OTHERS)) {
       ignored.addAll(config.nextValues().keySet());
     }
+    if (requested.has(GuestValues.CLOUD_INIT)) {
+      CloudInitDrive.unwanted(full, config).forEach(ignored::remove);
+    }
     ignored.addAll(List.of(GuestValues.NAME, "pool", "ha"));
     ignored.removeIf(
         name -> settings.containsKey(name) || isRemoved(name) || isRequestedName(name));
@@ -100,6 +103,9 @@ public final class RequestedEntry {
         full.creation(),
         full.defaultStorage(),
         full.cloudInitDrive() && requested.has(GuestValues.CLOUD_INIT),
+        requested.has(GuestValues.CLOUD_INIT)
+            ? full.surplusDrive()
+            : DesiredGuest.SurplusDrive.KEEP,
         requested.has(GuestValues.POWER) ? full.power() : Power.UNMANAGED,
         requested.has("node") || !full.pinned() ? full.node() : null,
         full.nodePolicy(),

@@ -119,6 +119,7 @@ final class UndeclaredKeys {
     if (desired.settings().containsKey(name)
         || desired.ignored().contains(name)
         || ConfigFingerprint.isBookkeeping(name, value)
+        || CloudInitDrive.unwanted(desired, config).contains(name)
         || NOT_REPORTED.contains(name)
         || name.startsWith("unused")) {
       return false;

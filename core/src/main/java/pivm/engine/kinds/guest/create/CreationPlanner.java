@@ -369,7 +369,12 @@ public final class CreationPlanner {
       long memory,
       List<FieldChange> fields,
       List<Obstacle> obstacles) {
-    if (guest.power() == Power.TEMPLATE) {
+    if (guest.power() == Power.TEMPLATE && guest.setup() != null) {
+      obstacles.add(
+          new Obstacle(
+              guest.asSubject(),
+              "a template never runs, so it would lack its setup; apply it with \"state\": \"running\" first and with \"template\" afterwards, or move the setup to its clones"));
+    } else if (guest.power() == Power.TEMPLATE) {
       chain.add(
           "template",
           new Operation.ConvertToTemplate(guest.type(), guest.vmid()),
@@ -412,7 +417,9 @@ public final class CreationPlanner {
       notes.add(choice.reason());
     }
     notes.addAll(lostVolumes(guest));
-    if (guest.setup() != null && guest.power() != Power.RUNNING) {
+    if (guest.setup() != null
+        && guest.power() != Power.RUNNING
+        && guest.power() != Power.TEMPLATE) {
       notes.add(
           "not started, so its setup doesn't run; once the guest is running, run: pivm guest setup "
               + guest.vmid());

@@ -26,6 +26,7 @@ final class CloudInitReader {
   private final KeyReceiver keys;
   private final SequencedMap<String, Setting> creation;
   private @Nullable Boolean cloudInit;
+  private boolean turnedOff;
 
   /**
    * @param creation receives the settings that only apply when a container is created
@@ -51,6 +52,11 @@ final class CloudInitReader {
     return Boolean.TRUE.equals(cloudInit);
   }
 
+  /** Returns true if {@code enable} is false, rather than left out. */
+  boolean turnedOff() {
+    return turnedOff;
+  }
+
   void cloudInit(JsonTree value) {
     if (value instanceof JsonTree.Null) {
       cloudInit = cloudInit == null ? Boolean.FALSE : cloudInit;
@@ -67,6 +73,7 @@ final class CloudInitReader {
       cloudInitField(member);
     }
     cloudInit = enabled == null || enabled;
+    turnedOff = !cloudInit;
   }
 
   private void cloudInitField(JsonTree.Member member) {

@@ -88,7 +88,7 @@ final class EntryReader {
     openSizes(origin);
     settings.checkTogether(type, origin, unknownKeys);
     HighAvailability ha = new HaReader(findings).read(fields.get("ha"));
-    GuestSetup setup = new SetupReader(findings).read(fields.get("setup"));
+    GuestSetup setup = setup(power);
     GuestHealth health = new HealthReader(findings).read(fields.get("health"));
     String node = reader.text(fields.get("node"));
     String pool = isNull("pool") ? "" : reader.text(fields.get("pool"));
@@ -118,6 +118,7 @@ final class EntryReader {
         creation,
         defaultStorage,
         init.enabled(),
+        init.turnedOff() ? DesiredGuest.SurplusDrive.REMOVE : DesiredGuest.SurplusDrive.KEEP,
         power,
         node,
         nodePolicy,
@@ -136,6 +137,16 @@ final class EntryReader {
         new ReplicationReader(findings, reader)
             .read(fields.get("replicate"), fields.get("replicate_schedule")),
         firewall);
+  }
+
+  /** A setup that a template only inherits is meant for the guests that run. */
+  private @Nullable GuestSetup setup(DesiredGuest.Power power) {
+    JsonTree.Member member = fields.get("setup");
+    GuestSetup setup = new SetupReader(findings).read(member);
+    return power == DesiredGuest.Power.TEMPLATE
+            && layers.entry().members().stream().noneMatch(one -> one.name().equals("setup"))
+        ? null
+        : setup;
   }
 
   private NamedBackupJob backupJob() {

@@ -67,6 +67,16 @@ public final class OptionNames {
     if (keys.knows(other, name)) {
       return shown + " only applies to " + plural(other);
     }
+    if (type == GuestType.LXC && name.startsWith("lxc.")) {
+      return shown
+          + " is a raw LXC line, which the API can't set; "
+          + switch (name) {
+            case "lxc.idmap" -> "use idmap= on the mount point instead";
+            case "lxc.mount.entry", "lxc.cgroup2.devices.allow" ->
+                "use dev0 for a device, or mp0 for a folder";
+            default -> "write it into the container's config file on the node";
+          };
+    }
     String range = range(name);
     if (range != null) {
       return shown + " is out of range: " + plural(type) + " can have " + range;

@@ -30,7 +30,11 @@ public final class SchemaFields {
   /** The fields of {@code cloud_init}. */
   public static final SchemaFields CLOUD_INIT =
       new SchemaFields()
-          .add("enable", new FieldShape.Flag(), VM, "true: the VM has a cloud-init drive")
+          .add(
+              "enable",
+              new FieldShape.Flag(),
+              VM,
+              "true: the VM has a cloud-init drive; false: it has none")
           .key("user", "ciuser", VM, "User to create instead of the image's default user")
           .nullable(
               "sshkeys",

@@ -75,7 +75,7 @@ class RestorePlannerTest {
     assertThat(fields(plan)).isEqualTo("backup: null → " + younger);
     assertThat(steps(plan)).isEqualTo("restore");
     assertThat(plan.changes().getFirst().action()).isEqualTo(ChangeAction.CREATE);
-    assertThat(plan.changes().getFirst().subject()).isEqualTo("guest 310");
+    assertThat(plan.changes().getFirst().subject()).isEqualTo("vm 310 db");
     assertThat(plan.basis()).containsOnlyKeys(310);
     assertThat(parameters(restore(world, VM, "ceph", "[]")))
         .isEqualTo(Map.of("archive", Setting.of(VM), "storage", Setting.of("ceph")));
