@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,8 +15,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
+import pivm.engine.workspace.Workspace;
 import pivm.proxmox.command.NodeShell;
 import pivm.simulator.Simulation;
 import pivm.simulator.state.ContainerSystem;
@@ -143,5 +148,36 @@ class SimulatedRootTest {
         Simulation.start(Simulation.Options.standard().withAddress("0.0.0.0", 0))) {
       assertThat(open.offerRoot(folder.resolve("open"))).isNull();
     }
+  }
+
+  @Test
+  void rootIsAlsoOfferedOnTheDefaultPort() {
+    var variables =
+        pivm(simulation, "PIVM_ENDPOINT", "https://127.0.0.1:8006", "PIVM_PROXMOX_VIA", "cli")
+            .environment();
+    // With node commands, nothing connects to that port.
+    try (var connection =
+        ClusterConnection.open(
+            new Workspace(folder, folder, folder, variables, Map.of(), _ -> {}))) {
+      assertThat(connection.simulated()).isNotNull();
+    }
+  }
+
+  @Test
+  void nodeCommandsSetWhatOnlyRootMayAndSendSecrets() throws IOException {
+    InProcess pivm = pivm(simulation, "PIVM_PROXMOX_VIA", "cli", "SHARE", "hush-hush");
+    SafeFile.write(
+        folder.resolve(ResourceKinds.GUESTS.path()),
+        """
+        [{"type": "lxc", "vmid": 102, "template": "EXISTING", "options": {"features": "keyctl=1"}}]
+        """);
+    SafeFile.write(
+        folder.resolve(ResourceKinds.of(StorageRows.STORAGES).path()),
+        """
+        {"storages": [{"id": "smb", "type": "cifs", "server": "nas", "share": "s", "username": "u",
+          "content": ["iso"], "password": {"secret": "env:SHARE"}}]}
+        """);
+
+    assertThat(done(pivm, "apply", "--yes")).contains("keyctl", "smb", "Verified");
   }
 }

@@ -138,9 +138,16 @@ public record ClusterConnection(
         byCommands ? nodes.commands() : new CountedProxmox(https(workspace, user), endpoint);
     Observer observer =
         files == null
-            ? Observer.over(proxmox)
+            ? byCommands ? Observer.overAsRoot(proxmox) : Observer.over(proxmox)
             : byCommands ? Observer.onNode(files, proxmox) : Observer.onNodeByToken(files, proxmox);
     return new ClusterConnection(proxmox, observer, user, endpoint, null, files, nodes);
+  }
+
+  /** False if neither the settings nor this machine say which cluster is meant. */
+  public static boolean isConfigured(Workspace workspace) {
+    return workspace.settings().text(SettingKeys.ENDPOINT) != null
+        || workspace.settings().text(SettingKeys.PMXCFS) != null
+        || NodeAccess.here() != null;
   }
 
   /**

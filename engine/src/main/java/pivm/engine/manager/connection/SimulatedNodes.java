@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.secret.FileTrust;
 import pivm.engine.workspace.Workspace;
@@ -55,7 +57,9 @@ public record SimulatedNodes(
     try {
       Json.Obj simulator = JsonText.read(Files.readString(description)).asObject();
       var certificate = CertificateFingerprint.parse(simulator.text("fingerprint", ""));
-      return endpoint.equals(new Endpoint(endpoint.address(), Set.of(certificate)))
+      return endpoint.trusted().equals(Set.of(certificate))
+              // On a node, the default port also trusts the node's own certificate.
+              && (endpoint.ownNode() == null || !Files.exists(endpoint.ownNode()))
               && InetAddress.getByName(endpoint.address().getHost()).isLoopbackAddress()
           ? new SimulatedNodes(
               simulator.text("node", ""),
@@ -70,9 +74,20 @@ public record SimulatedNodes(
 
   /** Runs commands on the first node. */
   CommandRunner runner() {
-    return (command, input, lines) -> {
-      NodeShell.Result ended = shell.run(first, new NodeShell.Task(command, input, null), lines);
-      return new CommandRunner.Result(ended.exitCode(), ended.output(), ended.errors());
+    return new CommandRunner() {
+      @Override
+      public Result run(List<String> command, @Nullable String input, Consumer<String> lines)
+          throws IOException, InterruptedException {
+        NodeShell.Result ended = shell.run(first, new NodeShell.Task(command, input, null), lines);
+        return new Result(ended.exitCode(), ended.output(), ended.errors());
+      }
+
+      // The arguments travel over a socket, and no process has them.
+      @Override
+      public Result runHiding(List<String> command, List<String> hidden, Consumer<String> lines)
+          throws IOException, InterruptedException {
+        return run(Stream.concat(command.stream(), hidden.stream()).toList(), null, lines);
+      }
     };
   }
 
