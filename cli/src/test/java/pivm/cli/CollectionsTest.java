@@ -354,4 +354,19 @@ class CollectionsTest extends CollectionsFixture {
         "[" + existing(101, "'memory': 512").replace('\'', '"') + "]");
     assertThat(pivm("validate")).contains("1 guest declared");
   }
+
+  @Test
+  void aWriteThatNeverLeftIsNotCalledUnclear() throws IOException {
+    declare("storages", NAS);
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.method().equals("POST") && request.path().equals("/storage")
+                ? SimResponse.empty(595, "No route to host")
+                : answer.apply(request));
+
+    assertThat(here().run("apply", "--yes").toString())
+        .contains("not sent")
+        .doesNotContain("unclear", "checks the result");
+  }
 }

@@ -3,6 +3,7 @@ package pivm.engine.run;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
 import pivm.engine.model.plan.Step;
@@ -15,6 +16,7 @@ import pivm.engine.run.progress.StepResult;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
+import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -60,6 +62,17 @@ final class WorkRunner {
         || error instanceof ProxmoxException.NoQuorum;
   }
 
+  private static boolean isUnsentWrite(ProxmoxException error) {
+    ApiCall call = error.call();
+    return call != null
+        && !call.isRead()
+        && switch (error) {
+          case ProxmoxException.Unreachable lost -> !lost.mayHaveTakenEffect();
+          case ProxmoxException.NodeUnreachable lost -> !lost.mayHaveTakenEffect();
+          default -> false;
+        };
+  }
+
   private StepAttempt attempt(
       Step step, Work work, List<StepResult> unmet, int tries, boolean last) {
     if (tries == 1) {
@@ -102,6 +115,10 @@ final class WorkRunner {
     } catch (ProxmoxException error) {
       if (!last && mayPass(error)) {
         return again(error, tries);
+      }
+      // Other kinds of work may have begun something that only a later run can clean up.
+      if (tries == 1 && work instanceof ObjectOperation && isUnsentWrite(error)) {
+        return StepAttempt.failed("not sent: " + error.getMessage(), around.logged());
       }
       return error instanceof ProxmoxException.Unreachable
               || error instanceof ProxmoxException.NodeUnreachable
