@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.access.PermissionRows;
 import pivm.simulator.LocalRegistry;
+import pivm.simulator.config.Kind;
 import pivm.simulator.state.Access;
 
 /** What people want git to declare otherwise, from the page. */
@@ -446,5 +449,52 @@ class ProposalPageTest {
         .contains("vmid 101 → 100,101");
     assertProposes(root.post("/propose", form + "weekly"));
     assertThat(proposed()).contains("\"backup_job\": \"nightly\"");
+  }
+
+  @Test
+  void aPreviewTellsNothingAboutTheHiddenGuestsThatARuleNames() throws Exception {
+    site.simulation
+        .cluster()
+        .addGuest(
+            Kind.LXC,
+            300,
+            "pve-1",
+            "hostname: dns\ntags: app\nnet0: name=eth0,bridge=vmbr0,ip=10.9.8.7/24\n",
+            true);
+    site.simulation.cluster().loadFirewall("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
+    Files.writeString(
+        repository.resolve(MANIFEST), "[" + RUNNING.replace("}", ", \"firewall\": []}") + "]");
+    git("commit", "-q", "-am", "Close it");
+    follow();
+    Visitor mara = site.user("mara", "/vms/100", "PVEVMAdmin");
+
+    assertThat(preview(site.root(), "@dns")).contains("10.9.8.7");
+    for (String set : List.of("@dns", "@tag:app", "@300", "@nobody", "@nodes")) {
+      assertThat(preview(mara, set))
+          .contains("rule 1: IN ACCEPT")
+          .doesNotContain("10.9.8.7", "no members", "@another", "# node");
+    }
+  }
+
+  private static String preview(Visitor user, String source) throws Exception {
+    return user.post(
+            "/guests/100/edit",
+            user.form("/guests")
+                + "&what=set&of=100&f.firewall.add="
+                + Site.encoded("IN ACCEPT -source " + source + " -p tcp -dport 53"))
+        .body();
+  }
+
+  @Test
+  void aPermissionDoesNotNameAHiddenGuest() throws Exception {
+    Visitor auditor = site.user("audrey", "/access", "PVEAuditor");
+    site.write(
+        ResourceKinds.of(PermissionRows.PERMISSIONS).path(),
+        "{\"permissions\": [{\"user\": \"audrey@pve\", \"guest\": \"ct104\", \"roles\": [\"PVEAuditor\"]}]}");
+    site.lookAnew();
+
+    assertThat(auditor.get("/datacenter/permissions").body())
+        .contains("/vms/104")
+        .doesNotContain("ct104");
   }
 }

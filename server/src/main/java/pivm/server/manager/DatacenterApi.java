@@ -19,6 +19,7 @@ import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.EntryAliases;
 import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -269,13 +270,23 @@ record DatacenterApi(ClusterCache cache) {
     }
     var contents = new ObjectContents(view, rights);
     return new ObjectLine(
-        id,
+        shownId(row, id, planned, rights),
         state,
         shown(row, entry == null ? Map.of() : Setting.values(entry.settings())),
         shown(row, object == null ? Map.of() : row.values(object)),
         row.toChange(id).holds(rights),
         row.equals(StorageRows.STORAGES) ? contents.space(id) : List.of(),
         object == null ? null : contents.members(row, id, row.values(object)));
+  }
+
+  /** An entry may name a guest where Proxmox only shows its VMID. */
+  private static String shownId(
+      ClusterCollection row, String id, PlanningResult planned, AccessRights rights) {
+    return !row.isAlias(id) || new Visibility(rights).seesAllGuests()
+        ? id
+        : new EntryAliases(
+                row, DesiredObjects.NONE, planned::desired, planned.inventory().guests().values())
+            .written(id);
   }
 
   private static Map<String, String> shown(ClusterCollection row, Map<String, String> values) {

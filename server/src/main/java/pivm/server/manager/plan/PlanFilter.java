@@ -16,13 +16,16 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.Visibility;
+import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ReviewRequest;
@@ -56,6 +59,13 @@ public final class PlanFilter {
 
   /** How many guests are hidden is hidden too. */
   private static final Pattern SEVERAL = Pattern.compile(OTHER + "(?:(?:,| and) " + OTHER + ")+");
+
+  /** A line about a member of an IP set that PIVM maintains, whose comment names the member. */
+  private static final Pattern MEMBER =
+      Pattern.compile(
+          "[-+~] IP set "
+              + MaintainedSet.PREFIX
+              + ".* # (?:guest (?<vmid>\\d{3,9})|node (?<node>[\\w.-]+)).*");
 
   private final Visibility visibility;
   private final Set<Integer> hidden = new HashSet<>();
@@ -159,8 +169,32 @@ public final class PlanFilter {
             new PlanGroup(
                 group.category(),
                 group.lines().stream()
-                    .map(line -> line.withNotes(texts(line.pageNotes())))
+                    .map(line ->
+                        line.withNotes(
+                            notes(
+                                line.withNotes(
+                                    line.notes().stream().filter(this::seesMembers).toList()))))
                     .toList()))
+        .toList();
+  }
+
+  /**
+   * PIVM finds a set's members with its own account. Even their absence tells about hidden guests.
+   */
+  private boolean seesMembers(String note) {
+    Matcher member = MEMBER.matcher(note);
+    if (!member.matches()) {
+      return !note.startsWith("@") || visibility.seesAllGuests();
+    }
+    return member.group("vmid") != null
+        ? sees(Integer.parseInt(member.group("vmid")))
+        : visibility.sees(Subject.node(member.group("node")).address());
+  }
+
+  /** Replacing a name in the user's own rule would confirm that such a guest exists. */
+  private List<String> notes(PlanGroup.Line line) {
+    return line.pageNotes().stream()
+        .map(note -> FirewallDiff.isLine(note) ? note : text(note))
         .toList();
   }
 
