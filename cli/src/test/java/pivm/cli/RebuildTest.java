@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.access.PermissionRows;
@@ -187,7 +188,7 @@ class RebuildTest {
     }
   }
 
-  private static Map<Path, byte[]> contents(Path folder) {
+  static Map<Path, byte[]> contents(Path folder) {
     var all = new HashMap<Path, byte[]>();
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -1016,5 +1017,59 @@ class RebuildTest {
     assertThat(guests(fresh, Guest::isRunning))
         .as(result.toString())
         .contains(100, 101, 103, 105, 106);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--write-files", "--only-declared"})
+  void aFirewallNewerThanTheBackupComesBackOrIsNamedLikeWhatElseIsMissing(String option)
+      throws IOException {
+    declare(Shape.ZFS, _ -> {});
+    old.cluster()
+        .loadFirewall("firewall/101.fw", "[OPTIONS]\nenable: 1\n[RULES]\nIN SSH(ACCEPT)\n");
+    old.cluster().handle(SimRequest.of("POST", "/access/users").root().with("userid", "pivm@pve"));
+    old.cluster()
+        .handle(
+            SimRequest.of("PUT", "/access/acl")
+                .root()
+                .with("users", "pivm@pve")
+                .with("path", "/sdn")
+                .with("roles", "PVESDNAdmin"));
+    old.cluster()
+        .change(cluster ->
+            Objects.requireNonNull(cluster.findGuest(101)).config().put("mp5", "/srv,mp=/srv"));
+    lose(Shape.ZFS.nodes(), "nas");
+
+    String result = rebuild(after(), "--skip", "100,102,103,104", option).out();
+
+    assertThat(result).contains("PVESDNAdmin on /sdn", "1 of them without some data");
+    if (option.equals("--only-declared")) {
+      assertThat(result).contains("it has its backup's firewall");
+    } else {
+      assertThat(fresh.cluster().firewallText("firewall/101.fw")).contains("enable: 1", "SSH");
+    }
+  }
+
+  @Test
+  void followingGitAgainNamesAGuestThatIsNotBack() throws Exception {
+    declare(Shape.ZFS, _ -> {});
+    done(before().run("cluster", "accept"));
+    GitFolder git = GitFolder.in(folder.resolve("old"));
+    git.commit("First");
+    git.run("config", "receive.denyCurrentBranch", "ignore");
+    done(before().run("gitops", "enable", git.folder().toString(), "--yes"));
+    done(before().run("gitops", "run", "--once"));
+    lose(Shape.ZFS.nodes(), "nas", "local-zfs");
+    rebuild(after(), "--write-files", "--skip", "101");
+    GitFolder unpacked = GitFolder.in(folder.resolve("new/manifests"));
+    unpacked.commit("Name the new cluster");
+    unpacked.run("push");
+
+    for (int time = 0; time < 2; time++) {
+      assertThat(
+              done(inManifests().run("gitops", "enable", git.folder().toString(), "--yes"))
+                  .toString())
+          .contains("101 wiki")
+          .doesNotContain("in sync");
+    }
   }
 }

@@ -6,6 +6,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.cli.plan.PlanPrinter;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
@@ -20,6 +23,7 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
@@ -100,7 +104,7 @@ public final class GitopsEnableCommand implements Command {
       PreparedPlan shown = manager.plan(request(call, preview, clusters, name, manager));
       PlanningResult planned = shown.planned();
       preview.check(planned.inventory());
-      PlanPrinter.ofMerge(call, planned);
+      show(call, planned);
       call.printProgress("\nNewest commit: " + preview.commit().title());
       if (!prompt.confirmPlan(
           "Let this cluster follow "
@@ -128,6 +132,33 @@ public final class GitopsEnableCommand implements Command {
     }
     begin(call, repository, clusters.find(name));
     return ExitCode.DONE;
+  }
+
+  /** The plan for a switch only covers what differs between the two commits. */
+  private static void show(CommandCall call, PlanningResult planned) {
+    Set<Integer> shown =
+        planned.plan().changes().stream()
+            .flatMap(one -> Stream.ofNullable(one.vmid()))
+            .collect(Collectors.toSet());
+    List<DesiredGuest> missing =
+        planned.desired().guests().stream()
+            .filter(entry ->
+                entry.power() != DesiredGuest.Power.ABSENT && !shown.contains(entry.vmid()))
+            .filter(entry ->
+                planned.inventory().guest(entry.vmid()) == null
+                    && planned.inventory().wouldShow(entry.vmid()))
+            .toList();
+    if (!missing.isEmpty() && PlanPrinter.report(planned).inSync() && !call.output().json()) {
+      call.output().line("This plan changes nothing.");
+    } else {
+      PlanPrinter.ofMerge(call, planned);
+    }
+    missing.forEach(entry ->
+        call.printReason(
+            "warning: "
+                + entry.subject()
+                + " is declared, but doesn't exist. To restore it: "
+                + call.workspace().command("guest restore " + entry.vmid())));
   }
 
   /**

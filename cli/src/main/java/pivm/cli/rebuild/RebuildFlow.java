@@ -17,6 +17,7 @@ import pivm.engine.kit.Kit;
 import pivm.engine.kit.KitLocation;
 import pivm.engine.kit.KitRestore;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.rebuild.LostGuest;
 import pivm.engine.manager.rebuild.Rebuild;
 import pivm.engine.manager.rebuild.RebuildChoices;
@@ -46,6 +47,10 @@ public record RebuildFlow(CommandCall call) {
   }
 
   private boolean isUnfinished() {
+    if (!ClusterConnection.isConfigured(call.workspace())) {
+      // A rebuild is never made with the git agent's connection.
+      return false;
+    }
     try (ClusterManager manager =
         ClusterManager.open(new RebuildPlaces(call).connected(), call.caller())) {
       return RebuildRecord.isUnfinished(manager.identityCheck());

@@ -179,6 +179,7 @@ record RebuildText(CommandCall call) {
                   "PIVM on other machines, which also needs new tokens: pivm setup --token-only"),
               result.clients().stream().map("the client of the token "::concat)));
     }
+    long partly = back.stream().filter(LostGuest::lacksData).count();
     section("Notes", result.notes().stream());
     call.output().line("");
     call.output()
@@ -186,7 +187,8 @@ record RebuildText(CommandCall call) {
             back.size()
                 + " of "
                 + CountedNouns.of(result.guests().size(), "guest")
-                + " came back.");
+                + " came back"
+                + (partly == 0 ? "." : ", " + partly + " of them without some data."));
     if (result.halt() != null) {
       call.output()
           .line("The rebuild is unfinished. " + result.halt() + ", then run: pivm rebuild");

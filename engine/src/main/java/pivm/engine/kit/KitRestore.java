@@ -1,10 +1,12 @@
 package pivm.engine.kit;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -141,6 +143,21 @@ public record KitRestore(Kit kit) {
   /** Writes the missing ACME accounts and plugins. Call it before a plan registers them anew. */
   public void acme(NodeShell shell, String node) throws IOException, InterruptedException {
     writeMissing(Pattern.compile("priv/acme/.*"), shell, node);
+  }
+
+  /** Replaces files of {@code /etc/pve}, given by their paths within it. */
+  public static void replace(NodeShell shell, String node, Map<String, String> texts)
+      throws IOException, InterruptedException {
+    var script = new KitScript(shell, node);
+    KitFiles present = script.read("cluster");
+    for (var file : texts.entrySet()) {
+      if (!present.text(file.getKey()).equals(file.getValue())) {
+        script.replace(
+            file.getKey(),
+            present.bytes(file.getKey()),
+            file.getValue().getBytes(StandardCharsets.UTF_8));
+      }
+    }
   }
 
   private List<String> writeMissing(Pattern files, NodeShell shell, String node)

@@ -92,6 +92,9 @@ record RepositoryRestore(Kit kit, Consumer<String> remarks) {
     if (!repository.url().isEmpty()) {
       git(target, "config", "--", "remote.origin.url", repository.url());
       git(target, "config", "remote.origin.fetch", "+refs/heads/*:refs/remotes/origin/*");
+      String branch = "branch." + repository.branch();
+      git(target, "config", branch + ".remote", "origin");
+      git(target, "config", branch + ".merge", "refs/heads/" + repository.branch());
     }
   }
 

@@ -154,7 +154,13 @@ record PrivateFiles(Cluster cluster) {
           }
         }
       }
-      default -> cluster.privateFiles().put(name, text);
+      default -> {
+        if (name.startsWith("firewall/")) {
+          cluster.firewall().write(name, text);
+        } else {
+          cluster.privateFiles().put(name, text);
+        }
+      }
     }
   }
 

@@ -41,10 +41,15 @@ record ReplacementSteps(Disaster loss, String node, List<GuestForecast> guests) 
                   + node
                   + " from a surviving monitor's map, or rebuild a monitor from the OSDs, as Ceph's manual describes."));
     }
+    steps.add(
+        new ManualStep(
+            "If a timer or the git agent applies the manifests, pause it: it would put back what these steps remove. Use the first command on each machine with the timer, or the second for git.",
+            "systemctl disable --now pivm-guests.timer",
+            "pivm gitops suspend"));
     if (jobs().findAny().isPresent() || guests.stream().anyMatch(one -> one.guest().byHa())) {
       steps.add(
           new ManualStep(
-              "Declare the replication jobs and HA rules, so that the last step can put them back.",
+              "Declare the replication jobs and HA rules, so that an apply can put them back.",
               "pivm import ha"));
     }
     steps.addAll(moves());
@@ -70,6 +75,11 @@ record ReplacementSteps(Disaster loss, String node, List<GuestForecast> guests) 
         new ManualStep(
             "Put back what the manifests declare, such as HA and replication jobs. First save what you need from the replicas of restored guests: a job can delete them.",
             "pivm apply"));
+    steps.add(
+        new ManualStep(
+            "Turn on what you paused.",
+            "systemctl enable --now pivm-guests.timer",
+            "pivm gitops resume"));
     return steps;
   }
 

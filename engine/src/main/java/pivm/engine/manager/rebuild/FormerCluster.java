@@ -291,6 +291,44 @@ final class FormerCluster {
     return lines;
   }
 
+  /** Names the permissions that people had given PIVM's own user, which no manifest declares. */
+  List<String> missingGrants(Proxmox proxmox) {
+    if (kit == null) {
+      return List.of();
+    }
+    Set<String> own =
+        kit.answer("/access/users").objects().stream()
+            .filter(AccessNames::isPivms)
+            .map(user -> user.text("userid", ""))
+            .collect(Collectors.toSet());
+    Set<String> gone = grants(kit.answer("/access/acl"), own);
+    // A kit that root wrote has the file instead: acl:PROPAGATE:PATH:HOLDERS:ROLES:
+    for (String line : Objects.toString(kit.clusterFile("user.cfg"), "").lines().toList()) {
+      String[] fields = line.split(":", -1);
+      if (fields.length > 4
+          && fields[0].equals("acl")
+          && Stream.of(fields[3].split("[,!]")).anyMatch(own::contains)) {
+        Stream.of(fields[4].split(",")).forEach(role -> gone.add(role + " on " + fields[2]));
+      }
+    }
+    if (!gone.isEmpty()) {
+      gone.removeAll(grants(proxmox.call(ApiCall.get("/access/acl")), own));
+    }
+    return gone.isEmpty()
+        ? List.of()
+        : List.of(
+            "These permissions of PIVM's own user aren't back: "
+                + NameList.some(List.copyOf(gone), 20)
+                + ". A plan that needs one prints the commands to grant it.");
+  }
+
+  private static Set<String> grants(Json rows, Set<String> users) {
+    return rows.objects().stream()
+        .filter(row -> users.contains(row.text("ugid", "").split("!", 2)[0]))
+        .map(row -> row.text("roleid") + " on " + row.text("path"))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
   private static Set<String> ids(Json rows, Listing listing) {
     return rows.objects().stream()
         .filter(row -> !AccessNames.isPivms(row))

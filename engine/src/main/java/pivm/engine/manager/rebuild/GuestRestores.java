@@ -216,7 +216,8 @@ final class GuestRestores {
   }
 
   private LostGuest fromBackup(
-      LostGuest guest, String home, @Nullable GuestConfig last, GuestSource.Backup backup) {
+      LostGuest guest, String home, @Nullable GuestConfig last, GuestSource.Backup backup)
+      throws IOException {
     String id = backup.volume().id();
     RebuildChoices choices = stages.record().choices();
     List<String> replicas =
@@ -273,6 +274,8 @@ final class GuestRestores {
                   + ": pvesm free "
                   + leftover));
     }
+    new NewerFirewalls(stages)
+        .keep(guest, former.isNewerThanKit(backup.volume()) ? null : former.firewall(guest.vmid()));
     arrive(arriving, node, new RestoreOptions(id, storage, null, null, node, null));
     return arriving.begun(id, notes);
   }

@@ -33,6 +33,9 @@ public record LostGuest(
     SortedMap<String, String> withheld) {
   public static final String DISKS = "surviving disks";
 
+  /** Ends the stored note about a disk that came back without its data. */
+  static final String NOT_IN_BACKUP = " isn't in its backup";
+
   /** The names are stored. */
   public enum State {
     MISSING,
@@ -99,6 +102,10 @@ public record LostGuest(
   /** True if another attempt would try to restore or start it. */
   public boolean isOpen() {
     return isAwaited() || state == State.RESTORED;
+  }
+
+  public boolean lacksData() {
+    return notes.stream().anyMatch(note -> note.endsWith(NOT_IN_BACKUP));
   }
 
   public boolean isRestoredByHand() {

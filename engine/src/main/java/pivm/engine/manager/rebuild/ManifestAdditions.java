@@ -55,6 +55,20 @@ public final class ManifestAdditions {
       UndeclaredParts parts = UndeclaredParts.of(kit);
       SortedMap<String, String> nodes = predecessors(kit);
       nodes.forEach((node, former) -> interfaces(kit, node, former));
+      choices
+          .nodes()
+          .forEach((former, node) -> {
+            if (nodes.containsKey(node) && !nodes.containsValue(former)) {
+              leftOut.add(
+                  "Not restored: any undeclared interfaces and firewall rules of "
+                      + former
+                      + ", since "
+                      + node
+                      + " gets those of "
+                      + nodes.get(node)
+                      + ".");
+            }
+          });
       parts.objects().forEach(some -> objects(kit, some));
       parts
           .firewalls()

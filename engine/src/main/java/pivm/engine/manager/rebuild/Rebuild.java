@@ -127,6 +127,7 @@ public final class Rebuild {
         apply("Guests' permissions and backups", new StageRequests(manager).naming(open));
       }
       notes.addAll(new JobPaths(manager).missing());
+      notes.addAll(former.missingGrants(manager.context().proxmox()));
       problems.put("former", former.missingIn(manager.context().proxmox()));
     } else {
       // The person may correct a manifest before the next attempt.
@@ -241,6 +242,7 @@ public final class Rebuild {
   private @Nullable String guests(boolean whole) throws IOException, InterruptedException {
     int before = stages.record().vmids(one -> one.state() == State.BACK).size();
     restore();
+    new NewerFirewalls(stages).restore();
     guests.configure(finish);
     RequestedFields rules =
         guests.fields(

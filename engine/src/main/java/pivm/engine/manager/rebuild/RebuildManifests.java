@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
@@ -21,6 +22,8 @@ import pivm.engine.workspace.Workspace;
 
 /** Fits the manifests to the new cluster, before any stage reads them. */
 record RebuildManifests(Stages stages, @Nullable Kit kit) {
+  private static final String MERGED = "merged-nodes";
+
   /** Edits the files, and returns the workspace to apply them from. */
   Workspace prepare() throws IOException {
     RebuildRecord record = stages.record();
@@ -40,27 +43,43 @@ record RebuildManifests(Stages stages, @Nullable Kit kit) {
 
   private void rename(Workspace workspace) throws IOException {
     RebuildRecord record = stages.record();
+    // An earlier attempt has already merged its entries.
+    var notes = new LinkedHashSet<>(record.done().getOrDefault(MERGED, List.of()));
     for (Path file :
         ManifestFile.all(workspace).stream()
             .flatMap(one -> one.files().stream())
             .distinct()
             .toList()) {
       String before = Files.readString(file);
-      String after = record.choices().renaming().in(before);
+      String after =
+          record
+              .choices()
+              .renaming()
+              .in(
+                  before,
+                  what ->
+                      notes.add(
+                          "Dropped from "
+                              + file.getFileName()
+                              + ", since it conflicts with another node that has the same successor: "
+                              + what
+                              + "."));
       if (!after.equals(before)) {
         SafeFile.replace(file, before, after);
       }
     }
     stages.keep(
-        record.after(
-            "names",
-            List.of(
-                "The manifests in "
-                    + record.manifests()
-                    + " now have the new names. Commit them."
-                    + (record.choices().storages().isEmpty()
-                        ? ""
-                        : " Permissions on a replaced storage weren't moved, since the new one may hold other data."))));
+        record
+            .after(MERGED, List.copyOf(notes))
+            .after(
+                "names",
+                List.of(
+                    "The manifests in "
+                        + record.manifests()
+                        + " now have the new names. Commit them."
+                        + (record.choices().storages().isEmpty()
+                            ? ""
+                            : " Permissions on a replaced storage weren't moved, since the new one may hold other data."))));
   }
 
   /**

@@ -74,7 +74,7 @@ record SurvivingDisks(GuestConfig last, GuestConfig saved, List<String> volumes)
                     + " is the surviving "
                     + disk.volume()
                     + ", which is newer than the backup"
-                : "the data of " + disk.key() + " isn't in its backup");
+                : "the data of " + disk.key() + LostGuest.NOT_IN_BACKUP);
       } else if (survived) {
         notes.add(
             disk.volume()

@@ -1,14 +1,18 @@
 package pivm.engine.model.manifest.edit;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.Promises;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
 import pivm.engine.text.TextEdit;
@@ -38,13 +42,24 @@ public record Renaming(Map<String, String> nodes, Map<String, String> storages) 
 
   private static final Pattern LISTED_STORAGE =
       Pattern.compile("(?<=[, ]|storage=)[\\w.-]+(?=$|[, ])");
+  private static final Pattern NAMED_NODE =
+      Pattern.compile("(?<=[\\s,>]|node:|/nodes/)[\\w.-]+?(?=$|[\\s,]|->)");
   private static final String NODE_PATH = "/nodes/";
 
   private record Splice(int start, int end, String value) {}
 
   public String in(String manifest) {
+    return in(manifest, _ -> {});
+  }
+
+  /**
+   * @param dropped is told what a node's entry loses when it is merged with another's
+   */
+  public String in(String manifest, Consumer<String> dropped) {
     String text = manifest;
-    for (String less = text; less != null; less = withoutOne(text, JsonTreeReader.read(text), "")) {
+    for (String less = text;
+        less != null;
+        less = withoutOne(text, JsonTreeReader.read(text), "", dropped)) {
       text = less;
     }
     List<Splice> splices = new ArrayList<>();
@@ -59,10 +74,11 @@ public record Renaming(Map<String, String> nodes, Map<String, String> storages) 
   }
 
   /**
-   * Removes the entry of a replaced storage, or of a node whose successor has one too; null if
-   * there is none.
+   * Removes the entry of a replaced storage, or makes one step in merging those of two nodes with
+   * the same successor; null if nothing is left to do.
    */
-  private @Nullable String withoutOne(String text, JsonTree tree, String field) {
+  private @Nullable String withoutOne(
+      String text, JsonTree tree, String field, Consumer<String> dropped) {
     List<JsonTree.Member> parts = parts(tree);
     List<String> names = parts.stream().map(JsonTree.Member::name).toList();
     for (int i = 0; i < parts.size(); i++) {
@@ -75,10 +91,27 @@ public record Renaming(Map<String, String> nodes, Map<String, String> storages) 
                       || (NODE_LISTS.contains(field) && tree instanceof JsonTree.Arr))
                   && !node(name).equals(name)
                   && names.stream().filter(other -> node(other).equals(node(name))).count() > 1;
+      if (goes && !field.equals("storages")) {
+        int own = i;
+        JsonTree heir =
+            IntStream.range(0, parts.size())
+                .filter(other -> other != own && node(names.get(other)).equals(node(name)))
+                .mapToObj(parts::get)
+                .min(Comparator.comparing(other -> !other.name().equals(node(name))))
+                .orElseThrow()
+                .value();
+        String merged =
+            EntryMerge.step(
+                text, parts.get(i).value(), heir, what -> dropped.accept(what + " of " + name));
+        if (merged != null) {
+          return merged;
+        }
+      }
       String less =
           goes
               ? new TextEdit(text).remove(tree, i)
-              : withoutOne(text, parts.get(i).value(), tree instanceof JsonTree.Obj ? name : "");
+              : withoutOne(
+                  text, parts.get(i).value(), tree instanceof JsonTree.Obj ? name : "", dropped);
       if (less != null) {
         return less;
       }
@@ -99,7 +132,8 @@ public record Renaming(Map<String, String> nodes, Map<String, String> storages) 
   /** A permission on a node is named like the node's other objects: {@code NODE/HOLDER}. */
   private static String name(JsonTree element) {
     if (!(element instanceof JsonTree.Obj entry)) {
-      return Objects.toString(element.scalar(), "");
+      // An HA rule gives its nodes priorities.
+      return Objects.toString(element.scalar(), "").replaceFirst(":\\d+$", "");
     }
     String path = member(entry, "path");
     return path.startsWith(NODE_PATH)
@@ -119,6 +153,11 @@ public record Renaming(Map<String, String> nodes, Map<String, String> storages) 
   private String renamed(String field, String value) {
     if (field.equals("path") && value.startsWith(NODE_PATH)) {
       return NODE_PATH + node(value.substring(NODE_PATH.length()));
+    }
+    if (field.equals(Promises.LIST) || value.matches("node:[\\w.-]+")) {
+      return NAMED_NODE
+          .matcher(value)
+          .replaceAll(found -> Matcher.quoteReplacement(node(found.group())));
     }
     if (field.equals("fleecing") || field.equals("storage")) {
       return LISTED_STORAGE
