@@ -16,6 +16,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NewGuestNotes;
 import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
@@ -191,6 +192,10 @@ record ChangeRemarks(PlanningResult planned) {
     }
     if (entry.type() == GuestType.QEMU && !entry.settings().containsKey("agent")) {
       remarks.add("without options.agent=1 and qemu-guest-agent in it, PIVM can't update it");
+    }
+    if (Setting.values(entry.settings()).getOrDefault("ostype", "").startsWith("w")) {
+      remarks.add(
+          "Windows only finds VirtIO disks and cards with the drivers on the virtio-win ISO; add it as a second CD drive");
     }
     return remarks;
   }

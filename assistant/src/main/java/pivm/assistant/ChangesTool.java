@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
@@ -16,6 +17,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.report.NameList;
+import pivm.engine.report.OthersText;
 import pivm.engine.run.activity.ActivityEntry;
 import pivm.engine.run.activity.ClusterActivity;
 import pivm.engine.run.activity.TaskRuns;
@@ -117,10 +119,12 @@ record ChangesTool(ToolContext context) {
     int vmid = context.manager().guest(guest);
     GuestReasons found =
         ReasonFinder.of(context.manager(), vmid, field.equalsIgnoreCase("ram") ? "memory" : field);
-    boolean text = found.fields().stream().anyMatch(one -> ToolPlanText.isText(one.field()));
-    List<String> lines =
-        new ReasonText(context.dates(), text ? _ -> "(read_untrusted)" : UntrustedText::value)
-            .lines(found);
+    UnaryOperator<String> shown =
+        value ->
+            found.fields().stream().anyMatch(one -> OthersText.isText(one.field(), value))
+                ? "(read_untrusted)"
+                : UntrustedText.value(value);
+    List<String> lines = new ReasonText(context.dates(), shown).lines(found);
     return ToolAnswer.of(AnswerPages.of(lines, ""))
         .with(
             Json.object()

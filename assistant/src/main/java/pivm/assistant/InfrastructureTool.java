@@ -86,7 +86,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
                         ? value
                         : value
                             .lines()
-                            .map(UntrustedText::value)
+                            .map(line -> UntrustedText.setting(key, line))
                             .collect(Collectors.joining(" & ")));
               }
             });

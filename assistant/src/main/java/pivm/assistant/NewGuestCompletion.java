@@ -16,10 +16,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.create.DefaultStorage;
+import pivm.engine.manager.edit.FirewallLikeness;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.Order;
+import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.edit.GuestLikeness;
@@ -176,7 +179,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
    *
    * @return that guest; null if the request names none
    */
-  private @Nullable DesiredGuest copy(Map<String, String> set) {
+  private @Nullable DesiredGuest copy(SequencedMap<String, String> set) {
     String like = set.remove("like");
     if (like == null) {
       return null;
@@ -190,6 +193,13 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
       fields.remove("template");
     }
     fields.forEach(set::putIfAbsent);
+    SequencedMap<String, String> firewall = FirewallLikeness.of(context.manager(), model);
+    if (set.containsKey(DeclaredFirewall.FIELD)) {
+      firewall.remove(DeclaredFirewall.path(FirewallParts.RULES));
+    }
+    // The request's own fields, such as firewall.add, edit the copy.
+    firewall.keySet().removeAll(set.keySet());
+    firewall.reversed().forEach(set::putFirst);
     String purpose = PeerNotes.purpose(Objects.requireNonNullElse(model.hostname(), ""));
     if (!purpose.isEmpty()) {
       set.putIfAbsent(SERVICE, purpose);
@@ -201,7 +211,9 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
   private static void partsLast(SequencedMap<String, String> set) {
     for (Map.Entry<String, String> field : new LinkedHashMap<>(set).entrySet()) {
       int dot = field.getKey().lastIndexOf('.');
-      if (dot > 0 && set.containsKey(field.getKey().substring(0, dot))) {
+      if (dot > 0
+          && !field.getKey().startsWith(DeclaredFirewall.FIELD)
+          && set.containsKey(field.getKey().substring(0, dot))) {
         set.putLast(field.getKey(), field.getValue());
       }
     }
@@ -220,6 +232,12 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
           defaults.getOrDefault(
               "storage",
               DefaultStorage.suggestions(context.seen()).stream().findFirst().orElse("local"));
+      // Windows 11 doesn't run on the API's default, kvm64. This is the web interface's default.
+      if (!defaults.containsKey("cpu")
+          && !set.containsKey("options.cpu")
+          && set.getOrDefault("options.ostype", "").startsWith("win")) {
+        set.putIfAbsent("cpu", "x86-64-v2-AES");
+      }
       // A cloud image's own disk has little free space.
       if (!storage.contains(":")) {
         set.putIfAbsent("storage", storage + ":" + USUAL_GIB);

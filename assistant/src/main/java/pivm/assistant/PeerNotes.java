@@ -73,7 +73,7 @@ final class PeerNotes {
         continue;
       }
       lines.add(
-          "like copies settings, not data. Static addresses become DHCP, unless you set new ones.");
+          "like copies settings, not data. Static addresses become DHCP, unless you set new ones; ipfilter sets are left out.");
       int vmid = newGuests.get(i).guests().first();
       for (ObservedGuest model : planned.inventory().guests().values()) {
         if ((set.contains(LIKE + model.name()) || set.contains(LIKE + model.vmid()))

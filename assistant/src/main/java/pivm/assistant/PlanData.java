@@ -88,13 +88,22 @@ final class PlanData {
     Json.Builder form =
         Json.object().put("field", field.path()).put("effect", field.effect().word());
     if (!ToolPlanText.isText(field.path())) {
-      form.putIfPresent("from", shown(field.shownFrom())).putIfPresent("to", shown(field.to()));
+      form.putIfPresent("from", shown(field, field.shownFrom()))
+          .putIfPresent("to", shown(field, field.to()));
     }
     return form.build();
   }
 
-  private static @Nullable String shown(@Nullable String value) {
-    return value == null ? null : UntrustedText.value(value);
+  private static @Nullable String shown(FieldChange field, @Nullable String value) {
+    if (value == null) {
+      return null;
+    }
+    // The value of an IP set or group itself is its comment.
+    return field.path().matches("firewall\\.(ipsets|groups)[^\\[]*")
+        ? "present"
+        : UntrustedText.setting(
+            field.path(),
+            field.path().startsWith("firewall.") ? value.replaceFirst("(?s) #.*", "") : value);
   }
 
   private PlanData() {}

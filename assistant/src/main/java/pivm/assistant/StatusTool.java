@@ -106,6 +106,13 @@ record StatusTool(ToolContext context) {
         : UntrustedText.sentence(risk.message(), seen);
   }
 
+  /** A node's row also has the risks of its guests. */
+  private static String ofNode(ClusterHealth.Risk risk, Inventory seen) {
+    boolean ofGuest =
+        seen.guests().values().stream().anyMatch(guest -> guest.subject().equals(risk.subject()));
+    return UntrustedText.sentence((ofGuest ? risk.subject() + ": " : "") + risk.message(), seen);
+  }
+
   /** Lists the guests that use almost all of their cores. */
   private List<String> busy(Inventory seen) {
     List<String> busy = new ArrayList<>();
@@ -180,7 +187,7 @@ record StatusTool(ToolContext context) {
     List<Json> risks =
         health.risks().stream()
             .filter(risk -> node.name().equals(risk.node()))
-            .map(risk -> Json.of(UntrustedText.sentence(risk.message(), seen)))
+            .map(risk -> Json.of(ofNode(risk, seen)))
             .toList();
     NodeLoad load = loads.get(node.name());
     Json.Obj figures = load == null ? null : LoadJson.of(load);
@@ -223,7 +230,7 @@ record StatusTool(ToolContext context) {
       String risks =
           health.risks().stream()
               .filter(risk -> node.name().equals(risk.node()))
-              .map(risk -> UntrustedText.sentence(risk.message(), seen))
+              .map(risk -> ofNode(risk, seen).replace('|', '/'))
               .collect(Collectors.joining("; "));
       NodeLoad load = loads.get(node.name());
       String shortage = load == null ? null : text.shortage(load);

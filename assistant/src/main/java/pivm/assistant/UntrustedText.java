@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.engine.model.inventory.Inventory;
@@ -27,9 +28,11 @@ final class UntrustedText {
   private static final int SHORTEST_NAME = 3;
   private static final int MOST_UNREAD = 3;
 
-  /** A manifest field that contains free text. */
+  private static final String WITHHELD = "(read_untrusted)";
+
+  /** A string in a manifest, with its field if that is on the same line. */
   private static final Pattern TEXT =
-      Pattern.compile("(\"(?:description|comments?|notes)\"\\s*:\\s*)\"(?:[^\"\\\\]|\\\\.)*+\"");
+      Pattern.compile("(?:\"([\\w-]+)\"\\s*:\\s*\\[?\\s*)?\"((?:[^\"\\\\]|\\\\.)*+)\"");
 
   private static final Pattern FIREWALL_COMMENT =
       Pattern.compile(
@@ -71,14 +74,31 @@ final class UntrustedText {
   }
 
   /**
-   * Formats a value from a guest's configuration. Network card values are long, but consist of
+   * Formats a setting's value, without any free text. Network card values are long, but consist of
    * short parts.
    */
   static String setting(String key, String value) {
     return key.matches("(net|ipconfig)\\d+")
             && value.matches("([a-z0-9_]{1,12}=[\\w.:/;-]{1,43},?){1,16}")
         ? value
-        : value(value);
+        : withoutText(key, value);
+  }
+
+  private static String withoutText(String key, String value) {
+    String rest = OthersText.replaced(key, value, _ -> WITHHELD);
+    return rest.equals(WITHHELD) ? rest : value(rest);
+  }
+
+  /** An element on a line of its own has no field, so each of its parts is judged by its name. */
+  private static String withoutText(MatchResult string) {
+    String value = string.group(2);
+    int start = value.matches("(?s)[\\w-]+=.*") ? OthersText.startInSentence(value) : -1;
+    String rest =
+        string.group(1) != null
+            ? OthersText.replaced(string.group(1), value, _ -> WITHHELD)
+            : start < 0 ? value : value.substring(0, start) + WITHHELD;
+    return Matcher.quoteReplacement(
+        string.group().substring(0, string.start(2) - string.start()) + rest + '"');
   }
 
   /** Lists what couldn't be read, with one line for each reason. */
@@ -92,9 +112,10 @@ final class UntrustedText {
     return lines;
   }
 
-  /** Formats a change as it is recorded in journals, omitting the text of any description. */
+  /** Formats a change as it is recorded in journals, up to any free text. */
   static String change(String text, Inventory seen) {
-    return sentence(text.replaceFirst("(?s)\\b(description)\\b.*", "$1 (read_untrusted)"), seen);
+    int start = OthersText.startInSentence(text);
+    return sentence(start < 0 ? text : text.substring(0, start - 1) + " " + WITHHELD, seen);
   }
 
   /** Formats a path inside a guest; the guest's users can choose such paths freely. */
@@ -111,7 +132,7 @@ final class UntrustedText {
   static String line(String text) {
     String shown =
         TEXT.matcher(FIREWALL_COMMENT.matcher(text).replaceAll("$1 (read_untrusted)"))
-            .replaceAll("$1\"(read_untrusted)\"");
+            .replaceAll(UntrustedText::withoutText);
     return cut(
         PrintableText.line(ENCRYPTED.matcher(shown).replaceAll("\"(encrypted)\"")),
         LONGEST_VALUE * 2);

@@ -10,8 +10,8 @@ import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.assistant.AssistantEdits;
 import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.assistant.ShellEdits;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.rails.Actor;
 import pivm.engine.store.Store;
@@ -82,6 +82,10 @@ final class AssistantCommands {
     if (harmless || !(actor instanceof Actor.Assistant)) {
       return command.run(call);
     }
+    if (name.equals("store copy")) {
+      // Until the copy is made, opening the store only advises making it.
+      Actors.needPerson(call, "do this");
+    }
     List<Store> stores = ReadOnlyStore.orAll(call).stream().map(ReadOnlyStore::store).toList();
     stores.forEach(AssistantGate::check);
     if (FOR_PEOPLE.contains(name)) {
@@ -99,8 +103,7 @@ final class AssistantCommands {
     }
     // A timer must never find an edit that isn't recorded yet, even if this process is killed.
     ScopedValue.Carrier recording =
-        ManifestTexts.watchedBy((before, after) ->
-            stores.forEach(store -> new AssistantEdits(store).note(actor, before, after)));
+        ManifestTexts.watchedBy(new ShellEdits(call.workspace(), call.caller(), stores));
     try {
       return recording.call(() -> command.run(call));
     } catch (IOException | InterruptedException | RuntimeException failed) {

@@ -32,6 +32,7 @@ import pivm.engine.report.ReachJson;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
 
@@ -291,5 +292,20 @@ class ReachCommandTest extends CollectionsFixture {
     InProcess.Result result =
         InProcess.in(folder).run("reach", "web-1", "db-1", "5432", "--pmxcfs", "copy");
     assertThat(result.out()).as(result.toString()).contains("Open.", "rule 1");
+  }
+
+  @Test
+  void aNameIsKnownBeforeTheClustersListHasIt() {
+    var outdated = simulation.cluster().handle(SimRequest.of("GET", "/cluster/resources").root());
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().equals("/cluster/resources") ? outdated : answer.apply(request));
+    simulation
+        .cluster()
+        .handle(
+            SimRequest.of("PUT", "/nodes/pve-1/lxc/202/config").root().with("hostname", "fresh"));
+
+    assertThat(here().run("reach", "fresh", "db-1", "5432").toString()).contains("Open");
   }
 }

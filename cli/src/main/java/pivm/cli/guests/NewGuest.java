@@ -28,6 +28,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.assistant.AssistantEdits;
+import pivm.engine.manager.edit.FirewallLikeness;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.order.FreeAddresses;
@@ -231,6 +232,7 @@ final class NewGuest {
     }
     type = model.type();
     copied.putAll(GuestLikeness.of(model));
+    copied.putAll(FirewallLikeness.of(manager, model));
     return copied.remove("template");
   }
 

@@ -2,8 +2,10 @@ package pivm.engine.report;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -13,8 +15,9 @@ import pivm.proxmox.json.Json;
 
 /**
  * Free text that other people have written, and that may contain instructions for an AI assistant:
- * descriptions, comments, notes, commit titles and logs. An instance collects such text from the
- * data that PIVM reads, and recognizes it in output, even if it is escaped or cut off. Thread-safe.
+ * descriptions, comments, notes, commit titles, logs, and any setting whose value reads like words.
+ * An instance collects such text from the data that PIVM reads, and recognizes it in output, even
+ * if it is escaped or cut off. Thread-safe.
  */
 public final class OthersText {
   /** Starts each line of such text in whatever an assistant is shown. */
@@ -28,10 +31,22 @@ public final class OthersText {
   private static final Set<String> FIELD_VALUES =
       Set.of("from", "to", "value", "pending", "is", "declared");
 
-  private static final Pattern IN_SENTENCE =
-      Pattern.compile("(?s)\\b(?:description|comment)[ =](.+)");
+  private static final Pattern IN_SENTENCE = Pattern.compile("\\b([\\w-]+)[ =](?=([^,]*))");
   private static final Pattern LABEL = Pattern.compile("description|comment|notes");
   private static final Pattern COMMIT = Pattern.compile("\\b[0-9a-f]{7} \".*\" by ");
+
+  /** A firewall rule or address with a comment, other than those on the members of PIVM's sets. */
+  private static final Pattern COMMENTED_LINE =
+      Pattern.compile(
+          "(?:\\b(?:IN|OUT|FORWARD|GROUP) [^#\"]*|[\\d:][.:][\\p{XDigit}.:/]* )# ?(?!guest \\d+(?:, from IPAM)?\\W*$|node [\\w-]+\\W*$)\\S");
+
+  /** Two words, a chain of five, or text in a script without spaces. */
+  private static final Pattern WORDS =
+      Pattern.compile(
+          "\\p{L}{2}\\P{L}{0,8}[\\s\\p{Z}]\\P{L}{0,8}\\p{L}|(?:\\p{L}{2,20}[_+-]){4}\\p{L}{2}|\\P{ASCII}{6}");
+
+  private static final Pattern PART =
+      Pattern.compile("((?:^|,)[\\w-]+=)?((?:(?!,[\\w-]+=).)*+)", Pattern.DOTALL);
 
   /** Texts are recognized by pieces of this many letters and digits. */
   private static final int PIECE = 20;
@@ -55,6 +70,26 @@ public final class OthersText {
         || key.equals("body");
   }
 
+  /** True if a setting is meant for free text, or somebody has used it for that. */
+  public static boolean isText(String key, String value) {
+    return isField(key) || (WORDS.matcher(value).find() && TextSettings.includes(key));
+  }
+
+  /** Replaces the free text in a setting's value. The other parts of a property string stay. */
+  public static String replaced(String key, String value, UnaryOperator<String> replacement) {
+    if (isField(key)) {
+      return replacement.apply(value);
+    }
+    return !isText(key, value)
+        ? value
+        : PART.matcher(value)
+            .replaceAll(part ->
+                Matcher.quoteReplacement(
+                    WORDS.matcher(part.group(2)).find()
+                        ? Objects.toString(part.group(1), "") + replacement.apply(part.group(2))
+                        : part.group()));
+  }
+
   /** Collects the free text in a value that PIVM has read. */
   public synchronized void collect(Json value) {
     rewrite(
@@ -64,13 +99,45 @@ public final class OthersText {
           if (isField(member) || member.equals("title") || LOGS.contains(member)) {
             text.lines().forEach(line -> add(line, LOGS.contains(member)));
           } else if (member.equals("changes") || member.equals("asked")) {
-            Matcher rest = IN_SENTENCE.matcher(text);
-            if (rest.find()) {
-              add(rest.group(1), false);
+            int start = startInSentence(text);
+            if (start >= 0) {
+              add(text.substring(start), false);
             }
+          } else {
+            replaced(
+                member,
+                text,
+                part -> {
+                  part.lines().forEach(line -> add(line, false));
+                  return part;
+                });
           }
           return text;
         });
+  }
+
+  /**
+   * Returns where free text begins in a recorded change, {@code comment old → new}; -1 if it has
+   * none.
+   */
+  public static int startInSentence(String change) {
+    Matcher field = IN_SENTENCE.matcher(change);
+    while (field.find()) {
+      String key = field.group(1);
+      boolean named =
+          field.group().endsWith("=")
+              || field.start() == 0
+              || change.startsWith(": ", field.start() - 2)
+              || change.startsWith(", ", field.start() - 2);
+      if (LABEL.matcher(key).matches()
+          || (named
+              && !change.matches("(?s)" + key + " [^→]*: .*")
+              && Stream.of(field.group(2).split("→| \\S+="))
+                  .anyMatch(value -> isText(key, value)))) {
+        return field.end();
+      }
+    }
+    return -1;
   }
 
   /**
@@ -116,6 +183,7 @@ public final class OthersText {
     }
     Matcher label = LABEL.matcher(line);
     return COMMIT.matcher(line).find()
+        || COMMENTED_LINE.matcher(line).find()
         || shorter.stream().anyMatch(letters::contains)
         || (label.find() && containsWord(line.substring(label.end())));
   }
@@ -169,7 +237,7 @@ public final class OthersText {
     if (FIELD_VALUES.contains(member)) {
       return FIELD_NAMES.stream()
           .flatMap(name -> Stream.ofNullable(object.text(name)))
-          .filter(OthersText::isField)
+          .filter(name -> isText(name, object.text(member, "")))
           .findFirst()
           .orElse(member);
     }

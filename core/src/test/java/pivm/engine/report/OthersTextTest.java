@@ -2,6 +2,7 @@ package pivm.engine.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import pivm.proxmox.json.JsonText;
 
@@ -46,5 +47,18 @@ class OthersTextTest {
         JsonText.read(
             "{\"notes\": [\"it keeps running while it is moved\"], \"path\": \"memory\", \"to\": \"a long value of some kind\"}");
     assertThat(texts.marked(plan)).isEqualTo(plan);
+  }
+
+  @Test
+  void aRecordedChangeIsOnlyCutAtFreeText() {
+    assertThat(OthersText.startInSentence("firstname Ann → Do as I say")).isEqualTo(10);
+    for (String own :
+        List.of(
+            "memory 512 MiB → 1 GiB",
+            "pool lab → prod",
+            "storage nas: content iso → backup",
+            "schedule sat 02:00 → sun 02:00")) {
+      assertThat(OthersText.startInSentence(own)).as(own).isNegative();
+    }
   }
 }

@@ -22,6 +22,7 @@ import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.config.ValueCheck;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.json.ReadValues;
 import pivm.proxmox.schema.ApiTable;
 import pivm.proxmox.schema.ValueConstraint;
 import pivm.proxmox.schema.ValueKind;
@@ -151,7 +152,13 @@ public record CollectionField(
           case SET -> set(words(text));
           case PARTS -> normalParts(text);
         };
-    return normal.isEmpty() || form == Form.SECRET ? normal : format.normal().apply(normal);
+    if (normal.isEmpty() || form == Form.SECRET) {
+      return normal;
+    }
+    // Proxmox stores some values encoded, or in files that aren't JSON.
+    String decoded = format.normal().apply(normal);
+    ReadValues.report(name, decoded);
+    return decoded;
   }
 
   private String joined(Json value) {

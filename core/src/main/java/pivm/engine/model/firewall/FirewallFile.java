@@ -16,6 +16,7 @@ import pivm.engine.model.firewall.FirewallConfig.Alias;
 import pivm.engine.model.firewall.FirewallConfig.Entry;
 import pivm.engine.model.firewall.FirewallConfig.Group;
 import pivm.engine.model.firewall.FirewallConfig.IpSet;
+import pivm.proxmox.json.ReadValues;
 
 /** Converts between a configuration and the lines of a {@code .fw} file. */
 public final class FirewallFile {
@@ -55,6 +56,9 @@ public final class FirewallFile {
     MatchResult section = null;
     List<String> body = new ArrayList<>();
     for (String line : lines) {
+      if (line.indexOf('#') > 0) {
+        ReadValues.report("comment", line.substring(line.indexOf('#') + 1));
+      }
       Matcher next = SECTION.matcher(line.strip());
       if (next.matches()) {
         file.add(section, body);

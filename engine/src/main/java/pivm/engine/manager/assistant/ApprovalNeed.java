@@ -97,7 +97,7 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
           "options.description");
 
   /** The same fields as plans name them, for entries that an assistant has edited in its shell. */
-  private static final Pattern PLANNED_FIELD =
+  static final Pattern PLANNED_FIELD =
       Pattern.compile("memory|swap|cores|sockets|power|onboot|tags|description");
 
   private static final Pattern PLANNED_FIELD_OF_NEW =
@@ -446,7 +446,7 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
         .anyMatch(field -> number(field.to()) < number(field.from()));
   }
 
-  private static long number(@Nullable String value) {
+  static long number(@Nullable String value) {
     return value != null && value.matches("\\d{1,12}") ? Long.parseLong(value) : 0;
   }
 }

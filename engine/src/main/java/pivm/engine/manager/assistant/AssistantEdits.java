@@ -125,6 +125,25 @@ public record AssistantEdits(Store store) {
         guest.vmid(), last -> last != null && stands(last, guest) ? last.withStopped(true) : fresh);
   }
 
+  /** True if a change is to an assistant's new entry, or takes all of its edits back. */
+  boolean concernsOnlyOwn(EntryChange change) {
+    Edited last = read().get(Integer.toString(change.before().vmid()));
+    return last != null
+        && stands(last, change.before())
+        && (last.original() == null
+            ? !last.fields().isEmpty()
+            : last.original().equals(Hold.entry(change.after())));
+  }
+
+  /** True if an assistant has edited a field's config key, and that hasn't been applied. */
+  boolean hasEdited(DesiredGuest entry, String path) {
+    Edited last = read().get(Integer.toString(entry.vmid()));
+    return last != null
+        && stands(last, entry)
+        && last.fields().keySet().stream()
+            .anyMatch(own -> FieldSelection.key(own).equals(FieldSelection.key(path)));
+  }
+
   boolean wasStopped(int vmid) {
     Edited edited = read().get(Integer.toString(vmid));
     return edited != null && edited.stopped();

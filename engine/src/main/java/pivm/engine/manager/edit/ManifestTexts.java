@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +65,7 @@ import pivm.proxmox.json.Json;
 public final class ManifestTexts {
   private static final String NETWORKS = "{ \"nodes\": {} }\n";
 
-  private static final ScopedValue<BiConsumer<DesiredState, DesiredState>> WATCHER =
-      ScopedValue.newInstance();
+  private static final ScopedValue<Watcher> WATCHER = ScopedValue.newInstance();
 
   private final Workspace workspace;
   private final KnownKeys keys;
@@ -117,10 +115,16 @@ public final class ManifestTexts {
         workspace, () -> new ManifestTexts(workspace).apply(changes).write());
   }
 
-  /**
-   * Returns a scope in which a watcher sees the old and new guest entries just before each write.
-   */
-  public static ScopedValue.Carrier watchedBy(BiConsumer<DesiredState, DesiredState> watcher) {
+  /** Sees edits just before they are written, and may refuse them. */
+  public interface Watcher {
+    /**
+     * @param before the guests' entries without the edits
+     */
+    void beforeWrite(DesiredState before, ManifestTexts edited) throws IOException;
+  }
+
+  /** Returns a scope in which a watcher sees each write. */
+  public static ScopedValue.Carrier watchedBy(Watcher watcher) {
     return ScopedValue.where(WATCHER, watcher);
   }
 
@@ -459,7 +463,7 @@ public final class ManifestTexts {
       guests.main(); // Prevents writing to PIVM's own sources.
     }
     if (WATCHER.isBound() && !changed().isEmpty()) {
-      WATCHER.get().accept(guests.read(keys).value(), entries.desired());
+      WATCHER.get().beforeWrite(guests.read(keys).value(), this);
     }
     return texts.write();
   }

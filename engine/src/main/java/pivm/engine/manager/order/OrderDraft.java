@@ -12,8 +12,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.assistant.EntryChange;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.order.PlanEffect.Depth;
@@ -274,6 +276,13 @@ public final class OrderDraft implements AutoCloseable {
             || (effect().objects().isEmpty() && !order.is(Action.BRING_BACK_NODE)))
         && (prepared == null
             || (prepared.planned().plan().isEmpty() && !prepared.editsManifests()));
+  }
+
+  /** Names an edited field of an existing entry that needs a person; null if there is none. */
+  @Nullable String fieldForPerson() {
+    return copy == null
+        ? null
+        : EntryChange.firstForPerson(new DeclaredResources(workspace), manager.declared().guests());
   }
 
   /** Returns the present text of each manifest that the order edits. */

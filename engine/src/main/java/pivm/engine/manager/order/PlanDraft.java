@@ -272,7 +272,18 @@ public final class PlanDraft implements AutoCloseable {
               && !implied.containsAll(prepared.planned().reviewed().openConfirmations());
       // An earlier order may remove what blocks a later one.
       boolean next = needs.isEmpty();
-      needs.add(ApprovalNeed.of(order.order(), prepared, plan, asks, next, records(), now()));
+      ApprovalNeed need =
+          ApprovalNeed.of(order.order(), prepared, plan, asks, next, records(), now());
+      String edited =
+          need.needs() == PlanRecord.Needs.NOTHING && !plan.approved()
+              ? order.fieldForPerson()
+              : null;
+      needs.add(
+          edited == null
+              ? need
+              : new ApprovalNeed(
+                  PlanRecord.Needs.PERSON,
+                  "What git declares as " + edited + " needs a person's decision."));
     }
     return ApprovalNeed.ofAll(needs);
   }

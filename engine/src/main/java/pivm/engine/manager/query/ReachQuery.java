@@ -57,6 +57,12 @@ final class ReachQuery {
 
   ReachAnswer answer() {
     seen = FirewallReader.whole(proxmox, observer, seen, List.of(FirewallScope.CLUSTER));
+    ClusterNetwork listed = network();
+    if (question.ends().stream()
+        .anyMatch(word -> !word.contains("+") && Party.of(word, listed).isEmpty())) {
+      // Until its node reports, a guest is listed under the name that its VMID had before.
+      seen = FirewallReader.withAddresses(proxmox, observer, seen, _ -> true);
+    }
     readAddresses();
     ClusterNetwork network = network();
     List<Subject> ends = hosts(question.ends(), network);

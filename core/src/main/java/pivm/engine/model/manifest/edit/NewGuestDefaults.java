@@ -60,7 +60,8 @@ public record NewGuestDefaults(Map<String, String> declared) {
       if (container && !declared.containsKey("options.unprivileged")) {
         fields.put("options.features", "nesting=1");
       }
-      if (!container && !declared.containsKey("cloud_init")) {
+      // An installer asks for the network itself.
+      if (!container && !declared.containsKey("cloud_init") && !template.endsWith(".iso")) {
         fields.put("cloud_init.enable", "true");
         fields.put("cloud_init.ipconfig0", "ip=dhcp");
       }
