@@ -341,4 +341,47 @@ class GitopsTest extends FollowedScene {
     run(ExitCode.DONE, "gitops", "reset", "firewall", "--yes");
     look(ExitCode.DONE);
   }
+
+  @Test
+  void aShellWithoutAConnectionFindsTheFollowedCluster() throws Exception {
+    commit("Both", memory(100, 512), memory(102, 640));
+    follow();
+    commit("One goes", CONTAINER.formatted(100, "\"state\": \"absent\""), memory(102, 640));
+    String id =
+        look(ExitCode.UNCONFIRMED).out().replaceFirst("(?s).*pivm approve (\\w{12}).*", "$1");
+    var bare = new HashMap<>(pivm().environment());
+    bare.keySet().removeAll(List.of("PIVM_ENDPOINT", "PIVM_FINGERPRINT"));
+
+    for (String command :
+        List.of(
+            "status",
+            "nodes",
+            "node show pve-1",
+            "storages",
+            "health",
+            "backups",
+            "reach 100",
+            "who-can 100",
+            "changes",
+            "next-id",
+            "resume",
+            "approve",
+            "doctor",
+            "network plan",
+            "images list",
+            "update containers --dry-run",
+            "update hosts --dry-run",
+            "node maintenance pve-1 --dry-run",
+            "cluster shutdown --dry-run")) {
+      InProcess.Result result = pivm().with(bare).run(command.split(" "));
+      assertThat(result.toString()).as(command).doesNotContain("No connection");
+      assertThat(result.exit()).as(command + result).isNotEqualTo(ExitCode.WRONG_USAGE);
+    }
+    var inClone =
+        new InProcess(git.folder(), bare, new Terminal(true, true, true, 120, false), "ct100\n");
+    assertThat(inClone.run("plan").err()).contains("--cluster default");
+    assertThat(inClone.run("approve", id).toString()).contains("Approved for the next apply");
+    look(ExitCode.DONE);
+    assertThat(memoryOf(100)).isEqualTo("gone");
+  }
 }

@@ -10,7 +10,6 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.GitSource;
-import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
@@ -53,7 +52,7 @@ public final class GitopsStatusCommand implements Command {
     SyncStatus status() {
       return state == null
           ? SyncStatus.of(SyncStatus.State.UNREACHABLE, "Not reached yet.", Instant.EPOCH)
-          : state.status();
+          : state.shown(cluster.store());
     }
   }
 
@@ -84,7 +83,7 @@ public final class GitopsStatusCommand implements Command {
     RepositorySettings repository = RepositorySettings.of(cluster.settings());
     Store store = cluster.store();
     AgentState state = AgentState.of(store);
-    SyncStatus status = state.status(new AnswerStore(store).declines(), cluster.settings());
+    SyncStatus status = state.status(store, cluster.settings());
     if (call.output().json()) {
       call.output().json(form(cluster, repository, state, status));
       return ClusterSelection.exit(status);

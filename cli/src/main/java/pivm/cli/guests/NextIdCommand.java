@@ -46,7 +46,7 @@ public final class NextIdCommand implements Command {
     var taken = new TreeSet<>(GuestListCommand.declared(workspace));
     Store store;
     long lowest;
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       Inventory inventory = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       VisibilityNote.requireFullVisibility(inventory, connection.user(), "No VMID can be assigned");
       taken.addAll(inventory.guests().keySet());

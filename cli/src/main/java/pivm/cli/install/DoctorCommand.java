@@ -123,7 +123,7 @@ public final class DoctorCommand implements Command {
   }
 
   private void cluster(CommandCall call) throws InterruptedException {
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       DoctorVersions.check(connection, seen, report);
       quorum(seen.cluster().quorate());

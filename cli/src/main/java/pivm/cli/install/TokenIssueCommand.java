@@ -63,7 +63,7 @@ public final class TokenIssueCommand implements Command {
         return issue(call, prompt, new ProxmoxAccess(proxmox), id);
       }
     }
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       if (id.equals(connection.user())) {
         throw failed(
             ExitCode.FAILED,

@@ -43,7 +43,7 @@ final class KitCommand implements Command {
           .usage("name a place off the cluster with --to, or set kit.to in variables.json");
     }
     try (ClusterManager manager =
-        ClusterManager.openForManyReads(call.workspace(), call.caller())) {
+        ClusterManager.openForManyReads(call.connected(), call.caller())) {
       KitRun run = KitRun.of(manager, followed, destinations, true);
       if (call.output().json()) {
         call.output().json(run.json());

@@ -98,7 +98,7 @@ public final class StorageQuestion {
         && NodeAccess.here() == null) {
       return null;
     }
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       return connection.observer().observe(ObservationRequest.of(Collections.emptySortedSet()));
     } catch (ProxmoxException unreachable) {
       call.printProgress("note: PIVM can't suggest a storage: " + unreachable.getMessage());

@@ -44,7 +44,7 @@ public final class BackupsCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) {
     BackupStatus status;
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       VisibilityNote.warn(call, seen, connection.user());
       status =

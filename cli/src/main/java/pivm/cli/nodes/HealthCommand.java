@@ -70,7 +70,7 @@ public final class HealthCommand implements Command {
     BackupStatus backups;
     PromiseReport promises;
     RebuildForecast rebuild = null;
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       Inventory configured = null;
       if (!call.parsed().has("--no-outages")) {

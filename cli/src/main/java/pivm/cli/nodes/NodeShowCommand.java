@@ -37,7 +37,7 @@ final class NodeShowCommand implements Command {
   public ExitCode run(CommandCall call) {
     String name = call.parsed().parameters().getFirst();
     SequencedMap<String, String> facts = new LinkedHashMap<>();
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       Node node = seen.node(name);
       if (node == null) {

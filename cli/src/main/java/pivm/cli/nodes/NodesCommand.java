@@ -68,7 +68,7 @@ public final class NodesCommand implements Command {
     Inventory seen;
     RebalancingMove relief;
     Map<String, NodeLoad> loads = new TreeMap<>();
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       VisibilityNote.warn(call, seen, connection.user());
       List<String> online =

@@ -47,7 +47,7 @@ public final class ReachCommand implements Command {
   public ExitCode run(CommandCall call) {
     ReachQuestion question = question(call.parsed());
     Reach expected = expected(call.parsed());
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       ReachAnswer answer =
           ClusterQueries.reach(connection, seen, new Visibility(AccessRights.all()), question);

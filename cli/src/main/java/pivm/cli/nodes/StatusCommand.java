@@ -18,6 +18,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -32,7 +33,6 @@ import pivm.engine.model.inventory.NodeConditions;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.settings.GitKeys;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.notice.NoticeSender;
 import pivm.engine.procedures.maintenance.OutOfService;
 import pivm.engine.procedures.rehearsal.LeftoverCopies;
@@ -72,10 +72,8 @@ public final class StatusCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    boolean named =
-        call.settings().text(SettingKeys.ENDPOINT) != null
-            || call.settings().text(SettingKeys.PMXCFS) != null;
-    if (!named && NodeAccess.here() == null) {
+    if (!ClusterConnection.isConfigured(
+        call.hasOwnManifests() ? call.workspace() : call.connected())) {
       NodeAccess.requireMounted();
       return unconnected(call);
     }
@@ -215,7 +213,7 @@ public final class StatusCommand implements Command {
         new ClusterHeadline()
             .add(seen, NodeOutages.seen(store, seen, dates.now()), dates, _ -> true);
     if (GitSource.of(store) != null) {
-      SyncStatus git = AgentState.of(store).status();
+      SyncStatus git = AgentState.of(store).shown(store);
       if (git.state() == SyncStatus.State.REFUSED) {
         headline.add(ClusterConcern.FAULTY_COMMIT, PrintableText.line(git.sentence()));
       }

@@ -32,7 +32,7 @@ public final class StoragesCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) {
     List<String> named = call.parsed().parameters();
-    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+    try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       if (!named.isEmpty()) {
         ExitCode exit =

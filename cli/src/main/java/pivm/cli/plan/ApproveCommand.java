@@ -94,7 +94,7 @@ public final class ApproveCommand implements Command {
     Workspace manifests = manifests(call, id);
     PlanRecord storedPlan;
     try (ClusterManager manager =
-        manifests == null ? call.manager() : ClusterManager.open(manifests, call.caller())) {
+        manifests == null ? manager(call) : ClusterManager.open(manifests, call.caller())) {
       var records = new PlanRecords(manager.context().store());
       storedPlan = find(records, id);
       if (storedPlan.actor() instanceof Actor.Assistant) {
@@ -111,7 +111,7 @@ public final class ApproveCommand implements Command {
     // Computes the plan again so that the user sees what would be done now.
     try (ClusterManager manager =
         ClusterManager.open(
-            manifests == null ? storedPlan.workspace(call.workspace()) : manifests,
+            manifests == null ? storedPlan.workspace(call.connectedFromAnyFolder()) : manifests,
             call.caller())) {
       PreparedPlan prepared = manager.plan(Objects.requireNonNull(storedPlan.order().request()));
       // Access changes at once, so it must follow the current commit, under the agent's limits.
@@ -136,11 +136,16 @@ public final class ApproveCommand implements Command {
     if (!Stores.usesDatabase(call.workspace())) {
       return null;
     }
-    try (ClusterManager manager = call.manager()) {
+    try (ClusterManager manager = manager(call)) {
       return find(new PlanRecords(manager.context().store()), id).isOfOtherManager(call.workspace())
           ? followed.appliedWorkspace(call)
           : null;
     }
+  }
+
+  /** A stored plan has its own manifests, so the current folder's don't matter. */
+  private static ClusterManager manager(CommandCall call) {
+    return ClusterManager.open(call.connectedFromAnyFolder(), call.caller());
   }
 
   private static boolean isOfCommit(PlanRecord plan, ClusterManager manager) {
@@ -189,7 +194,7 @@ public final class ApproveCommand implements Command {
   }
 
   private static ExitCode list(CommandCall call) {
-    try (ClusterManager manager = call.manager()) {
+    try (ClusterManager manager = manager(call)) {
       List<Answer> approvals = manager.answers().approvals();
       if (!call.output().json()) {
         manager
@@ -234,7 +239,7 @@ public final class ApproveCommand implements Command {
   }
 
   private ExitCode withdraw(CommandCall call, String id) throws InterruptedException {
-    try (ClusterManager manager = call.manager()) {
+    try (ClusterManager manager = manager(call)) {
 
       var records = new PlanRecords(manager.context().store());
       PlanRecord plan = records.findReviewable(id);
@@ -288,7 +293,7 @@ public final class ApproveCommand implements Command {
     try (ClusterManager manager =
         ClusterManager.open(
             Objects.requireNonNullElse(
-                manifests(call, plan.id()), plan.workspace(call.workspace())),
+                manifests(call, plan.id()), plan.workspace(call.connectedFromAnyFolder())),
             call.caller())) {
       return manager.plan(request).planned().plan().steps().stream()
           .map(Step::id)

@@ -1,7 +1,6 @@
 package pivm.cli.plan;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
@@ -55,11 +54,7 @@ public interface FollowedCluster {
    * on this machine are ignored once the cluster follows a repository.
    */
   static boolean usesRepository(CommandCall call) {
-    Workspace workspace = call.workspace();
-    Path tree = workspace.tree();
-    return workspace.option("--manifest") == null
-        && workspace.option("--updates") == null
-        && (tree == null || tree.equals(workspace.installed()));
+    return !call.hasOwnManifests();
   }
 
   /**
@@ -78,7 +73,8 @@ public interface FollowedCluster {
 
   /** Opens the manager with the manifests for this call. */
   default ClusterManager manager(CommandCall call) throws InterruptedException {
-    return ClusterManager.open(workspace(call), call.caller());
+    return ClusterManager.open(
+        usesRepository(call) ? workspace(call) : call.connected(), call.caller());
   }
 
   /**
@@ -86,7 +82,8 @@ public interface FollowedCluster {
    * manifest.
    */
   default ClusterManager acting(CommandCall call) throws InterruptedException {
-    return ClusterManager.open(actingWorkspace(call), call.caller());
+    return ClusterManager.open(
+        usesRepository(call) ? actingWorkspace(call) : call.connected(), call.caller());
   }
 
   /** Like {@link #workspace}, but also works before the first commit is applied. */

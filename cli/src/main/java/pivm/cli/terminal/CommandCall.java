@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
@@ -25,6 +27,7 @@ import pivm.engine.report.TextTable;
 import pivm.engine.report.WrappedText;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
+import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
 
 /** One invocation of a command, with its arguments, environment and output. */
@@ -157,13 +160,58 @@ public final class CommandCall {
     return workspace;
   }
 
+  /** True if the call has manifests other than those that {@code pivm setup} installed. */
+  public boolean hasOwnManifests() {
+    Path tree = workspace.tree();
+    return workspace.option("--manifest") != null
+        || workspace.option("--updates") != null
+        || (tree != null && !tree.equals(workspace.installed()));
+  }
+
+  /**
+   * Returns the workspace to connect with. If the settings name no cluster, it has those of the
+   * cluster that this machine manages from git.
+   *
+   * @throws PivmException if there are several such clusters, or if the call has its own manifests,
+   *     which may be meant for another cluster
+   */
+  public Workspace connected() {
+    ManagedCluster implied = hasOwnManifests() ? impliedCluster() : null;
+    if (implied != null) {
+      throw new PivmException(
+          ExitCode.WRONG_USAGE,
+          List.of(
+              "No connection to Proxmox VE is configured for these manifests.",
+              "Set PIVM_ENDPOINT, PIVM_TOKEN and PIVM_FINGERPRINT. For the cluster that follows git, add "
+                  + Workspace.CLUSTER
+                  + " "
+                  + implied.name()),
+          null);
+    }
+    return connectedFromAnyFolder();
+  }
+
+  /**
+   * Variant of {@link #connected} for a command that doesn't use the current folder's manifests.
+   */
+  public Workspace connectedFromAnyFolder() {
+    ManagedCluster implied = impliedCluster();
+    return implied == null
+        ? workspace
+        : new ManagedClusters(workspace).withSettings(workspace, implied);
+  }
+
+  private @Nullable ManagedCluster impliedCluster() {
+    return ClusterConnection.isConfigured(workspace) ? null : new ManagedClusters(workspace).own();
+  }
+
   /**
    * Opens the cluster's manager.
    *
    * @throws PivmException if the settings do not define how to reach a cluster
    */
   public ClusterManager manager() {
-    return ClusterManager.open(workspace, caller());
+    return ClusterManager.open(connected(), caller());
   }
 
   /** Returns PIVM's version, which the build writes into the jar. */

@@ -3,7 +3,6 @@ package pivm.engine.manager;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -13,6 +12,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.DeclaredStore;
+import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
@@ -320,6 +320,7 @@ public final class PlanApprovals {
             .filter(one -> !store.isReserved(one) && answered.stream().anyMatch(one::answers))
             .toList();
     store.forget(answered);
+    new TakenApprovals(context.store()).take(taken);
   }
 
   /** Gives back the approvals for work that the run never began. */
@@ -331,10 +332,8 @@ public final class PlanApprovals {
                     .contains(step.status()))
             .map(StepResult::step)
             .collect(Collectors.toSet());
-    List<Answer> unused =
-        taken.stream().filter(one -> Collections.disjoint(one.question().steps(), begun)).toList();
-    if (!unused.isEmpty()) {
-      store.giveBack(unused);
+    if (!taken.isEmpty()) {
+      new TakenApprovals(context.store()).giveBackUnused(begun);
     }
     taken = List.of();
   }

@@ -18,6 +18,7 @@ import pivm.engine.kinds.guest.restore.DeviceNodes;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.assistant.AssistantEdits;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.connection.OwnLogin;
@@ -296,7 +297,9 @@ record RequestApplier(
   }
 
   private static boolean isUnsettled(Store store) {
-    return ClusterManager.isUnsettled(store) || !new History(store).unfinished().isEmpty();
+    return ClusterManager.isUnsettled(store)
+        || !new History(store).unfinished().isEmpty()
+        || !new TakenApprovals(store).all().isEmpty();
   }
 
   private PreparedPlan planned(Request request, PlanApprovals answers) throws InterruptedException {

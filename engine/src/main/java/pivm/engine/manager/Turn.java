@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -176,7 +177,9 @@ final class Turn implements AutoCloseable {
     PlanApplier held = take();
     var stop = new StopSignal();
     try (ApplyClient.ProgressListener listener = client.follow(stop)) {
-      return held.settle(stop, listener::on);
+      List<RunResumer.Report> reports = held.settle(stop, listener::on);
+      new TakenApprovals(context.store()).settle();
+      return reports;
     }
   }
 

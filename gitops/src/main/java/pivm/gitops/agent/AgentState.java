@@ -9,6 +9,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
@@ -196,15 +198,35 @@ public record AgentState(
         .toList();
   }
 
+  /** Returns the status to show. It doesn't ask for the approvals that a run has already taken. */
+  public SyncStatus shown(Store store) {
+    Questions known = left.questions();
+    if (known == null || applied == null || status.state() != SyncStatus.State.NEEDS_APPROVAL) {
+      return status;
+    }
+    List<Answer> taken =
+        new TakenApprovals(store)
+            .all().stream()
+                .filter(one -> status.details().contains(one.question().question()))
+                .toList();
+    return taken.isEmpty() || taken.size() < known.open().size()
+        ? status
+        : SyncStatus.of(
+            SyncStatus.State.WAITS,
+            "Commit " + Commit.shortId(applied) + " is approved, and its run hasn't ended yet.",
+            taken.getLast().at());
+  }
+
   /** Returns the status, including what users have declined since the agent's last check. */
-  public SyncStatus status(List<Answer> declines, Workspace settings) {
+  public SyncStatus status(Store store, Workspace settings) {
+    List<Answer> declines = new AnswerStore(store).declines();
     Questions known = left.questions();
     List<Answer> fresh = known == null ? List.of() : newDeclines(known, declines);
     if (known == null
         || fresh.isEmpty()
         || applied == null
         || status.state() != SyncStatus.State.NEEDS_APPROVAL) {
-      return status;
+      return shown(store);
     }
     List<String> details = new ArrayList<>(status.details());
     for (Answer decline : fresh) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.edit.UnplannedEdits;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.model.manifest.DesiredState;
@@ -343,6 +344,8 @@ public final class GitAgent {
     var answers = new AnswerStore(store);
     boolean approved =
         answers.approvals().stream().anyMatch(one -> one.at().isAfter(state.tried()))
+            || new TakenApprovals(store)
+                .all().stream().anyMatch(one -> one.at().isAfter(state.tried()))
             || state.isAnswered(answers.declines());
     boolean again =
         !state.left().isEmpty()

@@ -315,10 +315,14 @@ public final class ManagedClusters {
     var clusters =
         new ManagedClusters(
             workspace.with(workspace.directory(), workspace.environment(), Map.of()));
-    Path file = clusters.find(name).file();
-    var options = new HashMap<>(workspace.options());
-    options.put("--variables", file.toString());
-    return workspace.with(workspace.directory(), clusters.environment(file), options);
+    return clusters.withSettings(workspace, clusters.find(name));
+  }
+
+  /** Returns a workspace that keeps its folder and manifests, but has a cluster's settings. */
+  public Workspace withSettings(Workspace local, ManagedCluster cluster) {
+    var options = new HashMap<>(local.options());
+    options.put("--variables", cluster.file().toString());
+    return local.with(local.directory(), environment(cluster.file()), options);
   }
 
   /** Returns the address of a cluster's pages; empty if no web server is running. */

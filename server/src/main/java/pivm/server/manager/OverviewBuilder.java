@@ -109,7 +109,7 @@ record OverviewBuilder(
     var waiting = new WaitingChanges(guestOverview, rights);
     ClusterHeadline headline = headline(() -> waiting);
     SyncStatus git =
-        GitSource.of(view.store()) == null ? null : AgentState.of(view.store()).status();
+        GitSource.of(view.store()) == null ? null : AgentState.of(view.store()).shown(view.store());
     var filter = new PlanFilter(view.planned(), rights);
     CommitLine commit =
         git == null || view.commit().isEmpty() || !SHOWN.contains(git.state())

@@ -23,7 +23,7 @@ record UrgentConcerns(ClusterCache.View view, AccessRights rights) {
     var headline =
         new ClusterHeadline()
             .add(view.planned().inventory(), outages, view.dates(), visibility::seesGuest);
-    SyncStatus git = AgentState.of(view.store()).status();
+    SyncStatus git = AgentState.of(view.store()).shown(view.store());
     if (git.state() == SyncStatus.State.REFUSED && GitSource.of(view.store()) != null) {
       headline.add(
           ClusterConcern.FAULTY_COMMIT,
