@@ -198,4 +198,18 @@ class CertificatesTest extends CollectionsFixture {
     applied(here().confirmed("apply", "--yes"));
     assertThat(pivm("undo", "--yes")).contains("Can't be undone", "the ordered certificate stays");
   }
+
+  @Test
+  void anAccountThatOnlyRootCanReadFailsATokensApplyOnlyIfItIsMissing() throws IOException {
+    registered("other");
+    declare("certificates", ACCOUNT, "");
+    assertThat(here().run("apply", "--yes").exit()).isEqualTo(ExitCode.PARTLY_DONE);
+    registered("default");
+    for (String pools : List.of("", "{'id': 'shop'}")) {
+      declare("pools", pools);
+      InProcess.Result result = here().run("apply", "--yes");
+      assertThat(result.exit()).as(result.toString()).isEqualTo(ExitCode.DONE);
+      assertThat(result.out()).contains("Not checked").doesNotContain("no differences");
+    }
+  }
 }

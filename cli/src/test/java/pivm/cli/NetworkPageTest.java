@@ -126,7 +126,7 @@ class NetworkPageTest {
     // PIVM's own pending changes are not an obstacle, and apply only changes networks if they are
     // named
     assertThat(pivm("network", "plan").out()).contains("vmbr0.30");
-    assertThat(pivm("apply", "--yes").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(pivm("apply", "--yes").exit()).isEqualTo(ExitCode.PARTLY_DONE);
     assertThat(pivm("network", "rollback", "pve-2").exit()).isEqualTo(ExitCode.NOT_PERMITTED);
     assertThat(pivm("network", "apply", "--seconds", "3").exit()).isEqualTo(ExitCode.WRONG_USAGE);
     SafeFile.write(folder.resolve(ResourceKinds.NETWORK.path()), "{\"nodes\": {\"pve-9\": []}}");

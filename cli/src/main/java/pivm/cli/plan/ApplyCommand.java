@@ -52,11 +52,17 @@ public final class ApplyCommand implements Command {
       var flow =
           new ApplyFlow(call, manager, request.in(RunOptionFlags.of(call)))
               .of(plan == null ? null : plan.id());
-      if (call.parsed().has("--dry-run") || call.settings().flag(SettingKeys.DRY_RUN)) {
+      String skipped = call.parsed().parameters().isEmpty() ? SkippedNetwork.of(call, manager) : "";
+      boolean dry = call.parsed().has("--dry-run") || call.settings().flag(SettingKeys.DRY_RUN);
+      if (dry) {
         flow.show();
-        return flow.shown();
       }
-      return flow.apply();
+      ExitCode exit = dry ? flow.shown() : flow.partial(!skipped.isEmpty()).apply();
+      if (skipped.isEmpty()) {
+        return exit;
+      }
+      call.printReason(skipped);
+      return exit == ExitCode.DONE && !dry ? ExitCode.PARTLY_DONE : exit;
     }
   }
 

@@ -63,6 +63,7 @@ public final class ApplyFlow implements ApplyClient {
   private boolean asks = true;
   private boolean waits = true;
   private boolean someLeftOut;
+  private boolean partial;
   private @Nullable ApplyOutcome ended;
   private ExitCode left = ExitCode.DONE;
   private @Nullable PlanReport approvedPlan;
@@ -135,6 +136,12 @@ public final class ApplyFlow implements ApplyClient {
   /** Applies the changes to access that a person has just approved, without asking again. */
   ApplyFlow after(AccessApproval given) {
     approval = given;
+    return this;
+  }
+
+  /** Doesn't claim that nothing differs if the caller knows of differences outside the request. */
+  ApplyFlow partial(boolean othersDiffer) {
+    partial = othersDiffer;
     return this;
   }
 
@@ -214,7 +221,7 @@ public final class ApplyFlow implements ApplyClient {
     List<ExitCode> ends = new ArrayList<>(List.of(ApplyExitCodes.ofRun(run)));
     ends.add(someLeftOut ? ExitCode.PARTLY_DONE : ExitCode.DONE);
     ends.add(
-        outcome.prepared().planned().plan().coverage().complete()
+        outcome.prepared().planned().plan().coverage().completeForApply()
             ? ExitCode.DONE
             : ExitCode.PARTLY_DONE);
     PlanningResult now = outcome.left();
@@ -495,7 +502,7 @@ public final class ApplyFlow implements ApplyClient {
       }
       print(
           "Verified: "
-              + (request.isPartial()
+              + (partial || request.isPartial()
                   ? "these changes are in effect."
                   : report.reported().isEmpty() ? "no differences." : report.status()));
       if (!outcome().prepared().remains().isEmpty()) {

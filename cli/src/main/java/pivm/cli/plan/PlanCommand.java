@@ -88,7 +88,9 @@ public final class PlanCommand implements Command {
       follows = git != null && git.pauseAt(manager.context().time().now()) == null;
     }
     SameReasons.ofLines(prepared.settled()).forEach(one -> call.printProgress(one + "."));
-    Instant applied = applied(call);
+    // No timer applies the network.
+    Instant applied =
+        planned.plan().steps().stream().anyMatch(SkippedNetwork::includes) ? null : applied(call);
     if (guests.size() == 1 && call.format() == CommandCall.Format.TABLE) {
       PlanPrinter.details(call, planned, guests.first());
     } else {

@@ -166,7 +166,7 @@ public final class PlanPrinter {
 
   /** Returns the exit code for an apply that has no changes left to make. */
   public static ExitCode left(PlanningResult planned) {
-    return report(planned).inSync() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+    return report(planned).isApplied() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
   /** Returns the command that the user should run next; empty if there is none. */
@@ -181,6 +181,18 @@ public final class PlanPrinter {
           + "     with PIVM_TOKEN set to the read-write token; the current token is read-only";
     }
     if (isApplyNext(reviewed)) {
+      if (planned.plan().steps().stream()
+          .filter(SkippedNetwork::includes)
+          .anyMatch(step ->
+              reviewed.runnable().contains(step)
+                  || reviewed.openConfirmations().stream()
+                      .anyMatch(one -> one.steps().contains(step.id())))) {
+        return "Next: pivm network apply"
+            + applyHint(planned)
+            + (planned.plan().steps().stream().allMatch(SkippedNetwork::includes)
+                ? ""
+                : "\n      pivm apply     afterwards, for the rest");
+      }
       return APPLY + applyHint(planned);
     }
     if (reviewed.blocked()) {

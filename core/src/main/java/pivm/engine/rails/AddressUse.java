@@ -5,12 +5,16 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
@@ -42,6 +46,7 @@ public final class AddressUse {
 
   private final Inventory inventory;
   private final Map<Integer, List<Step>> steps = new HashMap<>();
+  private final Map<Integer, List<NetworkCard>> connected = new HashMap<>();
   private @Nullable Map<Address, List<Holder>> holders;
 
   public AddressUse(Plan plan, Inventory inventory) {
@@ -64,6 +69,105 @@ public final class AddressUse {
       gained.keySet().removeAll(present(guest.config()).keySet());
     }
     return gained;
+  }
+
+  /** Returns the guests that have steps. */
+  public List<Integer> changed() {
+    return steps.keySet().stream().filter(vmid -> vmid != 0).sorted().toList();
+  }
+
+  /** Returns a guest's cards after the plan. */
+  public List<NetworkCard> cards(int vmid) {
+    return cards(planned(vmid));
+  }
+
+  private static List<NetworkCard> cards(@Nullable Config config) {
+    return config == null || !config.runs()
+        ? List.of()
+        : NetworkCard.of(config.type(), config.values());
+  }
+
+  /**
+   * Returns the cards with a static address or a VLAN that the plan sets, or puts into effect by
+   * starting their guest.
+   */
+  public List<NetworkCard> connected(int vmid) {
+    return connected.computeIfAbsent(
+        vmid,
+        _ -> {
+          ObservedGuest guest = inventory.guest(vmid);
+          GuestConfig config = guest == null ? null : guest.config();
+          List<NetworkCard> known =
+              guest == null || config == null
+                  ? List.of()
+                  : !starts(vmid)
+                      ? cards(next(config))
+                      : guest.running() ? NetworkCard.of(config) : List.of();
+          return cards(vmid).stream()
+              .filter(card -> card.vlan() != null || !card.networks().isEmpty())
+              .filter(card ->
+                  known.stream()
+                      .noneMatch(old ->
+                          Objects.equals(old.segment(), card.segment())
+                              && Objects.equals(old.vlan(), card.vlan())
+                              && old.networks().containsAll(card.networks())))
+              .toList();
+        });
+  }
+
+  /** True if the plan starts or restarts a guest. */
+  public boolean starts(int vmid) {
+    return operations(vmid)
+        .anyMatch(one ->
+            switch (one) {
+              case Operation.Start _, Operation.Reboot _ -> true;
+              case Operation.SetHa ha -> ha.starts();
+              case Operation.Create create -> create.parameters().containsKey("live-restore");
+              case Operation.Rollback back ->
+                  snapshot(back).filter(Snapshot::withMemory).isPresent();
+              default -> false;
+            });
+  }
+
+  /** True if a guest gets the cards of a snapshot or a backup, which nobody can edit beforehand. */
+  public boolean goesBack(int vmid) {
+    return operations(vmid)
+        .anyMatch(one ->
+            one instanceof Operation.Rollback
+                || (one instanceof Operation.Create create && create.restores()));
+  }
+
+  /** Returns a guest's node after the plan. */
+  public String node(int vmid) {
+    ObservedGuest guest = inventory.guest(vmid);
+    String node = guest == null ? "" : guest.node();
+    for (Step step : steps.getOrDefault(vmid, List.of())) {
+      node =
+          switch (step.operation()) {
+            case Operation.Create _ -> step.node();
+            case Operation.Clone clone -> Objects.requireNonNullElse(clone.target(), step.node());
+            case Operation.Migrate migrate -> migrate.target();
+            default -> node;
+          };
+    }
+    return node;
+  }
+
+  private Stream<Operation> operations(int vmid) {
+    return steps.getOrDefault(vmid, List.of()).stream().map(Step::operation);
+  }
+
+  private Optional<Snapshot> snapshot(Operation.Rollback back) {
+    return Optional.ofNullable(inventory.guest(back.vmid()))
+        .map(ObservedGuest::snapshots)
+        .map(all -> SnapshotTree.named(back.name(), all));
+  }
+
+  private Config created(Operation.Create create) {
+    GuestConfig saved = inventory.objects().addresses().restored().get(create.vmid());
+    var values = new TreeMap<String, String>(saved == null ? Map.of() : saved.values());
+    values.putAll(Setting.values(create.parameters()));
+    return new Config(create.type(), values, saved == null || !saved.template());
   }
 
   /**
@@ -136,8 +240,12 @@ public final class AddressUse {
   private @Nullable Config after(
       Operation operation, @Nullable Config config, @Nullable GuestConfig present) {
     return switch (operation) {
-      case Operation.Create create ->
-          new Config(create.type(), Setting.values(create.parameters()), true);
+      case Operation.Create create -> created(create);
+      case Operation.Rollback back ->
+          snapshot(back)
+              .filter(one -> !one.config().isEmpty())
+              .map(one -> new Config(back.type(), new TreeMap<>(one.config()), true))
+              .orElse(config);
       case Operation.Clone clone -> copied(clone);
       case Operation.Destroy _ -> null;
       case Operation.ConvertToTemplate _ when config != null ->

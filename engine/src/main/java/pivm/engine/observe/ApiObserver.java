@@ -171,7 +171,9 @@ final class ApiObserver implements Observer {
   @Override
   public Inventory withHosting(
       Inventory inventory, Collection<ObservedGuest> guests, Collection<String> targets) {
-    return new HostingReading(proxmox, inventory).with(guests, targets);
+    return new AddressFactsReader(
+            proxmox, new HostingReading(proxmox, inventory).with(guests, targets))
+        .forMoves(guests, targets);
   }
 
   @Override

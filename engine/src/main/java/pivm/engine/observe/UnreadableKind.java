@@ -5,6 +5,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.KindPlanner;
@@ -17,7 +18,11 @@ import pivm.engine.model.plan.Step;
  * Reports that the resources of one kind could not be read, and plans no changes for them. Other
  * kinds are not affected.
  */
-public record UnreadableKind(ObjectKind kind, String reason) implements KindPlanner {
+public record UnreadableKind(ObjectKind kind, String reason, boolean onlyByRoot)
+    implements KindPlanner {
+  public UnreadableKind(ObjectKind kind, String reason) {
+    this(kind, reason, false);
+  }
 
   /** The exact number of resources is unknown, but at least one is declared. */
   @Override
@@ -37,7 +42,7 @@ public record UnreadableKind(ObjectKind kind, String reason) implements KindPlan
         List.of(),
         List.of(),
         List.of(),
-        List.of(new UnreadPart(kind.word(), reason)),
+        List.of(new UnreadPart(Subject.plain(kind.word()), reason, false, onlyByRoot)),
         new TreeMap<>(),
         List.of());
   }

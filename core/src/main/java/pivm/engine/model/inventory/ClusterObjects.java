@@ -14,8 +14,10 @@ import pivm.engine.model.firewall.FirewallState;
  */
 public record ClusterObjects(
     Map<String, SortedMap<String, SortedMap<String, String>>> byKind,
-    @Nullable FirewallState firewall) {
-  public static final ClusterObjects UNREAD = new ClusterObjects(Map.of(), null);
+    @Nullable FirewallState firewall,
+    AddressFacts addresses) {
+  public static final ClusterObjects UNREAD =
+      new ClusterObjects(Map.of(), null, AddressFacts.UNREAD);
 
   public ClusterObjects {
     byKind = Map.copyOf(byKind);
@@ -29,10 +31,14 @@ public record ClusterObjects(
   public ClusterObjects with(String kind, SortedMap<String, SortedMap<String, String>> objects) {
     var more = new HashMap<>(byKind);
     more.put(kind, objects);
-    return new ClusterObjects(more, firewall);
+    return new ClusterObjects(more, firewall, addresses);
   }
 
   ClusterObjects withFirewall(@Nullable FirewallState read) {
-    return new ClusterObjects(byKind, read);
+    return new ClusterObjects(byKind, read, addresses);
+  }
+
+  public ClusterObjects withAddresses(AddressFacts read) {
+    return new ClusterObjects(byKind, firewall, read);
   }
 }

@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.config.WordList;
@@ -76,6 +78,38 @@ public record NodeInterfaces(List<Json.Obj> listed) {
                 && below(name, 0)
                     .anyMatch(one -> tag.equals(tag(one)) && devices.contains(device(one))))
         .findFirst();
+  }
+
+  /** Returns the same for a guest's card. A VLAN-aware bridge tags its packets itself. */
+  public Optional<String> cutOffBy(NetworkCard card) {
+    String bridge = card.bridge();
+    String tag = card.vlan();
+    return bridge == null || tag == null || isVlanAware(bridge)
+        ? Optional.empty()
+        : cutOffBy(bridge, tag);
+  }
+
+  /** Returns the interfaces as they are after the calls that edit them. */
+  public NodeInterfaces after(List<ApiCall> calls) {
+    var all = new TreeMap<String, Json.Obj>();
+    listed.forEach(one -> all.put(name(one), one.without("address").without("address6")));
+    for (ApiCall call : calls) {
+      String name =
+          call.parameters()
+              .getOrDefault("iface", call.path().substring(call.path().lastIndexOf('/') + 1));
+      Json.Obj one =
+          Objects.requireNonNullElse(all.remove(name), Json.object().put("iface", name).build());
+      for (String key : WordList.split(call.parameters().get("delete"))) {
+        one = one.without(key);
+      }
+      for (var value : call.parameters().entrySet()) {
+        one = one.with(value.getKey(), Json.of(value.getValue()));
+      }
+      if (call.method() != ApiCall.Method.DELETE) {
+        all.put(name, one);
+      }
+    }
+    return new NodeInterfaces(List.copyOf(all.values()));
   }
 
   /** Returns an interface with an address on any VLAN of a bridge. */

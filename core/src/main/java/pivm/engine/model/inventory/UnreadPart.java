@@ -6,8 +6,14 @@ package pivm.engine.model.inventory;
  * @param about {@code node pve-03}, {@code storage nfs on pve-02}, {@code lxc 210}
  * @param reason the cause, in Proxmox's words if available
  * @param offline true if the cause is a node that is offline
+ * @param onlyByRoot true if the objects exist as declared, but no token may read or change their
+ *     fields
  */
-public record UnreadPart(Subject about, String reason, boolean offline) {
+public record UnreadPart(Subject about, String reason, boolean offline, boolean onlyByRoot) {
+  public UnreadPart(Subject about, String reason, boolean offline) {
+    this(about, reason, offline, false);
+  }
+
   public UnreadPart(Subject about, String reason) {
     this(about, reason, false);
   }

@@ -51,4 +51,9 @@ public record Coverage(
   public boolean complete() {
     return unseen.isEmpty();
   }
+
+  /** True if an apply has compared all that it could ever change with its login. */
+  public boolean completeForApply() {
+    return unseen.stream().allMatch(UnreadPart::onlyByRoot);
+  }
 }

@@ -9,10 +9,12 @@ import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.MachineVersion;
 import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.NodeInterfaces;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Processor;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.outage.CpuTypes;
 import pivm.engine.model.outage.GuestOutcome.Cause;
 import pivm.engine.model.outage.StartCheck;
@@ -97,6 +99,7 @@ public final class MoveChecker {
     found.addAll(MigrationObstacles.obstacles(guest, config, running, target, inventory));
     if (!guest.template()) {
       start(guest, config, running, target, found);
+      vlans(config, target, found);
     }
     if (running && guest.type() == GuestType.QEMU) {
       processors(config, guest.node(), target, found);
@@ -128,6 +131,22 @@ public final class MoveChecker {
       }
     }
     return new MoveCheck(found.obstacles(), found.doubts(), own, List.of());
+  }
+
+  private void vlans(GuestConfig config, String target, MoveFindings found) {
+    NodeInterfaces interfaces = inventory.objects().addresses().nodes().get(target);
+    if (interfaces == null) {
+      return;
+    }
+    for (NetworkCard card : NetworkCard.of(config)) {
+      interfaces
+          .cutOffBy(card)
+          .ifPresent(name ->
+              found.obstacle(
+                  card.key(),
+                  "its VLAN would cut " + target + " off, which has its own address on " + name,
+                  "choose another node or tag"));
+    }
   }
 
   private void start(

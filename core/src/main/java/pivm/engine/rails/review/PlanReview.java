@@ -30,8 +30,10 @@ import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.backup.GuestSafeguards;
 import pivm.engine.rails.consequence.ClusterConsequences;
+import pivm.engine.rails.rule.AddressRisks;
 import pivm.engine.rails.rule.BlastRadiusRail;
 import pivm.engine.rails.rule.DestructiveActions;
+import pivm.engine.rails.rule.DestructiveRail;
 import pivm.engine.rails.rule.OtherManagersRail;
 import pivm.engine.rails.rule.RamRail;
 import pivm.engine.rails.rule.RightsRail;
@@ -98,6 +100,7 @@ final class PlanReview {
               ? List.of(readOnlyVerdict(request.access().identity()))
               : new OtherManagersRail().check(new ProjectedCluster(request)));
     }
+    askAboutAddresses();
     PersonalSteps personal = askForPerson();
     var questions =
         new PlanQuestions(request, plan, verdicts, guarded.inserted().keySet(), personal);
@@ -131,6 +134,26 @@ final class PlanReview {
         possibleSteps(),
         rights.grant(verdicts, request),
         personal);
+  }
+
+  private void askAboutAddresses() {
+    var risks = new AddressRisks(request);
+    var seen = new HashSet<Integer>();
+    for (Step step : possibleSteps()) {
+      List<DestructiveAction> actions =
+          step.onGuest() && !guarded.inserted().containsKey(step.id()) && seen.add(step.vmid())
+              ? risks.of(step.vmid())
+              : List.of();
+      if (!actions.isEmpty()) {
+        String words = DestructiveRail.words(actions);
+        asked
+            .computeIfAbsent(step.vmid(), _ -> new ArrayList<>())
+            .add(new PlanQuestions.PendingStep(step, actions));
+        verdicts.add(
+            Verdict.confirm(Rail.DESTRUCTIVE, step.id(), words + ": " + request.subject(step))
+                .with(new VerdictDetail.Disruption(List.of(words), List.of())));
+      }
+    }
   }
 
   /** Makes sure that each change which a person has to send has a question. */

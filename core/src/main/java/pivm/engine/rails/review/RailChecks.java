@@ -3,6 +3,7 @@ package pivm.engine.rails.review;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.AddressUse;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ProjectedCluster;
@@ -257,10 +259,16 @@ public final class RailChecks {
 
   private void addresses() {
     int gained = 0;
+    boolean shared = false;
+    var all = new HashSet<AddressUse.Address>();
     for (int vmid : vmids()) {
-      gained += after.addresses().gained(vmid).size();
+      Set<AddressUse.Address> own = after.addresses().gained(vmid).keySet();
+      gained += own.size();
+      shared |=
+          own.stream()
+              .anyMatch(one -> !all.add(one) || !after.addresses().others(vmid, one).isEmpty());
     }
-    if (gained == 0 || describe(Rail.ADDRESSES)) {
+    if (describe(Rail.ADDRESSES) || gained == 0 || shared) {
       return;
     }
     long unread =

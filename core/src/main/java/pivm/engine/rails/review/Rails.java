@@ -14,7 +14,6 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.VolumeDeletion;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.AddressUse;
 import pivm.engine.rails.FreshReadings;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.ProjectedCluster;
@@ -35,6 +34,7 @@ import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.rails.rule.MissingGuestRail;
 import pivm.engine.rails.rule.MoveRail;
 import pivm.engine.rails.rule.NamingRail;
+import pivm.engine.rails.rule.NodeAddressRail;
 import pivm.engine.rails.rule.OutOfServiceRail;
 import pivm.engine.rails.rule.QuorumRail;
 import pivm.engine.rails.rule.ReplicationRail;
@@ -132,14 +132,6 @@ public final class Rails {
   }
 
   /**
-   * True if the plan sets a MAC or static IP address. The inventory must then contain the
-   * configuration of every guest.
-   */
-  public static boolean needAddresses(Plan plan, Inventory inventory) {
-    return new AddressUse(plan, inventory).change();
-  }
-
-  /**
    * Checks a step again right before it runs, with current readings, and reserves the memory that
    * it needs. Release the reservation later with {@link MemoryLedger#done} or {@link
    * MemoryLedger#release}.
@@ -153,7 +145,8 @@ public final class Rails {
 
   /** Returns the rules for work on nodes. */
   static List<RailRule> workRules(RightsRail rights) {
-    return List.of(rights, new QuorumRail(), new VersionRail(), new DestructiveRail());
+    return List.of(
+        rights, new QuorumRail(), new VersionRail(), new DestructiveRail(), new NodeAddressRail());
   }
 
   /**
@@ -179,6 +172,7 @@ public final class Rails {
       rules.add(new MissingGuestRail());
       rules.add(new ReusedVmidRail());
       rules.add(new AddressRail());
+      rules.add(new NodeAddressRail());
     }
     rules.add(new ForeignRail());
     rules.add(new WindowRail());

@@ -23,6 +23,10 @@ public final class AddressRail implements RailRule {
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {
     AddressUse addresses = before.addresses();
+    if (addresses.goesBack(step.vmid())) {
+      // See AddressRisks.
+      return List.of();
+    }
     List<Verdict> clashes = new ArrayList<>();
     addresses
         .gained(step.vmid())
@@ -40,7 +44,7 @@ public final class AddressRail implements RailRule {
    * Two declared guests may share an address on purpose if only one runs at a time. The manifest
    * reader has already warned about the duplicate.
    */
-  private static boolean isIntentional(
+  static boolean isIntentional(
       int vmid, int other, AddressUse.Address address, ReviewRequest request) {
     return declares(request.entry(vmid), address) && declares(request.entry(other), address);
   }

@@ -257,6 +257,11 @@ public record PlanReport(
     return isEmpty() && coverage.complete() && waiting().isEmpty() && gone().isEmpty();
   }
 
+  /** True if an apply has nothing left to do, although some fields may only be readable by root. */
+  public boolean isApplied() {
+    return isEmpty() && coverage.completeForApply() && waiting().isEmpty() && gone().isEmpty();
+  }
+
   /** Returns a one-sentence summary of a plan that has no steps. */
   public String status() {
     return PlanWords.statusSummary(this);

@@ -41,6 +41,7 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Step;
+import pivm.engine.observe.AddressFactsReader;
 import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.CreationTimes;
 import pivm.engine.observe.KindObserver;
@@ -400,8 +401,11 @@ public final class Pipeline {
         Rails.needUses(orderedPlan.steps(), detailed)
             ? context.observer().withUses(detailed)
             : detailed;
-    if (Rails.needAddresses(orderedPlan, inventory)) {
-      inventory = context.observer().withAddresses(inventory);
+    List<UnreadPart> unread = inventory.unknown();
+    inventory =
+        new AddressFactsReader(context.proxmox(), inventory)
+            .forPlan(orderedPlan, context.observer(), context.actor() instanceof Actor.Assistant);
+    if (!inventory.unknown().equals(unread)) {
       orderedPlan = orderedPlan.withUnknown(both(orderedPlan.unknown(), inventory.unknown()));
     }
     DesiredState promised =

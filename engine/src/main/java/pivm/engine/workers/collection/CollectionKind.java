@@ -1,6 +1,7 @@
 package pivm.engine.workers.collection;
 
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -9,6 +10,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.DueSecrets;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ObjectKind;
@@ -72,7 +74,12 @@ public final class CollectionKind implements KindObserver {
       planner.sendingSecrets().forEach(one -> secrets.warnOfUnusable(one.id(), one.written()));
       return planner;
     } catch (ProxmoxException refused) {
-      return new UnreadableKind(kind(), ObjectReader.reason(refused));
+      return new UnreadableKind(
+          kind(),
+          ObjectReader.reason(refused),
+          refused instanceof ProxmoxException.Forbidden forbidden
+              && forbidden.rootOnly()
+              && isListedAsDeclared(reader));
     }
   }
 
@@ -84,5 +91,17 @@ public final class CollectionKind implements KindObserver {
         reader,
         fields,
         new DueSecrets(secrets.due(declared, reader), fromGit));
+  }
+
+  private boolean isListedAsDeclared(ObjectReader reader) {
+    try {
+      Set<String> ids = row.shape().list(row.path(""), reader).keySet();
+      return declared.objects().values().stream()
+              .allMatch(one -> ids.contains(one.id()) != one.absent())
+          && (declared.others() != DesiredGuest.Others.REMOVE
+              || declared.objects().keySet().containsAll(ids));
+    } catch (ProxmoxException unlisted) {
+      return false;
+    }
   }
 }

@@ -1,0 +1,68 @@
+package pivm.cli.plan;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.cli.terminal.CommandCall;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.operation.NetworkOperation;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+
+/**
+ * {@code pivm plan} compares the nodes' networks, but {@code pivm apply} only changes them if they
+ * are named.
+ */
+final class SkippedNetwork {
+  private static final String UNCLEAR =
+      "Left out: the nodes' networks, which are blocked or can't be compared.\nNext: pivm network plan";
+
+  private SkippedNetwork() {}
+
+  /** Returns what an apply of everything else leaves undone, and how to do it; empty if nothing. */
+  static String of(CommandCall call, ClusterManager manager) throws InterruptedException {
+    boolean alone = call.parsed().given("--manifest") == null;
+    Plan plan;
+    try {
+      if (manager.declared().of(ResourceKinds.NETWORK).isEmpty()) {
+        return "";
+      }
+      // For the network alone, --manifest would name the network's manifest.
+      plan =
+          manager
+              .plan(
+                  SelectedResources.of(
+                      call, alone ? List.of(ResourceKinds.NETWORK) : ResourceKinds.planned()))
+              .planned()
+              .plan();
+    } catch (PivmException invalid) {
+      return UNCLEAR;
+    }
+    String nodes =
+        plan.steps().stream()
+            .filter(SkippedNetwork::includes)
+            .map(Step::node)
+            .distinct()
+            .collect(Collectors.joining(", "));
+    if (!nodes.isEmpty()) {
+      return "Left out: the network of "
+          + nodes
+          + " differs, and is only changed on request.\nNext: pivm network apply";
+    }
+    return Stream.concat(
+                plan.obstacles().stream().map(Obstacle::about),
+                plan.coverage().unseen().stream().map(UnreadPart::about))
+            .anyMatch(one -> alone || one.address().kind().equals(ResourceKinds.NETWORK.word()))
+        ? UNCLEAR
+        : "";
+  }
+
+  static boolean includes(Step step) {
+    return step.operation() instanceof Work work && work.kind().equals(NetworkOperation.KIND);
+  }
+}
