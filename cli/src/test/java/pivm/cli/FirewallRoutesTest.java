@@ -90,15 +90,14 @@ class FirewallRoutesTest extends DeclaredFirewallFixture {
   }
 
   @Test
-  void aRestoreNamesTheCardsThatComeBackUnfiltered() throws IOException {
+  void aRestoredGuestNeverStartsUnfiltered() throws IOException {
     simulation.cluster().addBackup(203, "local", Duration.ZERO);
     database("['" + SQL + "']");
     apply();
-    assertThat(pivm("guest", "restore", "203")).contains("rules won't filter net0");
+    assertThat(pivm("guest", "restore", "203")).contains("gets firewall=1 on net0");
     assertThat(here().confirmed("guest", "restore", "203", "--yes").exit())
         .isEqualTo(ExitCode.DONE);
     assertThat(file(FirewallFiles.guest(203))).contains("5432");
-    apply();
     assertThat(read("/nodes/pve-1/lxc/203/config")).contains("firewall=1");
   }
 

@@ -19,7 +19,6 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.StartCheck;
@@ -114,11 +113,13 @@ public record RestorePlanner(
     }
     var isolation = new Isolation(saved, old, desired.guest(vmid));
     saved = withoutWithheld(isolation.restored());
+    var cards = new RestoredCards(saved, desired.guest(vmid));
     RestoredDisks disks =
         RestoredDisks.of(
                 saved, choices.storage(), old, desired.guest(vmid), found.node(), inventory)
             .without(withheld, saved)
-            .with(isolation.parameters());
+            .with(isolation.parameters())
+            .with(cards.parameters());
     // Proxmox can only overwrite a guest on the node where it already is, and HA would stop the
     // guest during a live restore.
     boolean overwrite =
@@ -171,7 +172,7 @@ public record RestorePlanner(
       notes.addAll(new LostSettings(old, saved).byRestore(ties.rawLines().apply(old)));
     }
     notes.addAll(isolation.notes());
-    notes.addAll(unfiltered(saved, desired.guest(vmid)));
+    notes.addAll(cards.notes());
     notes.addAll(found.passedOver(vmid, choices, inventory));
     notes.addAll(answer.warnings());
     if (old != null && kind == GuestType.LXC) {
@@ -217,21 +218,6 @@ public record RestorePlanner(
   private GuestConfig withoutWithheld(GuestConfig saved) {
     var values = new TreeMap<>(saved.values());
     return values.keySet().removeAll(withheld) ? GuestConfig.of(saved.type(), values) : saved;
-  }
-
-  /** A restored guest gets its declared rules, but the cards of its backup. */
-  private static List<String> unfiltered(GuestConfig saved, @Nullable DesiredGuest entry) {
-    List<String> cards =
-        NetworkCard.of(saved).stream()
-            .filter(card -> !card.firewall())
-            .map(NetworkCard::key)
-            .toList();
-    return entry == null || entry.firewall().isEmpty() || cards.isEmpty()
-        ? List.of()
-        : List.of(
-            "its rules won't filter "
-                + SpelledNumbers.list(cards)
-                + ", for which the backup lacks firewall=1");
   }
 
   /** A guest that was meant to run is not given up for one that can't. */
