@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import pivm.proxmox.OpenConnections;
 
 /** Runs reads in parallel, but only opens additional connections if they make the reads faster. */
 public final class ParallelReads {
@@ -42,9 +43,9 @@ public final class ParallelReads {
   }
 
   private static <T, R> List<R> map(List<T> items, int width, Function<T, R> function) {
-    if (width == 1) {
+    if (width == 1 || OpenConnections.reservation() != null) {
       // The reads run sequentially in this thread, because starting the first additional thread
-      // takes about ten milliseconds.
+      // takes about ten milliseconds. A reserved connection belongs to this thread, too.
       return inTurn(items, function);
     }
     var results = new AtomicReferenceArray<R>(items.size());

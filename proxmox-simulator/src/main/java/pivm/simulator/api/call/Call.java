@@ -81,7 +81,8 @@ public final class Call {
   }
 
   public String node() {
-    return need("node");
+    String named = need("node");
+    return named.equals("localhost") ? entryNode() : named;
   }
 
   public int vmid() {
