@@ -75,6 +75,22 @@ class OlderProxmoxTest extends CollectionsFixture {
   }
 
   @Test
+  void aBackupIsNotRestoredOnANodeThatIsTooOldForIt() {
+    vm("allow-ksm: 0\nscsi0: local-lvm:vm-103-disk-0,size=1G\n");
+    done("guest backup 103 --yes");
+    done("guest remove 103 --yes");
+    versions("9.0.3", "9.0.3");
+    blocked("guest restore 103", "allow-ksm needs Proxmox VE 9.0.12");
+  }
+
+  @Test
+  void aCpuModelIsNotInSyncWhereItCannotBeRead() {
+    done("cpu-model add fleet reported-model=kvm64");
+    versions("9.1.1", "9.1.1");
+    assertThat(pivm("plan")).contains("needs Proxmox VE 9.1.15");
+  }
+
+  @Test
   void anOciImageIsNotPulledOnTheFirstRelease() throws IOException {
     versions("9.0.3", "9.0.3");
     try (var registry = new LocalRegistry()) {

@@ -18,6 +18,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.schema.ApiHistory;
 
 /**
  * A cached view of the cluster's collections. It only reads what is asked for, and gives the same
@@ -148,6 +149,15 @@ public interface ObjectReader {
   static String reason(ProxmoxException refused) {
     if (refused.concernsAllCalls()) {
       throw refused;
+    }
+    ApiCall call = refused.call();
+    if (call != null
+        && refused instanceof ProxmoxException.Refused unknown
+        && unknown.status() == 501) {
+      List<ApiHistory.Feature> later = ApiHistory.of(call);
+      if (!later.isEmpty()) {
+        return "this needs Proxmox VE " + later.getFirst().since() + " or later";
+      }
     }
     return String.valueOf(refused.getMessage()).strip();
   }

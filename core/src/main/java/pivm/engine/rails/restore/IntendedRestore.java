@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.rails.GuestDisk;
@@ -87,9 +88,13 @@ public record IntendedRestore(
     List<String> warnings = new ArrayList<>(permitted.warnings());
     new RestoreStorages(this, inventory).check(problems, warnings);
     warnings.addAll(RestoredContent.gaps(this));
-    start(inventory)
-        .with(StartCheck.Answer.NO)
-        .forEach(one -> warnings.add("it won't start, because " + one.reason()));
+    for (StartCheck.Finding one : start(inventory).with(StartCheck.Answer.NO)) {
+      if (one.cause() == GuestOutcome.Cause.VERSION) {
+        problems.add("the backup's " + one.reason() + "; " + one.remedy());
+      } else {
+        warnings.add("it won't start, because " + one.reason());
+      }
+    }
     return new Restorability(problems, warnings);
   }
 
