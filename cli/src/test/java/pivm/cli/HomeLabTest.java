@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import pivm.simulator.shape.Shape;
 
 /** Guests with bind mounts, raw lines and snippets. */
@@ -128,5 +132,43 @@ class HomeLabTest {
     assertThat(scene.run("import 101")).contains("the entry lacks them");
     scene.set(103, "env", "TZ=CET");
     assertThat(scene.run("plan")).contains("VM.Config.Options").doesNotContain("TZ");
+  }
+
+  @Test
+  void aDiskThatIsSmallerThanItsImageBlocksARecreation() throws IOException {
+    declare(
+        "'type': 'vm', 'vmid': 100, 'hostname': 'db', 'storage': 'local-lvm:1', 'template': 'local:import/debian-13-cloud.qcow2'");
+    assertThat(scene.run("guest recreate 100 --yes --skip-blocked"))
+        .contains("at least 3 GiB")
+        .doesNotContain("--confirm", "100/backup");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "100, nameserver=1.2.3.4,",
+    "100, nameserver=1.2.3.4, 9.9.9.9",
+    "100, cloud_init.enable=true,",
+    "106, cloud_init.enable=false,"
+  })
+  void anUndoLeavesTheCloudInitDriveAsItWas(int vmid, String edit, @Nullable String server)
+      throws IOException {
+    declare("'type': 'vm', 'template': 'EXISTING', 'restart': 'allowed', 'vmid': " + vmid);
+    scene
+        .simulation
+        .cluster()
+        .change(cluster -> Objects.requireNonNull(cluster.findGuest(vmid)).stopped());
+    if (server != null) {
+      scene.set(vmid, "nameserver", server);
+    }
+    for (String line :
+        List.of(
+            "guest set " + vmid + " " + edit,
+            "apply --yes",
+            "undo --yes",
+            "plan --detailed-exitcode")) {
+      assertThat(scene.run(line)).as(line).endsWith("exit DONE");
+    }
+    assertThat(scene.<Boolean>guest(vmid, guest -> guest.config().has("ide2")))
+        .isEqualTo(vmid == 106);
   }
 }

@@ -252,4 +252,11 @@ public record Storage(
     Use there = use.get(node);
     return isBackupServer() && there != null && there.active() && there.total() == null;
   }
+
+  /** Returns a volume that a node sees; null if it isn't listed. */
+  public @Nullable Volume volume(String volume, String node) {
+    String holder = listedOn(node);
+    var listed = holder == null ? null : volumes.get(holder);
+    return listed == null ? null : listed.get(volume);
+  }
 }

@@ -29,6 +29,7 @@ import pivm.engine.rails.rule.DiskKeeperRail;
 import pivm.engine.rails.rule.ExistenceRail;
 import pivm.engine.rails.rule.ForeignRail;
 import pivm.engine.rails.rule.HoldRail;
+import pivm.engine.rails.rule.ImportSizeRail;
 import pivm.engine.rails.rule.LockRail;
 import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.rails.rule.MissingGuestRail;
@@ -171,6 +172,7 @@ public final class Rails {
       rules.add(new ReplicationRail());
       rules.add(new MissingGuestRail());
       rules.add(new ReusedVmidRail());
+      rules.add(new ImportSizeRail());
       rules.add(new AddressRail());
       rules.add(new NodeAddressRail());
     }

@@ -44,6 +44,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.observe.AddressFactsReader;
 import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.CreationTimes;
+import pivm.engine.observe.ImageSizeReading;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.Observer;
@@ -396,7 +397,7 @@ public final class Pipeline {
                 : Dependencies.of(detailed).order(StartOrder.of(desired)));
     Draft whole = addition.to(new Draft(orderedPlan, detailed));
     orderedPlan = whole.plan();
-    detailed = whole.inventory();
+    detailed = ImageSizeReading.forSteps(context.proxmox(), whole.inventory(), orderedPlan.steps());
     Inventory inventory =
         Rails.needUses(orderedPlan.steps(), detailed)
             ? context.observer().withUses(detailed)

@@ -9,7 +9,6 @@ import pivm.simulator.config.Kind;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
-import pivm.simulator.state.Storages;
 import pivm.simulator.state.Volume;
 
 /** Handles volumes that are removed from a guest's configuration. */
@@ -38,7 +37,7 @@ public final class Volumes {
    */
   public static void retire(Cluster cluster, Guest guest, Drive drive) {
     if (drive.isCloudInit()) {
-      if (!Storages.isUsed(guest.config(), drive.volume(), null)) {
+      if (!isNamed(guest.config(), drive.volume())) {
         free(cluster, guest, drive.volume());
       }
       return;

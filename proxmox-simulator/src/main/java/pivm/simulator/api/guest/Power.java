@@ -140,7 +140,10 @@ public final class Power {
         if (drive.storage() != null
             && cluster.storages().find(guest.node(), drive.volume()) == null) {
           cluster.storages().enabled(drive.storage(), guest.node());
-          throw ApiError.die("volume '" + drive.volume() + "' does not exist");
+          // Proxmox creates a missing cloud-init drive again.
+          if (!drive.isCloudInit()) {
+            throw ApiError.die("volume '" + drive.volume() + "' does not exist");
+          }
         }
       }
     }

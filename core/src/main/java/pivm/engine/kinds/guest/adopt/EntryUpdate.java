@@ -168,7 +168,9 @@ public final class EntryUpdate {
           yield List.of("storage");
         }
         String cloud = key.startsWith("ipconfig") ? key : CLOUD_INIT.get(key);
-        yield cloud != null && present.get("cloud_init").asObject().has(cloud)
+        yield cloud != null
+                && (key.equals("sshkeys") || present.get("cloud_init").asObject().flag("enable"))
+                && present.get("cloud_init").asObject().has(cloud)
             ? List.of("cloud_init", cloud)
             : List.of("options", key);
       }

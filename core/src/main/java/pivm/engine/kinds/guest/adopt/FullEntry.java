@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.edit.ManifestWriter;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
@@ -24,6 +25,10 @@ public record FullEntry(String text, SequencedMap<List<String>, Json> fields) {
   public static FullEntry of(ObservedGuest guest, Inventory inventory) {
     Json.Obj entry =
         GuestImport.entry(guest, inventory.cluster(), GuestImport.Form.COMPLETE).json();
+    if (guest.type() == GuestType.QEMU && !entry.has("cloud_init")) {
+      // Otherwise, any field that an edit adds to this group would turn cloud-init on.
+      entry = entry.with("cloud_init", Json.object().put("enable", false).build());
+    }
     var fields = new LinkedHashMap<List<String>, Json>();
     entry
         .members()

@@ -25,6 +25,7 @@ import pivm.proxmox.schema.ValueKind;
 final class FormerEntry {
   private static final List<String> HA = List.of("ha");
   private static final List<String> STATE = List.of("state");
+  private static final List<String> CLOUD_INIT = List.of("cloud_init", "enable");
 
   private final DesiredGuest entry;
   private final FullEntry left;
@@ -69,14 +70,31 @@ final class FormerEntry {
 
   private @Nullable EntryEdit of(List<String> path) {
     Json was = former.get(path);
+    if (path.equals(CLOUD_INIT)) {
+      return decidesCloudInit() ? new EntryEdit(entry.vmid(), path, was) : null;
+    }
     String declaredValue = DeclaredField.declaredValue(entry, path);
     if (declaredValue == null && left.get(path) != null) {
       return null;
     }
     return edit(
-        path,
+        place(path),
         declaredValue,
         was == null || declaredValue == null ? was : merged(path, declaredValue, was));
+  }
+
+  private boolean decidesCloudInit() {
+    return entry.cloudInitDrive() || entry.surplusDrive() == DesiredGuest.SurplusDrive.REMOVE;
+  }
+
+  /** A new {@code cloud_init} group would add a drive, so its keys go to the options instead. */
+  private List<String> place(List<String> path) {
+    return path.getFirst().equals("cloud_init")
+            && !path.getLast().equals("sshkeys")
+            && !decidesCloudInit()
+            && Json.of(false).equals(former.get(CLOUD_INIT))
+        ? List.of("options", DeclaredField.key(entry.type(), path))
+        : path;
   }
 
   private @Nullable EntryEdit edit(
