@@ -167,4 +167,15 @@ class CephPoolsTest extends CollectionsFixture {
     applied(here().run("apply", "--yes"));
     applied(here().confirmed("undo", "--yes"));
   }
+
+  @Test
+  void aStorageWaitsForItsBlockedPool() throws IOException {
+    install();
+    declare("ceph-pools", "{'id': 'bulk', 'erasure-coding': 'k=8,m=2'}");
+    declare(
+        "storages",
+        "{'id': 'big', 'type': 'rbd', 'pool': 'bulk-metadata', 'data-pool': 'bulk-data'}");
+    assertThat(pivm("apply", "--yes")).contains("no Ceph pool bulk-metadata");
+    assertThat(hasStorage("big")).isFalse();
+  }
 }

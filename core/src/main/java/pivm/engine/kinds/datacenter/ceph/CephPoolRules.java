@@ -1,5 +1,6 @@
 package pivm.engine.kinds.datacenter.ceph;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -100,6 +101,28 @@ final class CephPoolRules implements CollectionRules {
         && Stream.of(true, false)
             .anyMatch(
                 coded -> uses(write.fields(Map.of("type", "rbd")), CephPools.created(id, coded)));
+  }
+
+  static void missingPools(ObjectDifference storage, ObjectFacts facts, ObjectReview review) {
+    List<String> named =
+        Stream.of("pool", "data-pool")
+            .flatMap(field -> Stream.ofNullable(Setting.values(storage.written()).get(field)))
+            .toList();
+    if (!facts.isPlanned()
+        || !uses(storage.after(), named)
+        || "1".equals(storage.after().get("disable"))
+        || !CephRows.POOLS.toSee().holds(facts.inventory().rights())) {
+      return;
+    }
+    CephPools present = CephPools.read(facts.reader());
+    var known = new HashSet<>(present.listed().keySet());
+    facts
+        .objects(CephRows.POOLS)
+        .forEach(
+            (id, pool) -> known.addAll(CephPools.created(id, pool.containsKey(CephPools.CODING))));
+    named.stream()
+        .filter(name -> present.path() != null && !known.contains(name))
+        .forEach(name -> review.block(CephRows.POOLS.notCreated(name)));
   }
 
   private static boolean uses(Map<String, String> storage, List<String> pools) {

@@ -5,6 +5,9 @@ import java.util.Locale;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
 
 /** The pools of the cluster's own Ceph. */
 public final class CephRows {
@@ -46,6 +49,12 @@ public final class CephRows {
           .rules(new CephPoolRules());
 
   public static final Family FAMILY = Family.of("ceph-pools", "Ceph pools", "docs/ceph.md", POOLS);
+
+  /** Checks the pools that a storage names, because Proxmox accepts any name. */
+  public static void checkStorage(
+      ObjectDifference storage, ObjectFacts facts, ObjectReview review) {
+    CephPoolRules.missingPools(storage, facts, review);
+  }
 
   /** Ceph returns bytes, so a size is compared in the largest unit that divides it. */
   private static String size(String text) {

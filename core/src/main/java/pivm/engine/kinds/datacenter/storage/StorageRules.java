@@ -18,6 +18,7 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.SecretForm;
+import pivm.engine.kinds.datacenter.ceph.CephRows;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
@@ -139,6 +140,7 @@ final class StorageRules implements CollectionRules {
       return;
     }
     keys(change, review);
+    CephRows.checkStorage(change, facts, review);
     if (addsKey(change)) {
       unlistedKey(change, facts, review);
     }
