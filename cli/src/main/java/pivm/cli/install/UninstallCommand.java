@@ -18,6 +18,7 @@ import pivm.engine.install.InstallLayout;
 import pivm.engine.install.InstallParts;
 import pivm.engine.install.PartRemover;
 import pivm.engine.install.SetupRecord;
+import pivm.engine.install.TimerPart;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.report.TextTable;
@@ -88,6 +89,7 @@ public final class UninstallCommand implements Command {
     List<PartRemover.Removal> stayed = new ArrayList<>();
     Path state = machine.layout().stateFolder();
     try (var _ = FileStores.lockAll(state, "uninstall")) {
+      disableTimers(machine, plan);
       stayed.addAll(
           remover.carryOut(
               plan.stream().filter(entry -> !entry.kept()).toList(),
@@ -140,6 +142,21 @@ public final class UninstallCommand implements Command {
       call.printProgress(
           "The cluster keeps the records that all installations share. After removing the last one, run:");
       commands.forEach(command -> call.printProgress("  " + command));
+    }
+  }
+
+  /** The record doesn't know the timers that somebody has enabled with {@code systemctl}. */
+  private static void disableTimers(Machine machine, List<SetupRecord.Entry> plan)
+      throws IOException {
+    for (SetupRecord.Entry entry : plan) {
+      if (entry.what().equals("file") && entry.name().endsWith(".timer")) {
+        String name = entry.name().substring(entry.name().lastIndexOf('/') + 1);
+        var timer =
+            new TimerPart(machine.layout().at(InstallLayout.UNITS), name, machine.systemd());
+        if (timer.isOn()) {
+          timer.remove();
+        }
+      }
     }
   }
 
