@@ -2,6 +2,7 @@
 # Tries the package in a clean Debian 13: installs it by apt, sets PIVM up, has systemd check the
 # units, removes everything, and compares the whole file system with what it was before. Then it
 # tries the archives and the workflows of docs/ci.md there, unless --deb names a package.
+# Meanwhile, try-units.sh boots a copy of the system and has the units do their work.
 #
 #   packaging/try-clean-root.sh [--deb FILE] [--base DIR] [--keep]
 #
@@ -41,7 +42,7 @@ if [[ -z $deb ]]; then
 fi
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/pivm-clean-XXXXXX")
-[[ -n $keep ]] || trap 'rm -rf --one-file-system -- "$work"' EXIT
+[[ -n $keep ]] || trap 'wait; rm -rf --one-file-system -- "$work"' EXIT
 root=$work/root
 if [[ -n $base ]]; then
   cp -a -- "$base" "$root"
@@ -94,6 +95,14 @@ code() {
   }
 }
 
+try_units() {
+  local ended=0
+  "$here/packaging/try-units.sh" "$work/with-package" || ended=$?
+  ((ended == 1 && ${PIVM_TEST_RERUNS:-0} > 0)) || return "$ended"
+  printf 'The units are tried again. If they pass now, the check above is flaky.\n'
+  "$here/packaging/try-units.sh" "$work/with-package"
+}
+
 # An ordinary user, who has a home folder before anything is compared.
 inside "$root" id anna >/dev/null 2>&1 || inside "$root" useradd --create-home --shell /bin/bash anna
 everything >"$work/before"
@@ -101,6 +110,9 @@ check "setup.sh --dry-run before anything is installed" inside "$root" /root/set
 everything >"$work/looked"
 check "it changed nothing" diff "$work/before" "$work/looked"
 check "apt installs the package" inside "$root" apt-get install -y --no-install-recommends /root/pivm_new.deb
+cp -a -- "$root" "$work/with-package"
+try_units >"$work/units.log" 2>&1 &
+units=$!
 check "pivm version" inside "$root" pivm version
 check "the start-up cache is made, and Java takes it" inside "$root" sh -c \
   '/usr/lib/pivm/runtime/bin/java -XX:+UseSerialGC -XX:-UsePerfData -Xmx2g -XX:TieredStopAtLevel=1 \
@@ -161,5 +173,9 @@ if [[ -n $archives ]]; then
   check "GitHub's workflow, as root in another user's checkout" inside "$root" /root/try-archives.sh github
   check "GitLab's workflow, with umask 000" inside "$root" /root/try-archives.sh gitlab
 fi
+ended=0
+wait "$units" || ended=$?
+cat "$work/units.log"
+((ended == 77)) || check "the units do their work in a booted system" test "$ended" = 0
 printf '%d passed, %d failed\n' "$passed" "$failed"
 ((failed == 0))

@@ -5,7 +5,7 @@
 #   packaging/try-units.sh ROOT
 #
 # The system has its own processes, mounts and control group, and no network but its loopback
-# interface. Exits with 77 if this machine can't boot one, and with 124 after 15 minutes.
+# interface. Exits with 77 if this machine can't boot one, and with 124 after 20 minutes.
 set -eu
 here=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=packaging/root.sh
@@ -60,7 +60,7 @@ END
 
 (
   echo "$BASHPID" >"$group/cgroup.procs"
-  exec timeout --signal=KILL 15m "${namespaces[@]}" "$here/units/boot.sh" "$root" checks.service
+  exec timeout --signal=KILL 20m "${namespaces[@]}" "$here/units/boot.sh" "$root" checks.service
 ) </dev/null >"$work/boot.log" 2>&1 &
 booted=$SECONDS
 wait $! || true
@@ -68,5 +68,5 @@ wait $! || true
 cat "$root/checks.log"
 printf 'The system ran for %d s, and used %d s of processor time.\n' $((SECONDS - booted)) \
   $(($(sed -n 's/^usage_usec //p' "$group/cpu.stat") / 1000000))
-((SECONDS - booted < 900)) || exit 124
+((SECONDS - booted < 1200)) || exit 124
 [[ -e $root/passed ]]

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs in the system that try-units.sh has booted. Each check gives an installed unit some work, and
-# then looks at the cluster or the node. Later checks build on earlier ones.
+# then looks at the cluster or the node. Later checks build on earlier ones, so a failure ends all.
 # shellcheck disable=SC2317,SC2329 # check calls the functions by name.
 set -u
 [[ $(systemd-detect-virt --container) != none && $0 == /opt/units/checks.sh ]] || exit 64
@@ -10,7 +10,6 @@ export PIVM_STANDBY=off
 # shellcheck source=packaging/units/work.sh
 . /opt/units/work.sh
 
-failed=0
 check() {
   local began=$SECONDS code
   [[ ! -d /var/log/pivm ]] || truncate --size=0 /var/log/pivm/{pivm.log,mail}
@@ -23,9 +22,9 @@ check() {
   if ((code == 0)); then
     printf '✓ %s (%d s)\n' "${1//_/ }" $((SECONDS - began))
   else
-    failed=$((failed + 1))
     printf '✗ %s\n' "${1//_/ }"
     tail -n 25 /tmp/check.log /var/log/pivm/*.log | cut -c -400 | sed 's/^/    /'
+    exit 1
   fi
 }
 
@@ -36,7 +35,8 @@ a_node_is_set_up() {
   trust_simulator
   pvesh set /access/acl --path / --users pivm@pve --roles Administrator
   sed -i 's|"notifications": {}|"notifications": {"mail": "ops@example.org"}|' /etc/pivm/variables.json
-  echo '{"reboot": "never"}' | tee /etc/pivm/compute/{host/proxmox,guest/proxmox_lxc}_autoupdate.json
+  echo '{"reboot": "never"}' >/etc/pivm/compute/host/proxmox_autoupdate.json
+  echo '{"reboot": "never", "vms": ["211"]}' >/etc/pivm/compute/guest/proxmox_lxc_autoupdate.json
 }
 
 the_drift_timer_reads_both_nodes() {
@@ -48,7 +48,7 @@ the_drift_timer_reads_both_nodes() {
 
 the_drift_timer_says_what_it_cannot_read() {
   mv /root/.ssh/id_ed25519 /root/key
-  trap 'mv /root/key /root/.ssh/id_ed25519; echo "{}" >network/host/proxmox_network_state.json' EXIT
+  trap 'mv /root/key /root/.ssh/id_ed25519; cp -r /usr/share/pivm/network .' EXIT
   fails systemctl start pivm-drift
   is_reported pivm-drift 'pve-2.*Permission denied'
 }
@@ -74,7 +74,9 @@ the_guests_timer_says_why_it_cannot_change_the_firewall() {
   trap 'rm /var/lib/pivm/firewall-back' EXIT
   fails systemctl start pivm-guests
   is_reported pivm-guests 'firewall-back.*File exists'
-  pivm doctor --json | grep 'pivm-guests.timer[^}]*File exists'
+  fails pivm doctor --json >/tmp/doctor
+  grep 'pivm-guests.timer[^}]*File exists' /tmp/doctor
+  fails grep "can't be run" /tmp/doctor
 }
 
 the_guests_timer_changes_firewalls_guests_and_pools() {
@@ -116,7 +118,7 @@ the_rehearsal_timer_restores_a_backup() {
 the_kit_timer_writes_a_kit() {
   mkdir /srv/kits
   pivm secret init >/dev/null
-  sed -i 's|"rails": {}|&, "kit": {"to": "/srv/kits"}|' variables.json
+  sed -i '1a "kit": {"to": "/srv/kits"},' variables.json
   pivm setup --yes --quiet --no-proxmox
   systemctl start pivm-kit
   ls /srv/kits/*
@@ -124,15 +126,16 @@ the_kit_timer_writes_a_kit() {
 
 the_scheduled_timer_starts_a_plan() {
   local lead at
+  qm stop 211
   # On a busy machine, the time may have passed before PIVM reads it.
   for lead in 10 90; do
     at=$((EPOCHSECONDS + lead))
-    pivm guest shutdown 211 --yes --at "$(date -d "@$at" '+%F %T')" && break
+    pivm guest start 211 --yes --at "$(date -d "@$at" '+%F %T')" && break
   done
-  cluster_has /nodes/pve-1/qemu/211/status/current '"status":"running"'
+  cluster_has /nodes/pve-1/qemu/211/status/current '"status":"stopped"'
   while ((EPOCHSECONDS <= at)); do sleep 1; done
   systemctl start pivm-scheduled
-  cluster_has /nodes/pve-1/qemu/211/status/current '"status":"stopped"'
+  cluster_has /nodes/pve-1/qemu/211/status/current '"status":"running"'
 }
 
 the_git_agent_says_why_it_cannot_change_the_firewall() {
@@ -151,7 +154,7 @@ the_git_agent_says_why_it_cannot_change_the_firewall() {
 
 the_git_agent_changes_firewalls_and_guests() {
   (cd /srv/repository && declare_guests 22 && commit)
-  eventually grep -E 'is (partly )?applied' /var/log/pivm/pivm.log
+  eventually has_ended_commit
   is_banned 192.0.2.2
   guests_are_set_up 22
   is_confined pivm-gitops
@@ -161,7 +164,7 @@ the_server_changes_firewalls() {
   systemctl stop pivm-gitops
   (cd /srv/repository && declare_ban 192.0.2.3 && commit)
   pivm setup --yes --quiet --no-proxmox --serve 127.0.0.1:8007
-  eventually grep -E 'is (partly )?applied' /var/log/pivm/pivm.log
+  eventually has_ended_commit
   is_banned 192.0.2.3
   is_confined pivm-serve
 }
@@ -178,7 +181,19 @@ the_server_rehearses_a_backup() {
   eventually has_rehearsed 2
 }
 
+the_server_changes_its_network() {
+  echo '{"nodes": {"pve-1": {"interfaces": [{"iface": "vmbr7", "type": "bridge"}]}}}' \
+    >/srv/repository/network/host/proxmox_network_state.json
+  (cd /srv/repository && commit)
+  eventually has_ended_commit
+  approve 'do=apply-network'
+  eventually test -e /var/lib/pivm/network-back/armed
+  eventually keep_network
+  cluster_has /nodes/pve-1/network vmbr7
+}
+
 the_server_opens_a_proposal() {
+  eventually fails cluster_has /pools pivm-lock
   pct set 220 --memory 768
   eventually propose 220
 }
@@ -196,6 +211,7 @@ the_timers_take_over_from_git() {
 }
 
 uninstalling_leaves_no_unit() {
+  pvesh set /access/acl --path / --users pivm@pve --roles Administrator --delete 1
   ./uninstall.sh --yes >/tmp/words 2>&1
   fails grep 'made stays' /tmp/words
   [[ -z $(find /etc/systemd/system -name 'pivm*') ]]
@@ -203,7 +219,7 @@ uninstalling_leaves_no_unit() {
 }
 
 check a_node_is_set_up
-((failed == 0)) && cd /etc/pivm || exit 1
+cd /etc/pivm || exit 1
 check the_drift_timer_reads_both_nodes
 check the_drift_timer_says_what_it_cannot_read
 check a_timer_says_why_it_cannot_begin
@@ -220,7 +236,8 @@ check the_git_agent_changes_firewalls_and_guests
 check the_server_changes_firewalls
 check the_server_updates_its_node
 check the_server_rehearses_a_backup
+check the_server_changes_its_network
 check the_server_opens_a_proposal
 check the_timers_take_over_from_git
 check uninstalling_leaves_no_unit
-((failed == 0)) && touch /passed
+touch /passed

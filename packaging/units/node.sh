@@ -24,12 +24,14 @@ case "$1 ${7-}" in
 esac
 exec /run/simulator/pct "$@"
 END
-  # The simulator learns of a snippet or bridge once the real script has made it.
+  # The simulator learns of a snippet or bridge once the real script has made it. Pending network
+  # changes are only in the simulator.
   install /dev/stdin /usr/local/bin/sh <<'END'
 #!/bin/sh
 case "${3-} ${4-}" in
   "pivm-snippet put") /bin/sh "$@" && /run/simulator/sh "$@" <"$(pvesm path "$5")" ;;
   pivm-snippet* | pivm-bridge*) /bin/sh "$@" && /run/simulator/sh "$@" ;;
+  "pending ") exec /run/simulator/sh "$@" ;;
   *) exec /bin/sh "$@" ;;
 esac
 END

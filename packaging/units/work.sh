@@ -29,12 +29,16 @@ is_reported() {
 
 is_confined() {
   nsenter --mount --target "$(systemctl show --value --property=MainPID "$1")" \
-    sh -c '[ ! -w /etc/systemd/system ] && [ ! -w /run/systemd/system ] && [ ! -w /var/lib/vz ]'
+    sh -c '[ ! -w /etc/systemd/system ] && [ ! -w /usr ] && [ ! -w /var/lib/vz ]'
 }
 
 commit() {
   git add --all
   git -c user.name=Anna -c user.email=anna@example.org commit --quiet --message=Change
+}
+
+has_ended_commit() {
+  grep -E "Commit $(git -C /srv/repository rev-parse --short=7 HEAD) .* (applied|needs approval)" /var/log/pivm/pivm.log
 }
 
 declare_dns() {
@@ -91,8 +95,15 @@ fields() {
 }
 
 approve() {
+  eventually fails cluster_has /pools pivm-lock
   page "/plan?$1" >/tmp/plan.html
   page /apply --data "$1&$(fields 'token|plan|approve' </tmp/plan.html)"
+}
+
+keep_network() {
+  page /run >/tmp/run.html && grep -q 'pivm network confirm' /tmp/run.html &&
+    page /settle --data "do=keep&of=pve-1&$(fields token </tmp/run.html)"
+  [[ -e /var/lib/pivm/network-back/confirmed ]]
 }
 
 propose() {
