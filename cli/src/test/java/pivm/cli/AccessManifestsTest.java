@@ -199,7 +199,7 @@ class AccessManifestsTest extends CollectionsFixture {
   @Test
   void validateNamesTheLineOfAMistake() throws IOException {
     declare(
-        "users", "{'id': 'root@pam', 'state': 'absent'}, {'id': 'a@pve', 'expire': '31.1.2030'}");
+        "users", "{'id': 'root@pam', 'state': 'absent'}, {'id': 'a@pve', 'expire': '1.3.2030'}");
     declare(
         "permissions",
         "'promises': [\n7],",

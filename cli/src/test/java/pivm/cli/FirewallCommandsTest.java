@@ -196,7 +196,7 @@ class FirewallCommandsTest extends DeclaredFirewallFixture {
       Files.writeString(folder.resolve("cluster.fw"), "[OPTIONS]\nebtables: 0\n" + policy);
       pivm("import", "cluster.fw");
     }
-    apply("firewall");
+    applied(here().confirmed("apply", "--yes", "firewall"));
     assertThat(read("/cluster/firewall/options")).contains("ebtables").doesNotContain("REJECT");
   }
 

@@ -93,8 +93,9 @@ class SnapshotCostsTest {
         .contains("snapshot takes 5 GiB");
     assertThat(manager.apply(entry("\"tags\": \"a\"")).succeeded()).isTrue();
     assertThat(snapshots(manager)).containsExactly(FIRST);
-    assertThat(steps(manager.plan(entry("\"tags\": \"b\""))))
+    assertThat(steps(manager.plan(entry("\"onboot\": 1"))))
         .containsExactly("109/backup", "109/configure");
+    assertThat(steps(manager.plan(entry("\"tags\": \"b\"")))).containsExactly("109/configure");
   }
 
   @ParameterizedTest
@@ -180,14 +181,14 @@ class SnapshotCostsTest {
             .with(all -> all.storages().get("pbs").mayPrune(false))
             .build();
     var manager = new Manager(cluster, state);
-    assertThat(manager.apply(entry("\"tags\": \"a\"")).succeeded()).isTrue();
+    assertThat(manager.apply(entry("\"onboot\": 1")).succeeded()).isTrue();
     cluster.change(all ->
         all.storages()
             .define(
                 "larger", "dir", Map.of("content", "backup", "path", "/mnt/larger"), 20000L << 30));
     manager.proxmox.sleep(Duration.ofMinutes(1));
 
-    var result = manager.apply(entry("\"tags\": \"b\""));
+    var result = manager.apply(entry("\"onboot\": 0"));
     assertThat(result.steps()).allMatch(step -> step.done());
     assertThat(result.steps().getLast().warnings().toString()).contains("may not delete backups");
     assertThat(manager.proxmox.call(ApiCall.get("/nodes/pve-01/storage/pbs/content")).objects())

@@ -438,7 +438,10 @@ class MoveRoutesTest extends MaintenanceScene {
       }
       done(world.empty(node, chosen));
       for (var guest : world.guests().entrySet()) {
-        boolean runs = requireNonNull(before.get(guest.getKey())).contains("running");
+        // The only node shuts its guests down.
+        boolean runs =
+            shape.nodes().size() > 1
+                && requireNonNull(before.get(guest.getKey())).contains("running");
         assertThat(guest.getValue().contains("running")).as(guest.toString()).isEqualTo(runs);
         assertThat(guest.getValue().startsWith(node + " running"))
             .as(guest.toString())
