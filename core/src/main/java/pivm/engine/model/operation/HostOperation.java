@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.WorkDescription.Trait;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.LostSnapshot;
 import pivm.engine.model.plan.ObjectKind;
@@ -72,9 +73,7 @@ public sealed interface HostOperation extends Work {
               switch (drain.mode()) {
                 case "shutdown" -> reboots("shut down the guests of");
                 case "none" -> List.of();
-                default ->
-                    LostSnapshot.before(
-                        drain.loses(), reboots("move the guests away from").getFirst());
+                default -> LostSnapshot.before(drain.loses(), reboots(emptying(drain)).getFirst());
               },
               null,
               Set.of(Trait.REPEATABLE));
@@ -96,6 +95,13 @@ public sealed interface HostOperation extends Work {
       @Nullable UndoRemainder remainder,
       Set<Trait> traits) {
     return new WorkDescription(running, "updated", destroys, remainder, traits);
+  }
+
+  private static String emptying(Drain drain) {
+    List<Integer> shutDown = drain.shutDown();
+    return shutDown == null
+        ? "move the guests away from"
+        : "shut down " + CountedNouns.of(shutDown.size(), "guest") + " and empty";
   }
 
   private static List<DestructiveAction> reboots(String words) {

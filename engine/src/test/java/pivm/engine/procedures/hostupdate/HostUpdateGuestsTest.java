@@ -44,6 +44,9 @@ class HostUpdateGuestsTest extends HostUpdateScene {
   @Test
   void aSingleNodeShutsItsGuestsDownAndStartsThemAgain() throws InterruptedException {
     use(cluster("pve-01"));
+    assertThat(plan("{}", null).reviewed().openConfirmations().getFirst().question())
+        .contains("shut down")
+        .doesNotContain("move");
     RunResult result = run(AGREED, null);
     assertThat(result.succeeded()).as(result.toString()).isTrue();
     node("pve-01", node -> assertThat(node.boots()).isEqualTo(2));
