@@ -88,7 +88,7 @@ class AssistantTest {
       InProcess.Result result =
           InProcess.in(folder).with(environment).run("guest", "release", "100");
       assertThat(result.exit()).as(environment + ": " + result).isEqualTo(ExitCode.UNCONFIRMED);
-      assertThat(result.err()).contains("only a person can");
+      assertThat(result.err()).contains("only a person can", "shell: pivm guest release 100");
     }
   }
 

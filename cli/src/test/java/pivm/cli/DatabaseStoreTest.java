@@ -39,6 +39,16 @@ class DatabaseStoreTest extends CollectionsFixture {
   }
 
   @Test
+  void anAssistantIsToldThatOnlyAPersonCopiesTheStore() throws IOException {
+    memory(600);
+    applied(here().run("apply", "--yes"));
+    settings.putAll(database.environment());
+    settings.put("GEMINI_CLI", "1");
+    assertThat(pivm("store", "copy", "--to", "database"))
+        .contains("only a person can", "in their own shell: pivm store copy --to=database");
+  }
+
+  @Test
   void theHistoryMovesToTheDatabaseAndBack() throws IOException {
     memory(600);
     applied(here().run("apply", "--yes"));

@@ -82,7 +82,7 @@ public final class Actors {
                   + ", and this command was run by "
                   + assistant.client()
                   + ".",
-              "Ask the user to run it in their own shell: pivm " + call.parsed().command()),
+              "Ask the user to run it in their own shell: " + call.parsed().line()),
           null);
     }
   }

@@ -42,7 +42,7 @@ public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
           ExitCode.UNCONFIRMED,
           List.of(
               "Nothing was changed: only a person can rebuild a cluster.",
-              "Ask the user to run it in their own shell: pivm rebuild"),
+              "Ask the user to run this command in their own shell."),
           null);
     }
   }
