@@ -74,6 +74,9 @@ class FirstHourTest {
                 CertificateFingerprint.parse(simulation.fingerprint())));
     environment.putAll(InProcess.over(simulation));
     environment.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
+    environment.put(
+        "PIVM_SIMULATOR",
+        Objects.requireNonNull(simulation.offerRoot(folder.resolve("sim"))).toString());
     environment.put("PIVM_ACTOR", "human");
     environment.put("USER", "root");
     directory = folder.resolve("home");
