@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.rails.review.ReviewedPlan;
@@ -120,6 +121,21 @@ class ProtectionTest {
             210, "apt", false, new PatchOperation.Terms(null, false, false, 60, 60)));
     assertThat(said(world.review(), Rail.SNAPSHOT, "210/configure"))
         .contains("is backed up to", "doesn't contain mp0");
+  }
+
+  @Test
+  void aPassedThroughDiskDoesNotKeepAnotherDisksFileSystemFromGrowing() {
+    World world =
+        world()
+            .vm(
+                210,
+                "nas",
+                "pve-01",
+                true,
+                "scsi0: thin:vm-210-disk-0,size=8G",
+                "scsi1: /dev/sdb,backup=0");
+    world.step("grow", new FileSystemGrowth(210, "scsi0"));
+    assertThat(said(world.review(), Rail.SNAPSHOT, "210/grow")).contains("is backed up to");
   }
 
   /** Upgrades and conversions to a template affect all disks of a guest. */

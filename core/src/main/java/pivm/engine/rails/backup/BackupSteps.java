@@ -6,6 +6,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.SetupOperation;
@@ -119,20 +120,26 @@ final class BackupSteps {
     return keys;
   }
 
-  /** Neither settings nor packages are stored on the node's folders or on others' volumes. */
+  /**
+   * Neither settings nor packages are stored on the node's folders or on others' volumes. An image
+   * keeps its data there, which a newer one may convert.
+   */
   private boolean mayBeLeftOut(GuestDisk disk, Step step) {
     if (step.operation() instanceof Operation.Configure
         || step.operation() instanceof Operation.SetDiskOptions) {
       return !disk.belongsTo(vmid);
     }
+    boolean image = step.operation() instanceof ContainerImageOperation.ReplaceRoot;
     return installs(step)
         && !disk.equals(GuestDisk.system(guest))
-        && (!disk.belongsTo(vmid)
+        && ((!disk.belongsTo(vmid) && !image)
             || (isAccepted() && safeguards.mayRest(step, permission(), UNPROTECTED, request)));
   }
 
   private static boolean installs(Step step) {
-    return step.operation() instanceof PatchOperation || step.operation() instanceof SetupOperation;
+    return step.operation() instanceof PatchOperation
+        || step.operation() instanceof SetupOperation
+        || step.operation() instanceof ContainerImageOperation.ReplaceRoot;
   }
 
   private String notCovered() {

@@ -3,6 +3,7 @@ package pivm.engine.rails.backup;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription.Trait;
@@ -52,6 +53,7 @@ public final class SnapshotRail {
       case Operation.SetDiskOptions options -> keys.add(options.disk());
       case Operation.MoveDisk move -> keys.add(move.disk());
       case Operation.DeleteVolume delete -> keys.add(delete.key());
+      case FileSystemGrowth growth -> keys.add(growth.disk());
       case Operation.ConvertToTemplate _ -> disks.forEach(disk -> keys.add(disk.key()));
       case Work work when work.has(Trait.CHANGES_GUEST) ->
           disks.forEach(disk -> keys.add(disk.key()));

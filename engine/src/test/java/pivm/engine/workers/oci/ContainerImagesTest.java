@@ -199,6 +199,20 @@ class ContainerImagesTest extends ImageFixture {
   }
 
   @Test
+  void aBindMountMustBeAcceptedAndTheOtherDisksAreBackedUp() throws InterruptedException {
+    world.push("2", "/two", "");
+    world.cluster.change(all ->
+        Objects.requireNonNull(all.findGuest(210)).config().put("mp1", "/srv/media,mp=/media"));
+    assertThat(world.plan().reviewed().blocked()).isTrue();
+
+    world.fields += "\"snapshot\": \"unavailable-accepted\",";
+    assertThat(world.plan().reviewed().verdicts().toString())
+        .contains("is backed up to", "doesn't contain mp0 and mp1");
+    assertThat(world.apply().toString()).contains("210/backup");
+    assertThat(world.config()).containsEntry("entrypoint", "/two");
+  }
+
+  @Test
   void aTimerFindsTheLoginsWithoutHome() {
     assertThat(RegistryLogins.file(Map.of("INVOCATION_ID", "1")))
         .isEqualTo(System.getProperty("user.home") + "/.config/containers/auth.json");
