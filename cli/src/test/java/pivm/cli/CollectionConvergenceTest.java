@@ -109,7 +109,8 @@ class CollectionConvergenceTest extends CollectionsFixture {
         entry = values.vary(row, entry, field, tries);
       }
     }
-    return JsonText.write(entry);
+    // A job's fleecing needs a storage that exists.
+    return JsonText.write(entry).replaceAll("(\"fleecing\":[^:]*storage=)[^,\"]*", "$1local-lvm");
   }
 
   /** The changes that need no approval run first, which can change what the others cause. */

@@ -175,6 +175,8 @@ class WideReachTest extends CollectionsFixture {
   void aBackupJobNeedsItsStorages() throws IOException {
     String job =
         "{'id': 'all', 'all': true, 'schedule': '02:00', 'storage': 'local', 'fleecing': 'enabled=1,storage=fast'}";
+    declare("backup-jobs", job.replace("enabled=1", "enabled=0"));
+    assertThat(pivm("plan")).contains("1 backup job to create").doesNotContain("blocked");
     declare("backup-jobs", job);
     assertThat(pivm("plan")).contains("no storage fast");
     declare(

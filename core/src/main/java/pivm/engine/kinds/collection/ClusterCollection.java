@@ -62,6 +62,7 @@ public final class ClusterCollection {
   final Map<String, FieldFormat> formats = new TreeMap<>();
   final Set<String> prose = new TreeSet<>();
   final Map<String, ClusterCollection> references = new TreeMap<>();
+  private final Map<String, Predicate<String>> conditions = new TreeMap<>();
   final Set<String> alwaysSet = new TreeSet<>();
   final Set<String> needed = new TreeSet<>();
   final Set<String> leftOut = new TreeSet<>(Set.of("delete", "digest", "lock-token"));
@@ -392,6 +393,12 @@ public final class ClusterCollection {
     return this;
   }
 
+  /** Adds a reference that only counts if a test accepts the field's whole value. */
+  public ClusterCollection refers(String name, ClusterCollection other, Predicate<String> counts) {
+    conditions.put(name, counts);
+    return refers(name, other);
+  }
+
   /** Sets the id and the fields of a typical object, for the help: {@code shop comment=Shop}. */
   public ClusterCollection example(String words) {
     example = words;
@@ -624,9 +631,11 @@ public final class ClusterCollection {
       if (target.equals(other)) {
         String[] path = name.split("\\.", 2);
         String value = values.getOrDefault(path[0], "");
-        ids.addAll(
-            CollectionField.words(
-                path.length == 1 ? value : CollectionField.parts(value).get(path[1])));
+        if (conditions.getOrDefault(name, _ -> true).test(value)) {
+          ids.addAll(
+              CollectionField.words(
+                  path.length == 1 ? value : CollectionField.parts(value).get(path[1])));
+        }
       }
     });
     return ids;

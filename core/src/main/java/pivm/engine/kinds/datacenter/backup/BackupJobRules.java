@@ -194,6 +194,12 @@ final class BackupJobRules implements CollectionRules {
     }
   }
 
+  /** True if the value of {@code fleecing} turns it on; otherwise its storage isn't used. */
+  static boolean fleeces(String value) {
+    Map<String, String> parts = CollectionField.parts(value);
+    return BooleanText.isOn(parts.getOrDefault("enabled", parts.getOrDefault("", "")));
+  }
+
   /** Proxmox accepts such a job, and its hook script may enable the storage for each run. */
   private static void usableStorages(
       ObjectDifference change, ObjectFacts facts, ObjectReview review) {
@@ -204,10 +210,10 @@ final class BackupJobRules implements CollectionRules {
             .noneMatch(name -> change.written().containsKey(name))) {
       return;
     }
-    Map<String, String> fleecing = CollectionField.parts(job.getOrDefault("fleecing", ""));
+    String fleecing = job.getOrDefault("fleecing", "");
     var needed = new TreeMap<>(Map.of("backup", job.getOrDefault("storage", "")));
-    if (BooleanText.isOn(fleecing.getOrDefault("enabled", fleecing.getOrDefault("", "")))) {
-      needed.put("images", fleecing.getOrDefault("storage", ""));
+    if (fleeces(fleecing)) {
+      needed.put("images", CollectionField.parts(fleecing).getOrDefault("storage", ""));
     }
     String node = job.get("node");
     needed.forEach((content, id) -> {

@@ -43,7 +43,7 @@ public final class BackupRows {
           .without("dow", "starttime")
           .onlyRoot("script", "dumpdir", "tmpdir")
           .refers("storage", StorageRows.STORAGES)
-          .refers("fleecing.storage", StorageRows.STORAGES)
+          .refers("fleecing.storage", StorageRows.STORAGES, BackupJobRules::fleeces)
           .refers("pool", PoolRows.POOLS)
           .rules(new BackupJobRules());
 
