@@ -101,6 +101,9 @@ class BackupAnswerTest {
 
   @Test
   void anOptionAnswersWhereNobodyIsAsked() {
+    assertThat(run(Terminal.none(), "", "apply", "--backup-first").err())
+        .contains("--confirm")
+        .doesNotContain("Add --backup-first");
     String asked = run(Terminal.none(), "", "apply").err();
     assertThat(asked).contains("Add --backup-first to make a backup before anything is destroyed");
     Matcher id = Pattern.compile("--confirm (\\w+)").matcher(asked);

@@ -47,6 +47,19 @@ class SingleNodeChoresTest {
   }
 
   @Test
+  void driftSaysThatAHeldGuestMustBeReleasedFirst() throws IOException {
+    try (var scene = scene()) {
+      for (String line : List.of("import 101", "guest set 101 cores=3", "apply --yes")) {
+        scene.run(line);
+      }
+      scene.approved("rollback 101");
+      assertThat(scene.run("drift")).contains("pivm guest release 101 && pivm apply 101");
+      scene.run("guest release 101");
+      assertThat(scene.run("drift")).contains("Revert it pivm apply 101");
+    }
+  }
+
+  @Test
   void aRestoreIsCalledARestore() throws IOException {
     try (var scene = scene()) {
       scene.approved("guest restore 101 --start");

@@ -28,6 +28,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Hold;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.TextTable;
 import pivm.engine.run.history.DriftLog;
@@ -190,12 +191,17 @@ public final class DriftCommand implements Command {
             synced.side(change, field, planned.inventory()) == SyncedValues.Side.MANIFEST;
         if (change.vmid() != null && (watched || (settable && !edited))) {
           String set = "pivm guest set " + change.vmid() + " " + name + "=";
+          Hold hold = planned.request().activeHold(change.vmid());
+          String release =
+              hold == null || hold.isManualChange()
+                  ? ""
+                  : "pivm guest release " + change.vmid() + " && ";
           answers(
               call,
               watched,
               field.path().equals("node")
                   ? "pivm guest migrate " + change.vmid() + " " + field.to()
-                  : (watched ? "pivm gitops reset " : "pivm apply ") + change.vmid(),
+                  : release + (watched ? "pivm gitops reset " : "pivm apply ") + change.vmid(),
               watched ? "pivm gitops update " + change.vmid() : set + field.from(),
               (watched
                       ? "pivm gitops ignore " + change.vmid() + " " + field.path()

@@ -264,7 +264,7 @@ public final class Prompt {
             + "\nor, within 15 minutes, rerun the command with "
             + (yes ? "" : "--yes ")
             + byId(planned.reviewed().openConfirmations())
-            + (offers(planned)
+            + (offers(planned) && !call.parsed().has(BACKUP_FIRST)
                 ? "\nAdd " + BACKUP_FIRST + " to make a backup before anything is destroyed."
                 : ""));
   }
