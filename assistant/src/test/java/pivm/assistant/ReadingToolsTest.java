@@ -1,10 +1,12 @@
 package pivm.assistant;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -98,6 +100,29 @@ class ReadingToolsTest {
           .containsPattern("Last four weeks.*CPU \\d");
       assertThat(text(place, "show_guest", "{'vmid': 100, 'part': 'preflight'}"))
           .contains("uptime", "cron");
+    }
+  }
+
+  @Test
+  void aFailedReplicationNamesItsGuestAndKeepsTheTableIntact() throws Exception {
+    try (var place = new Place(folder, false)) {
+      SimulatedCluster simulated = place.simulation.cluster();
+      simulated.change(cluster ->
+          cluster
+              .storages()
+              .define("tank", "zfspool", Map.of("pool", "tank", "content", "images"), 1L << 40));
+      simulated.addGuest(
+          Kind.QEMU, 200, "pve-1", "name: db\nscsi0: tank:vm-200-disk-0,size=900G\n", false);
+      simulated.addGuest(
+          Kind.QEMU, 201, "pve-2", "name: full\nscsi0: tank:vm-201-disk-0,size=900G\n", false);
+      assertThatThrownBy(() -> simulated.replicate(200, "pve-2")).hasMessageContaining("|");
+      simulated.advance(Duration.ofMinutes(20));
+
+      List<String> rows =
+          text(place, "cluster_status", "{}").lines().filter(row -> row.startsWith("|")).toList();
+      assertThat(String.join("\n", rows))
+          .contains("vm 200 db: its replication to pve-2 fails", "pvesm export");
+      assertThat(rows.stream().map(row -> row.replaceAll("[^|]", "")).distinct()).hasSize(1);
     }
   }
 

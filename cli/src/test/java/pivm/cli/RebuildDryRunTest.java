@@ -163,12 +163,16 @@ class RebuildDryRunTest extends CollectionsFixture {
         .containsSubsequence(
             "2 of 3",
             "a replica on pve-1",
+            "systemctl disable --now pivm-guests.timer",
+            "pivm gitops suspend",
             "pivm import ha",
             "HA has recovered vm 102",
             "pvesr delete 100-0",
             "pvecm delnode pve-2",
             "pvecm qdevice remove",
-            "pvecm add");
+            "pvecm add",
+            "pivm apply",
+            "pivm gitops resume");
   }
 
   @Test

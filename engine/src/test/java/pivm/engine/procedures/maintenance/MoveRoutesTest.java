@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,6 +169,21 @@ class MoveRoutesTest extends MaintenanceScene {
             .with("with-local-disks", true));
     world.cluster.advance(Duration.ofMinutes(30));
     assertThat(world.guests().get(201)).isNotEqualTo("pve-1 running");
+  }
+
+  @Test
+  void aRunningVmTakesItsOpenConnectionsAlong() throws InterruptedException {
+    MaintainedCluster world = two("", _ -> {});
+    var moves = new CopyOnWriteArrayList<String>();
+    world.cluster.intercept((request, answer) -> {
+      if (request.isWrite() && request.path().endsWith("/201/migrate")) {
+        moves.add(String.valueOf(request.parameters().get("with-conntrack-state")));
+      }
+      return answer.apply(request);
+    });
+    done(world.empty(NODE, NONE));
+    done(world.bringBack(NODE));
+    assertThat(moves).containsExactly("1", "1");
   }
 
   @Test
