@@ -201,6 +201,7 @@ the_server_opens_a_proposal() {
 the_timers_take_over_from_git() {
   systemctl stop pivm-serve
   pivm gitops disable --yes 2>&1 | tee /tmp/advice
+  fails systemctl is-failed pivm-serve pivm-gitops
   systemctl is-enabled pivm-drift.timer
   systemctl is-active pivm-drift.timer
   fails systemctl is-enabled pivm-guests.timer

@@ -24,6 +24,21 @@ public final class UnitFiles {
    */
   private static final String MEETING = "/run/pivm-serve";
 
+  /**
+   * Java exits with 143 after SIGTERM. That is no failure if systemd stops the service, and the
+   * service still restarts if somebody else sent the signal.
+   */
+  private static final String LONG_RUNNING =
+      """
+
+      [Service]
+      Type=exec
+      Restart=on-failure
+      RestartSec=30
+      SuccessExitStatus=143
+      RestartForceExitStatus=143
+      """;
+
   private static final Pattern LISTEN = Pattern.compile("--listen (\\S+)");
 
   private final InstallLayout layout;
@@ -74,7 +89,7 @@ public final class UnitFiles {
         + job.service()
         + "\n"
         + unit(job)
-        + "\n[Service]\nType=exec\nRestart=on-failure\nRestartSec=30\n"
+        + LONG_RUNNING
         + service(job, InstallLayout.PROGRAM + " gitops run")
         + confined(job)
         + "\n[Install]\nWantedBy=multi-user.target\n";
@@ -102,7 +117,7 @@ public final class UnitFiles {
         + job.service()
         + "\n"
         + unit(job)
-        + "\n[Service]\nType=exec\nRestart=on-failure\nRestartSec=30\n"
+        + LONG_RUNNING
         + "ExecStartPre=+/usr/bin/install -d -m 0711 "
         + MEETING
         + "\nReadWritePaths=-"

@@ -88,6 +88,13 @@ class UnitFilesTest {
   }
 
   @Test
+  void aStoppedAgentOrServerHasNotFailedAndAKilledOneRestarts() {
+    for (String unit : List.of(units().agent(), units().page("0.0.0.0:8007"))) {
+      assertThat(unit.lines()).contains("SuccessExitStatus=143", "RestartForceExitStatus=143");
+    }
+  }
+
+  @Test
   void theCheckSeesAWrongUnit() throws Exception {
     ScheduledJob job = job(Confinement.READER);
     write(job);
