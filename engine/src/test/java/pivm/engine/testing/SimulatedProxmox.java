@@ -2,6 +2,7 @@ package pivm.engine.testing;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,11 @@ public final class SimulatedProxmox implements Proxmox, TimeSource {
 
   @Override
   public Response answer(ApiCall call) {
-    SimRequest request = SimRequest.of(call.method().name(), call.path()).with(call.parameters());
+    SimRequest request = SimRequest.of(call.method().name(), call.path());
+    for (String name : call.parameters().keySet()) {
+      List<String> values = call.elements(name);
+      request = request.with(name, values.size() == 1 ? values.getFirst() : values);
+    }
     int equals = token == null ? -1 : token.lastIndexOf('=');
     request =
         token == null

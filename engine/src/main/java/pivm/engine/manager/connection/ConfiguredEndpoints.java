@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.ClusterEndpoints;
+import pivm.proxmox.https.Credentials;
 import pivm.proxmox.https.Endpoint;
 import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
@@ -36,6 +38,8 @@ public final class ConfiguredEndpoints {
   private static final Path OWN_NODE = Path.of("/etc/pve/local");
   private static final Duration FRESH = Duration.ofDays(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final ThreadLocal<@Nullable Function<Credentials, Proxmox>> SIMULATED =
+      new InheritableThreadLocal<>();
 
   private final List<Endpoint> named;
   private final Path file;
@@ -87,8 +91,22 @@ public final class ConfiguredEndpoints {
     return text == null ? Stream.of() : Stream.of(text.strip().split("[,\\s]+"));
   }
 
+  /**
+   * Replaces HTTPS for this thread and those that it starts, so that a test can run thousands of
+   * whole commands on a cluster in its own process.
+   *
+   * @param cluster null to return to HTTPS
+   */
+  public static void simulate(@Nullable Function<Credentials, Proxmox> cluster) {
+    SIMULATED.set(cluster);
+  }
+
   /** Starts to connect, which takes a while; the caller can do something else meanwhile. */
   public Proxmox connect(HttpsSettings settings) {
+    Function<Credentials, Proxmox> simulated = SIMULATED.get();
+    if (simulated != null) {
+      return simulated.apply(settings.credentials());
+    }
     var proxmox = new HttpsProxmox(settings);
     proxmox.connect();
     proxmox.fallBackTo(StoredNodes.read(file));
