@@ -1,0 +1,140 @@
+package pivm.cli.laws;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import pivm.cli.InProcess.Result;
+import pivm.engine.ExitCode;
+
+/** Law 7: a printed command makes progress, and asks for nothing beyond the request. */
+final class Advice {
+  private static final String COMMAND =
+      "(?m)(?:: |^Next: )pivm ((?:'[^'\\n]*'|[^\\n'])+?)(?=\\.? {2,}|\\.?$|, | \\(|\\)|; |\\. | (?:shows|lists|and|or|to|first|on a node)\\b)";
+
+  /** Commands that need a terminal, or that act on this machine. */
+  private static final String ELSEWHERE =
+      "(approve|setup|doctor|demo|init|guest console|gitops (run|enable|connect)|kit|secret|help)\\b.*";
+
+  /** Commands that print a plan with {@code --json}, and change nothing without {@code --yes}. */
+  private static final String PLANS =
+      "(apply|undo|resume|rollback|update|volume delete|network (apply|rollback)|node (reboot|maintenance)|guest (start|stop|shutdown|reboot|restore|recreate|remove|migrate|backup|move-disk))\\b.*";
+
+  private Advice() {}
+
+  /** Tries each command in the run's text, and leaves manifests and stored data as they were. */
+  static List<Breach> judge(Scene scene, Run run) {
+    List<Breach> breaches = new ArrayList<>();
+    Set<String> commands =
+        new LinkedHashSet<>(
+            Words.all(COMMAND, run.text().replaceAll("(?m)^(error: pivm |Example:|Usage:).*", "")));
+    commands.removeIf(one ->
+        one.matches(ELSEWHERE) || one.replaceAll("'[^']*'", "").matches(".*(\\b[A-Z]{2,}\\b|…).*"));
+    if (commands.isEmpty()) {
+      return breaches;
+    }
+    SavedFiles files = scene.save();
+    for (String command : commands) {
+      boolean plans = command.matches(PLANS);
+      var words = new ArrayList<>(Words.split(command));
+      words.remove("--yes");
+      if (plans && !words.contains("--json")) {
+        words.add("--json");
+      }
+      Result result = scene.pivm(words);
+      files.restore();
+      String trouble = trouble(run, command, result, plans && isOnlyAdvice(run, command));
+      if (!trouble.isEmpty()) {
+        breaches.add(Law.ADVICE_WORKS.broken("pivm " + command + " " + trouble));
+      }
+    }
+    return breaches;
+  }
+
+  /** True if the text says what to do next, rather than offering a choice. */
+  private static boolean isOnlyAdvice(Run run, String command) {
+    return run.text().contains("to go back: pivm " + command)
+        || run.text().contains("finish it: pivm " + command);
+  }
+
+  private static String trouble(Run run, String command, Result result, boolean mustPass) {
+    if (result.exit() == ExitCode.WRONG_USAGE
+        || (result.exit() == ExitCode.FAILED && !command.startsWith("gitops status"))) {
+      return "ends with: " + result.err().strip().lines().findFirst().orElse("");
+    }
+    ShownPlan plan = ShownPlan.in(result);
+    var beyond = new TreeSet<>(plan.destroyed());
+    beyond.removeIf(vmid ->
+        run.plan().destroyed().contains(vmid)
+            || Words.has(command, vmid)
+            || Words.has(command, run.before().name(vmid))
+            || !run.before().has(Dump.GUESTS, vmid));
+    if (!beyond.isEmpty() && !command.startsWith("apply")) {
+      return "would destroy " + beyond;
+    }
+    boolean circular =
+        plan.isBlocked()
+            && !plan.hasSteps()
+            && plan.blocks().equals(run.plan().blocks())
+            && run.text().contains("Next: pivm " + command + "\n");
+    return (mustPass && result.exit() == ExitCode.BLOCKED) || circular
+        ? "is blocked: " + plan.blocks().stream().map(one -> one.text("message")).toList()
+        : "";
+  }
+
+  /** Runs the commands that grant missing privileges. Returns false if the text has none. */
+  static boolean grant(Scene scene, String text, List<Breach> breaches) {
+    var commands =
+        new LinkedHashSet<>(
+            Words.all(
+                "(?m)(pveum (?:role|acl) (?:'[^'\\n]*'|[^\\n';&])+?)(?=\\s*(?:;|&&)|\\.? {2,}|\\.?$|\\. )",
+                text));
+    for (String command : commands) {
+      String error = scene.asRoot(scene.fill("{first-node}"), Words.split(command));
+      // Several plans print the same role, joined with ";".
+      if (!error.isEmpty() && !error.contains("already exists")) {
+        breaches.add(Law.ADVICE_WORKS.broken(command + " fails: " + error));
+      }
+    }
+    return !commands.isEmpty();
+  }
+
+  /**
+   * Pastes the script of {@code --commands} into the nodes' shells.
+   *
+   * @return the first error; null if there is no script that can be pasted here
+   */
+  static @org.jspecify.annotations.Nullable String paste(Scene scene, String text) {
+    int begin = text.indexOf("# on ");
+    List<String> lines =
+        begin < 0
+            ? List.of()
+            : text.substring(begin)
+                .lines()
+                .takeWhile(line -> !line.isEmpty() && !line.startsWith("Plan "))
+                .toList();
+    // Anything but Proxmox's own commands would need a whole shell.
+    if (lines.isEmpty()
+        || !lines.stream()
+            .allMatch(line ->
+                line.matches(
+                    "# on .*|[()]|set -e.*|(qm|pct|pvesh|pvesm|vzdump) (?!exec|guest)([^$&|<#']|'[^']*')*"))) {
+      return null;
+    }
+    String node = "";
+    String failure = "";
+    for (String line : lines) {
+      if (line.startsWith("# on ")) {
+        node = line.substring("# on ".length());
+      } else if (line.matches("[a-z]+ .*")
+          && !line.startsWith("set ")
+          && (failure.isEmpty() || !text.contains("set -e"))) {
+        String error =
+            scene.asRoot(node.isBlank() ? scene.fill("{first-node}") : node, Words.split(line));
+        failure = failure.isEmpty() && !error.isEmpty() ? line + ": " + error : failure;
+      }
+    }
+    return failure;
+  }
+}

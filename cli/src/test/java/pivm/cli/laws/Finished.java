@@ -1,0 +1,41 @@
+package pivm.cli.laws;
+
+import java.util.ArrayList;
+import java.util.List;
+import pivm.engine.ExitCode;
+
+/** Law 2: nothing refuses a step of a plan that passed, and what ran is running afterwards. */
+final class Finished {
+  private Finished() {}
+
+  static List<Breach> judge(Run run) {
+    List<Breach> breaches = new ArrayList<>();
+    List<String> failed = Words.all("(?m)^(✗ .*)", run.text());
+    failed.forEach(step -> breaches.add(Law.FINISHED.broken("a step failed: " + step)));
+    boolean saidWhatItLeft = run.exit() == ExitCode.PARTLY_DONE && run.text().contains("Left out:");
+    if (failed.isEmpty()
+        && run.plan().passes()
+        && (run.approved() || !run.plan().asks())
+        && run.exit() != ExitCode.DONE
+        && !saidWhatItLeft) {
+      List<String> reasons =
+          Words.all(
+              "(?m)(not changed: .*|^error: .*|^\\d+ (?:difference|change).* (?:left|blocked):)",
+              run.text());
+      breaches.add(
+          Law.FINISHED.broken("a plan that passed ended as " + run.exit() + " " + reasons));
+    }
+    breaches.addAll(leftOff(run));
+    return breaches;
+  }
+
+  static List<Breach> leftOff(Run run) {
+    return run.before().processes().keySet().stream()
+        .filter(vmid -> run.after().has(Dump.GUESTS, vmid) && !run.after().runs(vmid))
+        .filter(vmid ->
+            run.plan().steps(vmid).matches("(?s).*(start|reboot|return).*")
+                || run.plan().steps(vmid).isEmpty())
+        .map(vmid -> Law.FINISHED.broken(vmid + " ran, and was left off"))
+        .toList();
+  }
+}

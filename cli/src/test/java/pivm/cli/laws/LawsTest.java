@@ -1,0 +1,111 @@
+package pivm.cli.laws;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** No law is broken. A failure prints its smallest walk, which {@code -Dpivm.laws.walk} repeats. */
+class LawsTest {
+  private static final long SEED = Long.getLong("pivm.seed", 20_261_229);
+
+  /** With their own steps, these requests make a walk of about 30 steps. */
+  private static final int REQUESTS = 24;
+
+  private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+
+  @TempDir Path folder;
+
+  @Test
+  void inSomePairsAndWalks() throws Exception {
+    sample(SEED, 60, 60, 1);
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("random")
+  void inMorePairsAndWalks() throws Exception {
+    int cases = Integer.getInteger("pivm.cases", 300);
+    sample(SEED + 1_000_000, cases, cases, 2);
+  }
+
+  private void sample(long seed, int pairs, int steps, int threads) throws Exception {
+    var some = new ArrayList<>(Tables.ALL.pairs(seed));
+    Collections.shuffle(some, new Random(seed));
+    var search = new Search(Search.SIMULATED, folder);
+    search.take(some.subList(0, Math.min(pairs, some.size())).iterator(), threads, () -> false);
+    int begun = search.tally.steps();
+    search.take(walks(Tables.ALL, seed), threads, () -> search.tally.steps() - begun >= steps);
+    holds(search, seed);
+    assertThat(search.tally.of(Tally.CHANGED))
+        .as("%s", search.tally)
+        .isGreaterThan(search.tally.steps() / 3);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "pivm.laws.steps", matches = "\\d+")
+  void inEveryPairAndManyWalks() throws Exception {
+    long seed = Long.getLong("pivm.seed", new Random().nextInt(1_000_000_000));
+    var pairs = new Search(Search.SIMULATED, folder);
+    pairs.take(Tables.ALL.pairs(seed).iterator(), PROCESSORS, () -> false);
+    report("pairs", seed, pairs);
+    var walks = new Search(Search.SIMULATED, folder);
+    walks.take(
+        walks(Tables.ALL, seed),
+        PROCESSORS,
+        () -> walks.tally.steps() >= Integer.getInteger("pivm.laws.steps"));
+    report("walks", seed, walks);
+    holds(pairs, seed);
+    holds(walks, seed);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "pivm.laws.real", matches = "\\d+")
+  @EnabledIfEnvironmentVariable(named = "PIVM_E2E_NODE_SHELL", matches = ".+")
+  void onRealProxmox() throws Exception {
+    long seed = Long.getLong("pivm.seed", new Random().nextInt(1_000_000_000));
+    var search = new Search((_, _) -> new RealTestbed(), folder);
+    search.take(
+        walks(Tables.ALL.forRealCluster(), seed),
+        1,
+        () -> search.tally.steps() >= Integer.getInteger("pivm.laws.real"));
+    report("a real cluster", seed, search);
+    holds(search, seed);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "pivm.laws.walk", matches = ".+")
+  void inOneWalk() throws Exception {
+    var search = new Search(Search.SIMULATED, folder);
+    search.take(
+        List.of(Tables.ALL.parse(System.getProperty("pivm.laws.walk"))).iterator(), 1, () -> false);
+    holds(search, SEED);
+  }
+
+  private static Iterator<Walk> walks(Tables tables, long seed) {
+    return LongStream.iterate(seed, one -> one + 1)
+        .mapToObj(one -> tables.walk(one, REQUESTS))
+        .iterator();
+  }
+
+  private static void report(String part, long seed, Search search) {
+    System.out.printf(
+        "Laws: %s, -Dpivm.seed=%d%n%s%n%s",
+        part, seed, search.tally.toString().replaceAll("(?m)^", "Laws: "), search.tally.reasons());
+  }
+
+  private static void holds(Search search, long seed) {
+    assertThat(search.failures()).as("-Dpivm.seed=%d", seed).isEmpty();
+    assertThat(search.tally.of(Search.BROKEN)).isZero();
+  }
+}

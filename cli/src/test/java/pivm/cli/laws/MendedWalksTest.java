@@ -1,0 +1,25 @@
+package pivm.cli.laws;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** The walks in {@code mended.txt} have each broken a law, and must not do so again. */
+class MendedWalksTest {
+  static final List<Block> WALKS = Block.read("mended.txt");
+
+  @ParameterizedTest
+  @FieldSource("WALKS")
+  void breaksNoLaw(Block walk, @TempDir Path folder) throws IOException {
+    var tally = new Tally();
+    Walk.Outcome outcome =
+        Tables.ALL.parse(String.join("", walk.lines())).take(Search.SIMULATED, folder, tally);
+    assertThat(outcome.breaches()).as(outcome.transcript()).isEmpty();
+    assertThat(tally.steps()).as(tally.reasons()).isPositive();
+  }
+}

@@ -1,0 +1,60 @@
+package pivm.cli.laws;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import pivm.assistant.AssistantTools;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.connection.ConfiguredEndpoints;
+import pivm.engine.workers.network.NetworkConfirmation;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+import pivm.server.manager.ClusterApi;
+import pivm.server.service.ClusterService;
+import pivm.server.service.LoggedInUser;
+import pivm.simulator.Simulation;
+
+/** Asks the assistants' tools and the web page about a scene. */
+final class OtherFrontEnds {
+  private OtherFrontEnds() {}
+
+  static String tool(Scene scene, String name, Json.Obj arguments) {
+    try (var tools = new AssistantTools(workspace(scene), "test", TimeSource.system())) {
+      String answer = tools.call("gemini-cli", name, arguments).text();
+      scene.note("tool " + name + " " + JsonText.write(arguments));
+      scene.note(answer.indent(4).stripTrailing());
+      return answer;
+    } catch (InterruptedException stopped) {
+      throw new IllegalStateException(stopped);
+    }
+  }
+
+  /** Asks the service behind the page, as root. Only the simulator's password is known. */
+  static <T> T page(Scene scene, BiFunction<ClusterService, LoggedInUser, T> question) {
+    Workspace workspace = workspace(scene);
+    try (var api =
+        new ClusterApi(
+            actor ->
+                ClusterManager.open(
+                    workspace, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
+            ConfiguredEndpoints.named(workspace.settings()),
+            "test",
+            TimeSource.system())) {
+      T answer =
+          question.apply(
+              api,
+              Objects.requireNonNull(api.login("root@pam", Simulation.PASSWORD, "").visitor()));
+      scene.note("page");
+      scene.note("    " + answer);
+      return answer;
+    }
+  }
+
+  private static Workspace workspace(Scene scene) {
+    return new Workspace(
+        scene.home(), scene.home(), scene.home(), scene.environment(), Map.of(), _ -> {});
+  }
+}

@@ -1,0 +1,325 @@
+package pivm.cli.laws;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.GitFolder;
+import pivm.cli.InProcess;
+import pivm.cli.InProcess.Result;
+import pivm.cli.terminal.Terminal;
+import pivm.engine.ExitCode;
+import pivm.proxmox.json.Json;
+
+/** A cluster, a folder of manifests, and an administrator who types the tables' lines. */
+final class Scene {
+  private static final Pattern NAME = Pattern.compile("\\{([a-z-]+)}");
+  private static final Duration BETWEEN_COMMANDS = Duration.ofSeconds(20);
+
+  final Testbed testbed;
+  final Path manifests;
+  private final Path folder;
+  private final Map<String, String> environment;
+  private final List<String> transcript = new ArrayList<>();
+  private @Nullable GitFolder git;
+
+  /** The guest that {@code {guest}} stands for. */
+  Target target = Target.CT;
+
+  /** True while nothing has been edited or changed by hand since a plan was empty. */
+  boolean inSync;
+
+  Scene(Testbed testbed, Path folder) throws IOException {
+    this.testbed = testbed;
+    this.folder = folder;
+    manifests = Files.createDirectories(folder.resolve("manifests"));
+    environment = new HashMap<>(testbed.connection());
+    environment.put("PIVM_ACTOR", "human");
+    environment.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
+    environment.put("SAMPLE_SECRET", "KEY=value");
+    environment.put("PATH", String.valueOf(System.getenv("PATH")));
+    write("compute/guest/proxmox_dsc_state.json", "[]");
+  }
+
+  String vmid() {
+    return fill("{guest}");
+  }
+
+  String fill(String line) {
+    return NAME.matcher(line).replaceAll(name -> Matcher.quoteReplacement(value(name.group(1))));
+  }
+
+  private String value(String name) {
+    int first = testbed.firstVmid();
+    return switch (name) {
+      case "guest" -> value(target.word());
+      case "vm" -> Integer.toString(first);
+      case "ct" -> Integer.toString(first + 1);
+      case "other" -> Integer.toString(first + 20);
+      case "twin" -> Integer.toString(first + 21 + target.ordinal());
+      case "new" -> Integer.toString(first + 30);
+      case "owner" -> Integer.toString(first + 39);
+      case "guests" ->
+          guests().stream()
+              .map(one -> one.text("vmid", ""))
+              .sorted()
+              .collect(Collectors.joining(" "));
+      case "tool" -> target.tool;
+      case "type" -> target.type;
+      case "sid" -> target.word() + ":" + vmid();
+      case "disk" -> target.systemDisk;
+      case "data" -> target.dataDisk;
+      case "disks" -> value(target.word() + "-disks");
+      case "name" -> config(target == Target.VM ? "name" : "hostname");
+      case "node" -> nodeOf(vmid());
+      case "peer" -> peer();
+      case "node-address" -> nodeAddress();
+      case "unused" -> config("unused0");
+      case "system-volume" -> config(target.systemDisk).replaceFirst(",.*", "");
+      case "data-volume" -> config(target.dataDisk).replaceFirst(",.*", "");
+      default -> Objects.requireNonNull(testbed.names().get(name), name);
+    };
+  }
+
+  private List<Json.Obj> guests() {
+    return testbed.get("/cluster/resources", "type", "vm").objects().stream()
+        .filter(one -> testbed.includes((int) one.integer("vmid", 0)))
+        .toList();
+  }
+
+  boolean exists(String vmid) {
+    return guests().stream().anyMatch(one -> vmid.equals(one.text("vmid")));
+  }
+
+  private String nodeOf(String vmid) {
+    return guests().stream()
+        .filter(one -> vmid.equals(one.text("vmid")))
+        .map(one -> one.text("node", ""))
+        .findAny()
+        .orElseGet(() -> value("first-node"));
+  }
+
+  String config(String key) {
+    return testbed.get(fill("/nodes/{node}/{type}/{guest}/config")).asObject().text(key, "none");
+  }
+
+  private String peer() {
+    String own = value("node");
+    return testbed.get("/nodes").objects().stream()
+        .map(one -> one.text("node", ""))
+        .filter(node -> !node.equals(own))
+        .sorted()
+        .findFirst()
+        .orElse("no-peer");
+  }
+
+  private String nodeAddress() {
+    return testbed.get("/cluster/status").objects().stream()
+        .filter(one -> value("node").equals(one.text("name")) && one.has("ip"))
+        .map(one -> one.text("ip", ""))
+        .findAny()
+        .orElse("");
+  }
+
+  /**
+   * Carries out a line that isn't judged.
+   *
+   * @return why it failed; empty if it didn't
+   */
+  String type(String line) {
+    if (line.startsWith("maybe ")) {
+      type(line.substring("maybe ".length()));
+      return "";
+    }
+    List<String> words = Words.split(fill(line));
+    List<String> rest = words.subList(1, words.size());
+    inSync = false;
+    return switch (words.getFirst()) {
+      case "pivm" -> {
+        Result result = confirmed(rest);
+        yield result.exit() == ExitCode.DONE ? "" : result.exit() + ": " + result.err().strip();
+      }
+      case "write" -> {
+        note("echo " + Words.join(List.of(rest.getLast())) + " > " + rest.getFirst());
+        write(rest.getFirst(), rest.getLast());
+        yield "";
+      }
+      case "export" -> {
+        note(Words.join(words));
+        environment.put(rest.getFirst().split("=", 2)[0], rest.getFirst().split("=", 2)[1]);
+        yield "";
+      }
+      case "follow" -> follow();
+      case "alter" -> {
+        note("# " + Words.join(rest));
+        yield testbed.alter(rest) ? "" : "not possible on this cluster";
+      }
+      default ->
+          asRoot(
+              words.stream()
+                  .skip(1)
+                  .filter(word -> word.matches("\\d+"))
+                  .findFirst()
+                  .filter(_ -> !words.getFirst().startsWith("pve"))
+                  .map(this::nodeOf)
+                  .orElseGet(() -> value("first-node")),
+              words);
+    };
+  }
+
+  /** Runs one of Proxmox's commands. */
+  String asRoot(String node, List<String> words) {
+    note(node + "# " + Words.join(words));
+    String error = testbed.shell(node, words.getFirst().equals("pveum") ? pveum(words) : words);
+    if (!error.isEmpty()) {
+      note("  " + error);
+    }
+    return error;
+  }
+
+  /** The simulator has no pveum. Its verbs map to the API as in src/PVE/CLI/pveum.pm. */
+  private static List<String> pveum(List<String> words) {
+    String name = words.get(3);
+    var call =
+        new ArrayList<>(
+            switch (words.get(1) + " " + words.get(2)) {
+              case "role add" -> List.of("pvesh", "create", "/access/roles", "--roleid", name);
+              case "role modify" -> List.of("pvesh", "set", "/access/roles/" + name);
+              case "user add" -> List.of("pvesh", "create", "/access/users", "--userid", name);
+              case "acl modify" -> List.of("pvesh", "set", "/access/acl", "--path", name);
+              default -> words.subList(0, 4);
+            });
+    call.addAll(words.subList(4, words.size()));
+    return call;
+  }
+
+  private void write(String file, String text) {
+    try {
+      Path path = manifests.resolve(file);
+      Files.createDirectories(Objects.requireNonNull(path.getParent()));
+      Files.writeString(path, text + "\n");
+    } catch (IOException unwritable) {
+      throw new UncheckedIOException(unwritable);
+    }
+  }
+
+  private String follow() {
+    try {
+      git = GitFolder.in(manifests);
+    } catch (IOException | InterruptedException failed) {
+      throw new IllegalStateException(failed);
+    }
+    commit();
+    Result enabled = pivm(List.of("gitops", "enable", manifests.toString(), "--yes"));
+    pivm(List.of("gitops", "run", "--once"));
+    return enabled.exit() == ExitCode.DONE ? "" : enabled.err();
+  }
+
+  boolean followsGit() {
+    return git != null;
+  }
+
+  void commit() {
+    note("git commit -a");
+    try {
+      Objects.requireNonNull(git).commit("Edit");
+    } catch (IOException | InterruptedException failed) {
+      throw new IllegalStateException(failed);
+    }
+  }
+
+  private Result confirmed(List<String> words) {
+    Result asked = atDesk(words);
+    List<String> again = new ArrayList<>(words);
+    Words.all("--confirm (\\w+)", asked.err())
+        .forEach(id -> again.addAll(List.of("--confirm", id)));
+    return again.equals(words) ? asked : atDesk(again);
+  }
+
+  /** Runs PIVM where the cluster is managed: in the folder, or on the git agent's machine. */
+  Result pivm(List<String> words, String... variables) {
+    return run(home(), environment(variables), words);
+  }
+
+  /** Runs PIVM in the folder of manifests. With git, that is on another machine than the agent. */
+  Result atDesk(List<String> words) {
+    return git == null
+        ? pivm(words)
+        : run(
+            manifests,
+            environment("PIVM_SETUP_STATE_DIR", folder.resolve("desk").toString()),
+            words);
+  }
+
+  Path home() {
+    return git == null ? manifests : folder;
+  }
+
+  Map<String, String> environment(String... more) {
+    var all = new HashMap<>(environment);
+    for (int i = 0; i < more.length; i += 2) {
+      all.put(more[i], more[i + 1]);
+    }
+    return Map.copyOf(all);
+  }
+
+  private Result run(Path directory, Map<String, String> variables, List<String> words) {
+    testbed.pass(BETWEEN_COMMANDS);
+    String actor = variables.getOrDefault("PIVM_ACTOR", "");
+    Result result =
+        new InProcess(directory, variables, Terminal.none(), "").run(words.toArray(String[]::new));
+    note((actor.equals("human") ? "$" : actor + "$") + " pivm " + Words.join(words));
+    transcript.add(
+        (result.out() + result.err() + "exit " + result.exit()).indent(4).stripTrailing());
+    return result;
+  }
+
+  /** The manifests and PIVM's stored data. */
+  SavedFiles save() {
+    return SavedFiles.of(manifests, folder.resolve("state"), folder.resolve("desk"));
+  }
+
+  /** Returns the text of each manifest. */
+  Map<String, String> manifestTexts() {
+    return SavedFiles.of(manifests).files().entrySet().stream()
+        .filter(file ->
+            manifests
+                .relativize(file.getKey())
+                .toString()
+                .matches("(compute|cluster|network|storage)/.*\\.json"))
+        .collect(
+            Collectors.toMap(
+                file -> manifests.relativize(file.getKey()).toString(),
+                file -> new String(file.getValue(), java.nio.charset.StandardCharsets.UTF_8)));
+  }
+
+  Dump dump() {
+    return DumpReader.read(testbed);
+  }
+
+  void note(String line) {
+    transcript.add(line);
+  }
+
+  /** Returns all commands so far, with PIVM's output for the last ones. */
+  String transcript(int withOutput) {
+    List<String> lines = new ArrayList<>();
+    int outputs = 0;
+    for (String line : transcript.reversed()) {
+      if (!line.startsWith("    ") || outputs++ < withOutput) {
+        lines.add(line.replaceAll("(?m)^(\\s*\\{\"format.{200}).*", "$1…"));
+      }
+    }
+    return String.join("\n", lines.reversed());
+  }
+}

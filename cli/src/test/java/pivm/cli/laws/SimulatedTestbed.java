@@ -1,0 +1,219 @@
+package pivm.cli.laws;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.InProcess;
+import pivm.engine.manager.connection.ConfiguredEndpoints;
+import pivm.engine.testing.SimulatedProxmox;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.https.Credentials;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.command.Terminal;
+import pivm.simulator.shape.Shape;
+import pivm.simulator.state.ApiError;
+import pivm.simulator.state.Cluster;
+import pivm.simulator.state.Guest;
+import pivm.simulator.state.Hardware;
+import pivm.simulator.state.SimulatedTime;
+import pivm.simulator.state.User;
+
+/** A simulated cluster, whose clock is also PIVM's in the thread that creates it. */
+final class SimulatedTestbed implements Testbed, TimeSource {
+  private static final Instant START = Instant.parse("2026-11-24T10:00:00Z");
+  private static final long GIB = 1L << 30;
+
+  private final Simulation simulation;
+  private final Map<String, String> connection;
+  private final Map<String, String> names = new HashMap<>();
+
+  /**
+   * @param shape a ready-made cluster, a number of empty nodes, or null for three of them
+   */
+  SimulatedTestbed(@Nullable String shape, Path folder) throws IOException {
+    Shape made = shape == null ? null : Shape.named(shape);
+    SimulatedCluster.Builder builder = made == null ? SimulatedCluster.builder() : made.builder();
+    if (made == null && shape != null) {
+      for (int node = 1; node <= Integer.parseInt(shape); node++) {
+        builder.nodes("pve-" + node);
+      }
+    }
+    simulation =
+        Simulation.start(Simulation.Options.standard(), builder, SimulatedTime.manual(START));
+    TimeSource.simulateSystem(this);
+    ConfiguredEndpoints.simulate(login -> {
+      var token = (Credentials.ApiToken) login;
+      return new SimulatedProxmox(cluster(), token.owner() + "=" + token.secret());
+    });
+    connection =
+        InProcess.over(
+            simulation,
+            "PIVM_SIMULATOR",
+            String.valueOf(simulation.offerRoot(folder.resolve("bin"))));
+    String disks = made == null ? "local-lvm" : made.diskStorage();
+    names.put("ct-disks", disks);
+    names.put("vm-disks", disks);
+    names.put("backups", made == null ? "local" : made.backupStorage());
+    names.put("template", "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst");
+    names.put("image", "local:import/debian-13-cloud.qcow2");
+    names.put("first-node", "pve-1");
+    names.put("subnet", "10.213.8");
+    names.put("kvm", "1");
+    names.put("agent", "1");
+  }
+
+  SimulatedCluster cluster() {
+    return simulation.cluster();
+  }
+
+  @Override
+  public Map<String, String> names() {
+    return names;
+  }
+
+  @Override
+  public int firstVmid() {
+    return Shape.VM;
+  }
+
+  @Override
+  public boolean includes(int vmid) {
+    return true;
+  }
+
+  @Override
+  public Map<String, String> connection() {
+    return connection;
+  }
+
+  @Override
+  public Json get(String path, String... parameters) {
+    SimResponse answer =
+        cluster()
+            .handle(SimRequest.of("GET", path).with(SimulatedCluster.options(parameters)).root());
+    return JsonText.read(answer.isOk() ? answer.bodyText() : "{}").asObject().get("data");
+  }
+
+  @Override
+  public String shell(String node, List<String> words) {
+    var terminal = new Terminal.Buffered();
+    int exit = cluster().shell(node).run(words, terminal);
+    return exit == 0 ? "" : "exit " + exit + ": " + terminal.errors().strip();
+  }
+
+  @Override
+  public boolean alter(List<String> words) {
+    String what = words.get(1);
+    String last = words.getLast();
+    try {
+      switch (words.getFirst()) {
+        case "raw-line" -> cluster().addRawLine(Integer.parseInt(what), last);
+        case "snippet" ->
+            simulation.nodeNames().forEach(node -> cluster().putSnippet(node, what, "#\n"));
+        case "remove" -> simulation.nodeNames().forEach(node -> cluster().removeVolume(node, what));
+        case "wait" -> pass(Duration.ofHours(Long.parseLong(what)));
+        default ->
+            cluster()
+                .change(cluster -> {
+                  alter(cluster, words.getFirst(), what, last);
+                  cluster.changed();
+                });
+      }
+      return true;
+    } catch (ApiError impossible) {
+      return false;
+    }
+  }
+
+  private static void alter(Cluster cluster, String verb, String what, String value) {
+    switch (verb) {
+      case "lock" -> guest(cluster, what).config().put("lock", "backup");
+      case "unlock" -> guest(cluster, what).config().remove("lock");
+      case "version" -> cluster.node(what).version(value);
+      case "memory" -> cluster.node(what).memory(Long.parseLong(value) * GIB);
+      case "idle" -> guest(cluster, what).memoryPercent(5);
+      case "power" -> cluster.node(what).online(value.equals("on"));
+      case "fill" ->
+          cluster.nodes().stream()
+              .map(node -> cluster.storages().get(what).space(node.name()))
+              .distinct()
+              .forEach(space ->
+                  space.occupy(Math.max(0, space.available() - Long.parseLong(value) * GIB)));
+      case "unmount" ->
+          cluster
+              .nodes()
+              .forEach(node -> cluster.storages().get(what).inactiveOn().add(node.name()));
+      case "mount" -> cluster.storages().get(what).inactiveOn().clear();
+      case "devices" -> {
+        cluster.node(what).hardware().usb().add(new Hardware.Usb("1a86:7523", "3-1", "Serial"));
+        cluster
+            .node(what)
+            .hardware()
+            .pci()
+            .add(new Hardware.Pci("0000:07:00.0", "8086:56a5", "Arc"));
+      }
+      case "interfaces" -> {
+        var network = cluster.node(what).network();
+        network.cards().add("eth1");
+        network.file(network.file() + "\n" + value.replace("|", "\n") + "\n");
+        cluster.node(what).reloadNetwork();
+      }
+      case "token" ->
+          Objects.requireNonNull(cluster.access().users().get(what))
+              .tokens()
+              .put("pivm", new User.Token(value, false, 0, null));
+      default -> throw new IllegalArgumentException("no such alteration: " + verb);
+    }
+  }
+
+  private static Guest guest(Cluster cluster, String vmid) {
+    Guest guest = cluster.findGuest(Integer.parseInt(vmid));
+    if (guest == null) {
+      throw ApiError.parameter("vmid", "no such guest");
+    }
+    return guest;
+  }
+
+  @Override
+  public void pass(Duration time) {
+    cluster().advance(time);
+  }
+
+  @Override
+  public Instant now() {
+    return cluster().now();
+  }
+
+  @Override
+  public void sleep(Duration duration) throws InterruptedException {
+    Instant end = now().plus(duration);
+    // Parallel steps wait side by side, and one of them mustn't run the others out of time.
+    Thread.yield();
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    cluster()
+        .change(cluster -> {
+          Duration left = Duration.between(cluster.time().now(), end);
+          cluster.time().advance(left.isNegative() ? Duration.ZERO : left);
+        });
+  }
+
+  @Override
+  public void close() {
+    TimeSource.simulateSystem(null);
+    ConfiguredEndpoints.simulate(null);
+    simulation.close();
+  }
+}

@@ -1,0 +1,68 @@
+package pivm.cli.laws;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.action.Action;
+
+/** The search's tables are complete, and their lines work. */
+class TablesTest {
+
+  /** These stop the whole cluster or need a second one; their own tests kill and repeat them. */
+  private static final List<String> LEFT_OUT =
+      List.of("Rebuild", "ShutDownCluster", "StartCluster");
+
+  @Test
+  void everyActionRequestAndKindTakesPart() {
+    List<String> covered =
+        Tables.ALL.requests().stream()
+            .flatMap(request ->
+                Stream.concat(
+                    request.all("covers").stream(),
+                    request.all("ask").stream().map(line -> line.split(" ", 2)[0])))
+            .toList();
+    assertThat(Stream.concat(covered.stream(), LEFT_OUT.stream()))
+        .as("what requests.txt covers")
+        .containsAll(Stream.of(Action.values()).map(Action::name).toList())
+        .containsAll(
+            Stream.of(Request.class.getPermittedSubclasses()).map(Class::getSimpleName).toList())
+        .containsAll(ResourceKinds.ALL.stream().map(ResourceKind::word).toList());
+  }
+
+  @Test
+  void eachExceptionHasItsWordsAndItsReasonOrWaits() {
+    assertThat(Exceptions.ALL)
+        .allSatisfy(one -> {
+          assertThat(one.all("breach")).as(one.name()).isNotEmpty();
+          if (one.all("waits").isEmpty()) {
+            assertThat(one.all("says")).as(one.name()).isNotEmpty();
+            assertThat(one.all("because")).as(one.name()).hasSize(1);
+          }
+        });
+  }
+
+  @Test
+  @Tag("long")
+  void eachTraitCanBeSetUp(@TempDir Path folder) throws IOException {
+    var tally = new Tally();
+    for (Block trait : Tables.ALL.traits()) {
+      for (Target target : Target.values()) {
+        if (trait.suits(target)) {
+          new Walk(List.of(new Walk.Trait(trait, target)), List.of())
+              .take(Search.SIMULATED, Files.createTempDirectory(folder, "w"), tally);
+        }
+      }
+    }
+    assertThat(tally.reasons()).isEmpty();
+  }
+}

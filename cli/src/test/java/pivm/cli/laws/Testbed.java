@@ -1,0 +1,37 @@
+package pivm.cli.laws;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import pivm.proxmox.json.Json;
+
+/** The cluster that a walk runs on: a simulated or a real one. */
+interface Testbed extends AutoCloseable {
+
+  /** The values of {@code {disks}}, {@code {template}} and other words in the tables. */
+  Map<String, String> names();
+
+  /** The scene's guests are numbered from here. */
+  int firstVmid();
+
+  /** False for a guest on a real cluster that the search must ignore. */
+  boolean includes(int vmid);
+
+  /** The variables that connect PIVM as an administrator. */
+  Map<String, String> connection();
+
+  /** Reads as an administrator. Returns JSON's null if Proxmox refuses. */
+  Json get(String path, String... parameters);
+
+  /** Runs a command as root on a node. Returns its error, or nothing if it succeeds. */
+  String shell(String node, List<String> words);
+
+  /** Does what has no API call, such as {@code raw-line 101 …}. Returns false if it can't. */
+  boolean alter(List<String> words);
+
+  /** Lets time pass, if it is simulated. */
+  void pass(Duration time);
+
+  @Override
+  void close();
+}

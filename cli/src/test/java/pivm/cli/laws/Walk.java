@@ -1,0 +1,206 @@
+package pivm.cli.laws;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A cluster with some traits, and the requests that are sent to it. */
+record Walk(List<Trait> traits, List<Step> steps) {
+  private static final List<Block> SETTING = Block.read("setting.txt");
+
+  /** A block of {@code traits.txt}, for one of the two guests. */
+  record Trait(Block block, Target target) {
+    /** Returns the lines that come before the import, or those after it. */
+    List<String> lines(boolean afterImport) {
+      List<String> lines = block.linesFor(target);
+      int then = lines.contains("then") ? lines.indexOf("then") : lines.size();
+      return afterImport
+          ? lines.subList(Math.min(then + 1, lines.size()), lines.size())
+          : lines.subList(0, then);
+    }
+
+    @Override
+    public String toString() {
+      return block + " (" + target.word() + ")";
+    }
+  }
+
+  /**
+   * A request, for one of the two guests.
+   *
+   * @param seed decides where it is killed, or which read fails
+   */
+  record Step(Block request, Target target, Manner manner, long seed) {
+    @Override
+    public String toString() {
+      return request + " (" + target.word() + ", " + manner + ")";
+    }
+  }
+
+  /** Makes the cluster for a walk. */
+  interface Testbeds {
+    Testbed open(@Nullable String shape, Path folder) throws IOException;
+  }
+
+  /**
+   * How a walk ended.
+   *
+   * @param taken how many steps it took; it ends at the first that breaks a law
+   */
+  record Outcome(List<Breach> breaches, int taken, String transcript) {}
+
+  Outcome take(Testbeds testbeds, Path folder, Tally tally) throws IOException {
+    String shape =
+        traits.stream().flatMap(one -> one.block().all("shape").stream()).findFirst().orElse(null);
+    try (Testbed testbed = testbeds.open(shape, folder)) {
+      var scene = new Scene(testbed, folder);
+      var referee = new Referee(scene, tally);
+      prepare(scene, tally);
+      int taken = 0;
+      while (taken < steps.size() && referee.breaches().isEmpty()) {
+        take(steps.get(taken++), scene, referee, tally);
+      }
+      return new Outcome(
+          referee.breaches(),
+          taken,
+          referee.breaches().isEmpty()
+              ? ""
+              : scene.transcript(Integer.getInteger("pivm.laws.outputs", 6)));
+    }
+  }
+
+  private void prepare(Scene scene, Tally tally) {
+    for (Target target : Target.values()) {
+      scene.target = target;
+      provideGuest(scene);
+    }
+    setting(scene, "neighbours");
+    traits.forEach(trait -> type(scene, trait, false, tally));
+    if (traits.stream().noneMatch(one -> one.block().all("group").contains("declared"))) {
+      setting(scene, "import");
+    }
+    // The manifests are written first, and git is followed last.
+    traits.stream()
+        .sorted(
+            java.util.Comparator.comparing(
+                    (Trait one) -> !one.block().all("group").contains("declared"))
+                .thenComparing(one -> one.block().lines().contains("follow")))
+        .forEach(trait -> type(scene, trait, true, tally));
+    scene.inSync =
+        scene.pivm(List.of("plan", "--detailed-exitcode")).exit() == pivm.engine.ExitCode.DONE;
+  }
+
+  private static void type(Scene scene, Trait trait, boolean afterImport, Tally tally) {
+    scene.target = trait.target();
+    for (String line : trait.lines(afterImport)) {
+      String error = scene.type(line);
+      if (!error.isEmpty()) {
+        tally.skip("the trait " + trait, error);
+        return;
+      }
+    }
+  }
+
+  private static boolean provideGuest(Scene scene) {
+    boolean missing = !scene.exists(scene.vmid());
+    if (missing) {
+      setting(scene, "guest");
+    }
+    return missing;
+  }
+
+  private static void setting(Scene scene, String name) {
+    SETTING.stream()
+        .filter(block -> block.name().equals(name))
+        .flatMap(block -> block.linesFor(scene.target).stream())
+        .forEach(scene::type);
+  }
+
+  private static void take(Step step, Scene scene, Referee referee, Tally tally) {
+    scene.target = step.target();
+    scene.note("## " + step);
+    if (provideGuest(scene)) {
+      scene.type("pivm import {guest}");
+    }
+    var random = new Random(step.seed());
+    List<String> lines = step.request().linesFor(step.target());
+    List<String> cleanUp =
+        lines.stream().dropWhile(line -> !line.equals("finally")).skip(1).toList();
+    lines = lines.stream().takeWhile(line -> !line.equals("finally")).toList();
+    int runs = (int) lines.stream().filter(line -> line.startsWith("run ")).count();
+    int special =
+        step.request().all("covers").contains("each run") ? random.nextInt(runs) : runs - 1;
+    boolean wasInSync = scene.inSync;
+    boolean goesOn = true;
+    for (int i = 0, run = 0; i < lines.size() && goesOn && referee.breaches().isEmpty(); i++) {
+      String line = lines.get(i);
+      if (line.startsWith("run ")) {
+        List<String> remarks =
+            lines.stream().skip(i + 1L).takeWhile(one -> one.matches(Order.REMARK)).toList();
+        Manner manner = run++ == special ? step.manner() : Manner.PLAIN;
+        goesOn =
+            referee.run(
+                    new Order(line.substring("run ".length()), remarks), manner, random, wasInSync)
+                && manner != Manner.UNDONE;
+        wasInSync = scene.inSync;
+      } else if (line.startsWith("reported ")) {
+        List<String> words = Words.split(scene.fill(line));
+        tally.planted();
+        referee.add(Silence.reported(scene, words.get(1), words.subList(3, words.size())), "");
+      } else if (line.equals("if in sync")) {
+        goesOn = scene.inSync;
+      } else if (line.startsWith("if it has ")) {
+        goesOn = !scene.config(scene.fill(line.substring("if it has ".length()))).equals("none");
+      } else if (!line.matches(Order.REMARK)) {
+        String error = scene.type(line);
+        wasInSync &= line.startsWith("pivm ");
+        goesOn = error.isEmpty();
+        if (!goesOn) {
+          tally.skip(step.request().name(), error);
+        }
+      }
+    }
+    if (referee.breaches().isEmpty()) {
+      cleanUp.forEach(scene::type);
+    }
+  }
+
+  /** Returns the walks that have one trait or step less. The last step stays. */
+  List<Walk> smaller() {
+    List<Walk> walks = new ArrayList<>();
+    if (steps.size() > 1) {
+      walks.add(new Walk(traits, List.of(steps.getLast())));
+    }
+    if (steps.size() > 4) {
+      walks.add(new Walk(traits, steps.subList(steps.size() / 2, steps.size())));
+    }
+    for (int i = 0; i < steps.size() - 1; i++) {
+      walks.add(new Walk(traits, without(steps, i)));
+    }
+    for (int i = 0; i < traits.size(); i++) {
+      walks.add(new Walk(without(traits, i), steps));
+    }
+    return walks;
+  }
+
+  private static <T> List<T> without(List<T> list, int index) {
+    var rest = new ArrayList<>(list);
+    rest.remove(index);
+    return rest;
+  }
+
+  /** The form that {@code -Dpivm.laws.walk} takes. */
+  @Override
+  public String toString() {
+    return java.util.stream.Stream.concat(
+            traits.stream().map(one -> one.block() + "/" + one.target()),
+            steps.stream()
+                .map(one ->
+                    one.request() + "/" + one.target() + "/" + one.manner() + "/" + one.seed()))
+        .collect(Collectors.joining(";"));
+  }
+}

@@ -1,0 +1,110 @@
+package pivm.cli.laws;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import pivm.cli.laws.Dump.Difference;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.api.call.SimResponse;
+
+/** Law 8: undo restores, a killed run can be finished, and a second apply does nothing. */
+final class WayBack {
+  private WayBack() {}
+
+  /** Compares the cluster before a run with the cluster after its undo. */
+  static List<Breach> judge(Run run, Run undo) {
+    if (undo.plan().isBlocked()) {
+      return List.of(
+          Law.WAY_BACK.broken(
+              "undo is blocked: "
+                  + undo.plan().blocks().stream().map(one -> one.text("message")).toList()));
+    }
+    String listed =
+        undo.text().replaceFirst("(?is)^.*?(?=(can't be undone|nothing to undo|\\z))", "");
+    return run.before().until(undo.after()).stream()
+        .filter(left ->
+            !isBack(undo, left) && !isPrecaution(undo, left) && !isListed(undo, left, listed))
+        .map(left -> Law.WAY_BACK.broken("undo leaves, and doesn't list: " + left))
+        .toList();
+  }
+
+  /** A value may wait for a restart, and a disk that was moved back has a new name. */
+  private static boolean isBack(Run undo, Difference left) {
+    String pending = undo.after().value(left.item(), "pending." + left.field());
+    String now = pending.isEmpty() ? left.to() : pending.replaceFirst("^deleted$", "");
+    return !left.isWhole()
+        && (left.field().startsWith("pending.") && left.from().isEmpty()
+            || now.replaceAll("-disk-\\d+", "").equals(left.from().replaceAll("-disk-\\d+", "")));
+  }
+
+  /** PIVM's own snapshots and backups stay, and so does a disk that it has detached. */
+  private static boolean isPrecaution(Run undo, Difference left) {
+    return left.field().matches("snapshot\\.pre_automation_backup.*")
+        || (left.field().matches("unused\\d+") && left.from().isEmpty())
+        || (left.item().isVolume()
+            && (undo.isReplica(left.item())
+                || (left.isWhole() && !left.isLoss())
+                || left.item().id().contains("vzdump-")));
+  }
+
+  private static boolean isListed(Run undo, Difference left, String listed) {
+    String id =
+        left.item().isVolume() ? undo.owner(left.item()) : left.item().id().replaceFirst(" .*", "");
+    return java.util.Arrays.stream(id.split("/")).anyMatch(listed::contains)
+        || listed.contains(undo.before().name(id))
+        || (listed.contains("out of service") && left.field().matches("node|power|pending.*"))
+        // What went with a destroyed guest comes back with its restore.
+        || (listed.contains("destroyed") && !left.item().isGuest())
+        || (listed.contains("destroyed") && left.field().startsWith("firewall.ipsets.pivm_"));
+  }
+
+  /** Returns what a run that has ended must not leave behind. */
+  static List<Breach> leftovers(Run run) {
+    List<Breach> breaches = new ArrayList<>();
+    for (Difference left : run.differences()) {
+      if (!left.isLoss()
+          && (left.field().matches("lock|snapshot\\.pre_automation_backup_new")
+              || (left.isWhole()
+                  && run.after().name(left.item().id()).startsWith("keeps-disks")))) {
+        breaches.add(Law.WAY_BACK.broken("left behind: " + left));
+      }
+    }
+    return breaches;
+  }
+
+  /**
+   * Runs a command as if it were killed: from some call on, nothing reaches Proxmox, and its files
+   * stay as they were then.
+   *
+   * @param calls how many calls after its first change go through
+   * @return what it printed; the command may have ended before that call
+   */
+  static Killed kill(Scene scene, SimulatedCluster cluster, List<String> command, int calls) {
+    var files = new AtomicReference<SavedFiles>();
+    var passed = new AtomicInteger(-1);
+    cluster.intercept((request, answer) -> {
+      boolean begun =
+          passed.get() >= 0
+              || (request.isWrite()
+                  && !(request.path() + request.parameters()).contains("pivm-lock"));
+      if (begun && files.get() == null && passed.incrementAndGet() == calls) {
+        files.set(scene.save());
+        scene.note("# killed at " + request.method() + " " + request.path());
+      }
+      return files.get() == null ? answer.apply(request) : SimResponse.empty(401, "killed");
+    });
+    var result = scene.pivm(command);
+    cluster.intercept((request, answer) -> answer.apply(request));
+    SavedFiles left = files.get();
+    if (left != null) {
+      left.restore();
+      // This process lives on, so its lock wouldn't count as abandoned.
+      cluster.change(
+          state -> state.pools().keySet().removeIf(pool -> pool.startsWith("pivm-lock")));
+    }
+    return new Killed(result, left != null);
+  }
+
+  record Killed(pivm.cli.InProcess.Result result, boolean inTime) {}
+}

@@ -1,0 +1,118 @@
+package pivm.cli.laws;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import pivm.cli.laws.Dump.Difference;
+
+/** Law 1: every difference and every stop is in the plan's JSON, and visible in its text. */
+final class WholeStory {
+  private static final String STOPS =
+      "stop|shut|reboot|restart|rollback|roll back|destroy|power|restore";
+  private static final String DISK = "(scsi|virtio|sata|ide|mp|efidisk|tpmstate)\\d+|rootfs";
+
+  private WholeStory() {}
+
+  static List<Breach> judge(Run run) {
+    List<Breach> breaches = new ArrayList<>();
+    for (Difference difference : run.differences()) {
+      String lack =
+          switch (difference.item().kind()) {
+            case Dump.GUESTS -> ofGuest(run, difference);
+            case Dump.VOLUMES -> ofVolume(run, difference);
+            // These follow from the storages' and nodes' own settings.
+            case "mounts", "nodes" -> "";
+            default -> ofObject(run, difference);
+          };
+      if (!lack.isEmpty()) {
+        breaches.add(Law.WHOLE_STORY.broken("not in the plan's " + lack + ": " + difference));
+      }
+    }
+    for (String vmid : run.before().interruptedUntil(run.after())) {
+      if (!says(run.plan().about(vmid), STOPS) || !run.shows(vmid) || !says(run.text(), STOPS)) {
+        breaches.add(Law.WHOLE_STORY.broken("the plan doesn't say that " + vmid + " stops"));
+      }
+    }
+    return breaches;
+  }
+
+  private static String ofGuest(Run run, Difference difference) {
+    String vmid = difference.item().id();
+    String data = run.plan().about(vmid);
+    if (data.isEmpty() || !run.shows(vmid)) {
+      return data.isEmpty() ? "JSON" : "text";
+    }
+    if (difference.isWhole() || isRenewed(run, difference)) {
+      return "";
+    }
+    String words = words(run, difference);
+    return !says(data, words) ? "JSON" : !says(run.text(), words + "|\\d+ more") ? "text" : "";
+  }
+
+  /** A guest that is made anew gets other volumes and ids, and a move renames its volumes. */
+  private static boolean isRenewed(Run run, Difference difference) {
+    return says(run.plan().steps(difference.item().id()), "restore|create|clone|migrate|template")
+        && difference.field().matches(DISK + "|unused\\d+|smbios1")
+        && !difference.from().isEmpty()
+        && !difference.isLoss();
+  }
+
+  /** Returns the words with which a plan may name a field. */
+  private static String words(Run run, Difference difference) {
+    String field = difference.field().replaceFirst("^pending\\.", "");
+    if (field.startsWith("snapshot.")) {
+      return "snapshot";
+    }
+    if (field.startsWith("firewall.")) {
+      return "firewall|IP set";
+    }
+    if (field.matches("unused\\d+")) {
+      String volume = difference.isLoss() ? difference.from() : difference.to();
+      Stream<String> former =
+          run.before().fields(difference.item()).entrySet().stream()
+              .filter(one -> one.getValue().contains(volume))
+              .map(one -> Pattern.quote(one.getKey()));
+      return String.join(
+          "|", Stream.concat(Stream.of("unused", Pattern.quote(volume)), former).toList());
+    }
+    return switch (field) {
+      case "power" -> difference.to().equals("running") ? "start|return|back" : STOPS;
+      case "node" -> Pattern.quote(difference.to()) + "|HA";
+      case "name", "hostname" -> "name";
+      case "ha" -> "\\bha\\b|" + STOPS + "|start";
+      case "rootfs", "scsi0" -> field + "|storage";
+      default -> Pattern.quote(field);
+    };
+  }
+
+  private static String ofVolume(Run run, Difference difference) {
+    String owner = run.owner(difference.item());
+    String file = difference.item().name().replaceFirst(".*[:/]", "");
+    return run.isReplica(difference.item())
+            || (!owner.isEmpty() && !run.plan().about(owner).isEmpty())
+            || run.plan().toString().contains(file)
+        ? ""
+        : "JSON";
+  }
+
+  private static String ofObject(Run run, Difference difference) {
+    String data = run.plan().toString();
+    String kind = difference.item().kind();
+    // A permission is named by its holder, and a node's object by its last part.
+    String name =
+        difference
+            .item()
+            .id()
+            .replaceFirst(kind.equals("permissions") ? " .*" : "^.*?[ /](?=.)", "");
+    if (List.of("users", "groups").contains(kind) && difference.field().matches("users|groups")) {
+      name = (difference.isLoss() ? difference.from() : difference.to()).replaceFirst(",.*", "");
+    }
+    String words = Pattern.quote(name.equals("cluster") ? kind.replaceFirst("-.*", "") : name);
+    return !says(data, words) ? "JSON" : !says(run.text(), words) ? "text" : "";
+  }
+
+  private static boolean says(String text, String words) {
+    return Pattern.compile(words, Pattern.CASE_INSENSITIVE).matcher(text).find();
+  }
+}
