@@ -20,6 +20,7 @@ import pivm.engine.manager.ActionHolds;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
+import pivm.engine.manager.RollbackHolds;
 import pivm.engine.manager.order.EarlierRun;
 import pivm.engine.manager.order.InterruptedPlans;
 import pivm.engine.manager.order.PlanRecord;
@@ -144,6 +145,13 @@ public final class ResumeCommand implements Command {
                     + vmid
                     + " is done, but the run ended before it checked that the guest works: pivm guest show "
                     + vmid));
+    runs.unreplicated(begun).stream()
+        .filter(warned::add)
+        .forEach(vmid ->
+            call.printReason(
+                "warning: guest "
+                    + vmid
+                    + " is rolled back, but its replica keeps the discarded data until the next replication."));
     Request rest = runs.rest(begun);
     Request sets = runs.setsLeft(begun);
     if (rest == null
@@ -179,9 +187,8 @@ public final class ResumeCommand implements Command {
       }
       boolean edited =
           begun.request() instanceof Request.Act act && updateEntries(call, own, act, outcome);
-      if (outcome != null
-          && begun.request() instanceof Request.Act(_, GuestActionPlanner.Reboot _, _)) {
-        stopped.removeAll(outcome.wellDone(stopped));
+      if (outcome != null) {
+        stopped.removeAll(outcome.started());
       }
       // The guests run again even if the work on them fails.
       if (exit != ExitCode.UNCONFIRMED && !stopped.isEmpty()) {
@@ -198,9 +205,12 @@ public final class ResumeCommand implements Command {
       }
       if (exit == ExitCode.DONE) {
         new ActionHolds(own.answers()).release(begun.guests());
+        if (rest == null && begun.request() instanceof Request.Act act) {
+          RollbackHolds.afterResume(own, act);
+        }
         runs.end(begun);
       }
-      if (rest != null || sets != null || edited) {
+      if (rest != null || sets != null || edited || !stopped.isEmpty()) {
         return exit;
       }
     } catch (Overtaken overtaken) {

@@ -5,8 +5,10 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
@@ -38,6 +40,29 @@ public record ApplyOutcome(
       }
     }
     return well;
+  }
+
+  /** Returns the guests that the run has started or restarted. */
+  public Set<Integer> started() {
+    return done()
+        .filter(operation ->
+            operation instanceof Operation.Start || operation instanceof Operation.Reboot)
+        .map(Operation::vmid)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the operations of the steps that succeeded. */
+  Stream<Operation> done() {
+    Set<String> done =
+        run == null
+            ? Set.of()
+            : run.steps().stream()
+                .filter(StepResult::done)
+                .map(StepResult::step)
+                .collect(Collectors.toSet());
+    return prepared.planned().plan().steps().stream()
+        .filter(step -> done.contains(step.id()))
+        .map(Step::operation);
   }
 
   /** Returns a sentence for each step that the plan allowed, but that the run then left out. */

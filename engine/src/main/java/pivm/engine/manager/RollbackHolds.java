@@ -6,13 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
@@ -20,8 +23,11 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
@@ -37,7 +43,7 @@ import pivm.proxmox.ProxmoxException;
  * rollback if the run were interrupted. A guest that turns out not to be rolled back is released,
  * and so is one that still matches its entry.
  */
-final class RollbackHolds implements PlanRenewal {
+public final class RollbackHolds implements PlanRenewal {
 
   /** Long enough to skip one weekly update. */
   private static final Duration AFTER_UPDATE = Duration.ofDays(8);
@@ -100,6 +106,23 @@ final class RollbackHolds implements PlanRenewal {
         answers.release(entry.vmid());
       }
     }
+  }
+
+  /** Ends the holds of an interrupted rollback that is now complete, as its run would have. */
+  public static void afterResume(ClusterManager manager, Request.Act finished) {
+    if (!(finished.action() instanceof GuestActionPlanner.Rollback(String snapshot))) {
+      return;
+    }
+    SortedSet<Integer> vmids = finished.vmids();
+    var holds =
+        new RollbackHolds(manager.context(), manager.declared().guests().only(vmids), snapshot);
+    Observer observer = manager.context().observer();
+    Inventory seen =
+        observer.details(
+            observer.observe(ObservationRequest.of(vmids)), PlanningNeeds.snapshotsOf(vmids));
+    holds.updated =
+        vmids.stream().filter(vmid -> holds.revertsUpdate(vmid, seen)).collect(Collectors.toSet());
+    holds.entries.guests().stream().filter(holds::matches).forEach(holds::shorten);
   }
 
   private boolean matches(DesiredGuest entry) {

@@ -32,7 +32,7 @@ public final class HoldRail implements RailRule {
     if (proceeds
         || BackupPurpose.of(step.operation()) == BackupPurpose.REQUESTED
         || rollsBackAgain(step, hold, request)
-        || onlyKeepsSnapshots(step, hold, request)) {
+        || keepsRollback(step, hold, request)) {
       return List.of();
     }
     return List.of(
@@ -54,14 +54,15 @@ public final class HoldRail implements RailRule {
                 one -> one.vmid() == step.vmid() && one.operation() instanceof Operation.Rollback);
   }
 
-  /** Taking or deleting a snapshot on request doesn't revert a rollback. */
-  private static boolean onlyKeepsSnapshots(Step step, Hold hold, ReviewRequest request) {
+  /** Starting the guest, or taking or deleting a snapshot on request, doesn't revert a rollback. */
+  private static boolean keepsRollback(Step step, Hold hold, ReviewRequest request) {
     return hold.cause() == Hold.Cause.ROLLED_BACK
         && request.named().contains(step.vmid())
         && request.plan().steps().stream()
             .filter(one -> one.vmid() == step.vmid())
             .allMatch(one ->
-                one.operation() instanceof Operation.TakeSnapshot
+                one.operation() instanceof Operation.Start
+                    || one.operation() instanceof Operation.TakeSnapshot
                     || one.operation() instanceof Operation.DeleteSnapshot);
   }
 }

@@ -26,6 +26,7 @@ import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.ReplicationRun;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
@@ -376,7 +377,11 @@ public record UnfinishedRuns(Store store) {
       // The run was on another node, whose journal says which guests are done.
       return begun.targets();
     }
+    SortedSet<Integer> stopped = leftStopped(begun);
     return undone(run)
+        // What only follows an action must not cause the action to be repeated.
+        .filter(step -> !(step.is(Operation.Start.class) && stopped.contains(step.vmid())))
+        .filter(step -> !(begun.request() instanceof Request.Act && step.is(ReplicationRun.class)))
         .filter(step -> step.vmid() != 0 && begun.objects().contains(step.address()))
         .filter(step -> begun.request().targets(step.vmid()) && !isSkippedCheck(step, run))
         .filter(
@@ -391,6 +396,20 @@ public record UnfinishedRuns(Store store) {
    */
   private static boolean isSkippedCheck(StepId step, Run run) {
     return step.is(HealthOperation.class) && !hasFailed(step, run);
+  }
+
+  /** Returns the guests that a run has rolled back, but didn't get to replicate. */
+  public List<Integer> unreplicated(Begun begun) {
+    Run run = run(begun);
+    SortedSet<Integer> left = unfinishedGuests(begun);
+    return run == null
+        ? List.of()
+        : undone(run)
+            .filter(
+                step -> step.is(ReplicationRun.class) && begun.objects().contains(step.address()))
+            .map(StepId::vmid)
+            .filter(vmid -> !left.contains(vmid))
+            .toList();
   }
 
   /** Returns the guests that a run has changed, but didn't get to check. */

@@ -283,7 +283,9 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
     Set<Integer> down = new TreeSet<>();
     for (StepRecord step : steps()) {
       Operation sent = step.intents().isEmpty() ? null : step.intents().getLast().operation();
-      if (sent instanceof Operation.Shutdown || sent instanceof Operation.Reboot) {
+      if (sent instanceof Operation.Shutdown
+          || sent instanceof Operation.Reboot
+          || (sent instanceof Operation.Rollback && plansStart(step.vmid()))) {
         down.add(step.vmid());
       }
       if ((sent instanceof Operation.Start || sent instanceof Operation.Reboot)
@@ -292,5 +294,13 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
       }
     }
     return down;
+  }
+
+  /** Proxmox stops a guest for a rollback. Only a guest that was running has a start planned. */
+  private boolean plansStart(int vmid) {
+    JournalRecord.RunStarted start = started();
+    return start != null
+        && start.steps().stream()
+            .anyMatch(step -> step.vmid() == vmid && step.is(Operation.Start.class));
   }
 }
