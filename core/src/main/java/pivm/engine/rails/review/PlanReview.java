@@ -34,6 +34,7 @@ import pivm.engine.rails.rule.AddressRisks;
 import pivm.engine.rails.rule.BlastRadiusRail;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.DestructiveRail;
+import pivm.engine.rails.rule.DrainLockRail;
 import pivm.engine.rails.rule.OtherManagersRail;
 import pivm.engine.rails.rule.RamRail;
 import pivm.engine.rails.rule.RightsRail;
@@ -75,7 +76,8 @@ final class PlanReview {
     this.readOnly = rights.isReadOnly();
     this.rights = rights;
     rules = new ArrayList<>(Rails.rules(rights, false));
-    workRules = Rails.workRules(rights);
+    workRules = new ArrayList<>(Rails.workRules(rights));
+    workRules.add(new DrainLockRail());
     guarded = ProtectedPlan.of(request);
     plan = guarded.plan();
     this.request = request.withPlan(plan);

@@ -59,9 +59,7 @@ public final class LockRail implements RailRule {
                   .advising("start it, then try again"));
     }
     if (!waited && before.request().background().staleLocks().contains(guest.vmid())) {
-      return List.of(
-          Verdict.blocked(Rail.LOCK, step.id(), guest.subject(), stale(guest))
-              .advising(unlock(guest)));
+      return List.of(blockedByStale(step, guest));
     }
     String bound = SpelledNumbers.age(before.request().policy().lockWait());
     return List.of(
@@ -81,6 +79,11 @@ public final class LockRail implements RailRule {
                     + "); waiting for up to "
                     + bound
                     + (lock.matches("snapshot-delete|rollback") ? "; " + unlocking(guest) : "")));
+  }
+
+  static Verdict blockedByStale(Step step, ObservedGuest guest) {
+    return Verdict.blocked(Rail.LOCK, step.id(), guest.subject(), stale(guest))
+        .advising(unlock(guest));
   }
 
   /** Says how to remove a lock that a failed task has left. */

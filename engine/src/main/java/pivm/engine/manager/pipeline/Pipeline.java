@@ -29,6 +29,7 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.operation.ContainerImageOperation;
+import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.InterruptedGuests;
@@ -518,7 +519,14 @@ public final class Pipeline {
                 : Map.of())
         .withStaleLocks(
             new StaleLocks(context.proxmox(), context.observer())
-                .among(plan.steps().stream().map(Step::vmid).toList(), inventory))
+                .among(
+                    plan.steps().stream()
+                        .map(step ->
+                            step.operation() instanceof DrainOperation.OfGuest part
+                                ? part.guest()
+                                : step.vmid())
+                        .toList(),
+                    inventory))
         .withIdentity(context.connection().user());
   }
 
