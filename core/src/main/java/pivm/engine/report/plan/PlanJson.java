@@ -8,6 +8,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.consequence.Consequence;
+import pivm.engine.rails.review.PreflightText;
 import pivm.proxmox.json.Json;
 
 /** The JSON format of a plan. It is a stable interface for other programs. */
@@ -24,6 +25,9 @@ public final class PlanJson {
         .put(
             "confirmations",
             Json.array(report.confirmations().stream().map(PlanJson::confirmation).toList()))
+        .put(
+            "preflights",
+            Json.array(report.preflights().values().stream().map(PreflightText::json).toList()))
         .put("consequences", consequences(report, Consequence.Section.CONSEQUENCES))
         .put("connections", consequences(report, Consequence.Section.CONNECTIONS))
         .put("access", consequences(report, Consequence.Section.ACCESS))
