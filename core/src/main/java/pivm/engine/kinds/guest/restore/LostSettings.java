@@ -11,6 +11,7 @@ import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
@@ -30,16 +31,10 @@ import pivm.proxmox.schema.GuestKeys;
 record LostSettings(ObservedGuest old, GuestConfig next) {
   /** Proxmox sets these itself, or can't show them. */
   private static final Set<String> GENERATED =
-      Set.of(
-          "vmgenid",
-          "boot",
-          "bootdisk",
-          "arch",
-          "name",
-          "hostname",
-          "template",
-          "unprivileged",
-          GuestConfig.RAW);
+      Set.of("vmgenid", "arch", "name", "hostname", "template", "unprivileged", GuestConfig.RAW);
+
+  /** Proxmox chooses these for a new guest, but a restore takes them from the backup. */
+  private static final Set<String> BOOT = Set.of("boot", "bootdisk");
 
   /**
    * @param raw the old container's raw lines that the new one doesn't inherit
@@ -48,6 +43,7 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     List<String> notes = new ArrayList<>();
     List<String> lost = keys();
     lost.removeIf(entry.settings()::containsKey);
+    lost.removeIf(key -> BOOT.contains(FieldSelection.key(key)));
     if (!lost.isEmpty()) {
       notes.add("it loses what its entry doesn't declare: " + SpelledNumbers.list(lost));
     }
