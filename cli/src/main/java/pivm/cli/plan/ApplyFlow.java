@@ -268,7 +268,8 @@ public final class ApplyFlow implements ApplyClient {
     if (shows
         && (!call.output().json()
             || ApplyExitCodes.ofPlan(planned).isPresent()
-            || lacksYes(planned))) {
+            || lacksYes(planned)
+            || isHeldUp(planned))) {
       PlanPrinter.show(call, prepared);
     }
     UndoPrinter.show(call, manager.workspace(), prepared);
@@ -386,6 +387,14 @@ public final class ApplyFlow implements ApplyClient {
         && !planned.reviewed().runnable().isEmpty()
         && !call.parsed().has("--yes")
         && !new Prompt(call).present();
+  }
+
+  /** True if there is work, but none of it can run, so that only the plan tells why. */
+  private static boolean isHeldUp(PlanningResult planned) {
+    PlanReport report = PlanPrinter.report(planned);
+    return report.isEmpty()
+        ? !report.gone().isEmpty()
+        : planned.reviewed().stopped() || planned.reviewed().runnable().isEmpty();
   }
 
   private boolean skipsBlocked() {
