@@ -39,6 +39,18 @@ class UndoTest extends UndoFixture {
   }
 
   @Test
+  void aBackupAndARestartAreListedAsStaying() {
+    for (var action :
+        Map.of("backup", "it was backed up to", "reboot", "it was restarted").entrySet()) {
+      Matcher run =
+          Pattern.compile("Run (\\d\\S+):")
+              .matcher(done("guest", action.getKey(), "100").toString());
+      assertThat(run.find()).isTrue();
+      assertThat(done("undo", run.group(1)).out()).contains("Can't be undone", action.getValue());
+    }
+  }
+
+  @Test
   void anAddedCardGoesAndAChangedPartOfAnotherComesBack() throws IOException {
     String card = value(100, "net0");
     declare(

@@ -282,6 +282,7 @@ record RecoveryRequests(
     remains.addAll(result.remains());
     objectEdits.addAll(objects.get().edits());
     remains.addAll(objects.get().remains());
+    remains.addAll(target.actions(request, changes, planned.inventory()));
     remains.addAll(
         UndoTarget.remains(changes, request.run(), withSnapshots(planned.inventory(), changes)));
     return new PreparedPlan(

@@ -21,12 +21,17 @@ import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.HealthOperation;
+import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.GuestRunChanges;
+import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
@@ -240,7 +245,10 @@ public final class UndoTarget {
     for (Work work : changes.works()) {
       GuestRunChanges guest = changes.guests().get(work.vmid());
       // If the run created the guest, the undo destroys the whole guest.
-      UndoRemainder one = guest != null && guest.made() ? null : work.description().remainder();
+      UndoRemainder one =
+          (guest != null && guest.made()) || isReversed(work, inventory)
+              ? null
+              : work.description().remainder();
       if (one != null && work instanceof PatchOperation.Upgrading) {
         one = withWayBack(one, work.vmid(), run, inventory);
       }
@@ -249,6 +257,57 @@ public final class UndoTarget {
       }
     }
     return remains;
+  }
+
+  /** A node may have left or returned since, if only later in the same run. */
+  private static boolean isReversed(Work work, Inventory inventory) {
+    return switch (work) {
+      case MaintenanceOperation.Empty empty -> !inventory.cluster().isOutOfService(empty.node());
+      case MaintenanceOperation.BringBack back -> inventory.cluster().isOutOfService(back.node());
+      default -> false;
+    };
+  }
+
+  /** Returns what stays of the actions that {@link RunChanges} doesn't count as changes. */
+  List<UndoRemainder> actions(Request.Undo request, RunChanges changes, Inventory inventory) {
+    List<UndoRemainder> remains = new ArrayList<>();
+    for (Run.StepRecord step : history.run(request.run()).map(Run::steps).orElse(List.of())) {
+      ObservedGuest guest = inventory.guest(step.vmid());
+      if (guest == null
+          || step.intents().isEmpty()
+          || !step.ended("done")
+          || !(request.guests().isEmpty() || request.guests().contains(guest.vmid()))) {
+        continue;
+      }
+      Operation sent = step.intents().getLast().operation();
+      GuestRunChanges changed = changes.guests().get(guest.vmid());
+      boolean restarts = sent instanceof Operation.Reboot || RestartSteps.begins(step.step(), sent);
+      // A restart that only put a change into effect isn't worth a line.
+      UndoRemainder one =
+          restarts && (changed == null || !changed.canBeUndone())
+              ? new UndoRemainder(guest.subject(), "it was restarted", "")
+              : saved(sent, guest);
+      if (one != null) {
+        remains.add(one);
+      }
+    }
+    return remains;
+  }
+
+  /** Returns null unless the operation is about a snapshot or backup that a user asked for. */
+  private static @Nullable UndoRemainder saved(Operation sent, ObservedGuest guest) {
+    return switch (sent) {
+      case Operation.TakeSnapshot take when !OwnSnapshot.isName(take.name()) ->
+          new UndoRemainder(
+              guest.subject(),
+              "it got the snapshot " + take.name(),
+              "to delete it: pivm snapshot " + guest.vmid() + " " + take.name() + " --delete");
+      case Operation.DeleteSnapshot delete when !OwnSnapshot.isName(delete.name()) ->
+          new UndoRemainder(guest.subject(), "its snapshot " + delete.name() + " was deleted", "");
+      case Operation.Backup backup when BackupPurpose.of(backup) == BackupPurpose.REQUESTED ->
+          new UndoRemainder(guest.subject(), "it was backed up to " + backup.storage(), "");
+      default -> null;
+    };
   }
 
   /** Names the snapshot from before the update, which later changes may have made an older one. */

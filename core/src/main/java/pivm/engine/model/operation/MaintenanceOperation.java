@@ -211,7 +211,10 @@ public sealed interface MaintenanceOperation extends Work {
                   loses,
                   new DestructiveAction(
                       DestructiveAction.Kind.RESTART, restarting(restarts) + "bring back")),
-          null,
+          new UndoRemainder(
+              subject(),
+              "it stays in service, and its guests stay on it",
+              "to take it out of service again: pivm node maintenance " + node),
           Set.of(Trait.REPEATABLE, Trait.PART));
     }
 
@@ -271,7 +274,7 @@ public sealed interface MaintenanceOperation extends Work {
           "rebooting",
           "rebooted",
           List.of(new DestructiveAction(DestructiveAction.Kind.REBOOT_NODE, "reboot")),
-          null,
+          new UndoRemainder(subject(), "it was out of service for a reboot", ""),
           Set.of(Trait.RESTARTS_NODE));
     }
 
