@@ -95,7 +95,7 @@ final class ToolContext implements AutoCloseable {
   /** Reads the state of each node, and returns the risks that it finds. */
   ClusterHealth health(Inventory inventory) {
     return ClusterHealth.of(
-        inventory,
+        manager.connection().observer().withUsersOfInactiveStorages(inventory),
         workspace.settings().healthLimits(),
         new ConditionReader(manager.connection().proxmox()).read(inventory),
         manager.context().time().now());

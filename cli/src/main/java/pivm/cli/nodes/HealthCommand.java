@@ -89,7 +89,9 @@ public final class HealthCommand implements Command {
       health =
           of(
               call,
-              configured == null ? seen : seen.withGuests(configured.guests()),
+              configured == null
+                  ? connection.observer().withUsersOfInactiveStorages(seen)
+                  : seen.withGuests(configured.guests()),
               new ConditionReader(connection.proxmox()).read(seen));
       Workspace manifests = followed.actingWorkspace(call);
       promises = PromiseReport.read(manifests, connection, seen, TimeSource.system().now());

@@ -137,7 +137,7 @@ public final class InspectionCommands {
             "node and storage problems, and the impact of an outage",
             "A node is at risk if it is offline, uses more than 80 % of its CPU or at"
                 + " least 90 % of its memory, has more than 80 % of its memory allocated, has failed"
-                + " services or needs a reboot. Other risks include storage that is 90 % full, a"
+                + " services or needs a reboot. Other risks include storage that is 90 % full, inactive storage that guests or backup jobs use, a"
                 + " task running for over 12 hours, and loss of quorum. You can change these limits in the health section of variables.json. Exits with 2 if anything is at risk or a promise is broken, or with 5 if"
                 + " something could not be checked. Predicted outages affect the exit code only if you use --if-down or --power-cut. With either option, the exit code is 2 if a guest would stay down or wouldn't fit on the remaining nodes, or if quorum would be lost.",
             () -> new HealthCommand(new FollowedRepository()),

@@ -2,6 +2,7 @@ package pivm.server.manager;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
@@ -10,6 +11,7 @@ import pivm.engine.manager.query.Visibility;
 import pivm.engine.manager.query.VisibleNetwork;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
+import pivm.engine.model.inventory.InactiveStorages;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeConditions;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -51,7 +53,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
     int first = 0;
     for (ClusterHealth.Risk risk :
         ClusterHealth.of(
-                view.planned().inventory(),
+                withStorageUsers(view.planned().inventory()),
                 view.limits(),
                 replication(view.planned().inventory()),
                 view.dates().now())
@@ -128,7 +130,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
               .findFirst()
               .orElse(null);
       case TASK_STUCK -> new Visibility(rights).seesEverything() ? "/nodes/" + risk.node() : null;
-      case STORAGE_FULL ->
+      case STORAGE_FULL, STORAGE_INACTIVE ->
           overview.view().planned().inventory().storages().values().stream()
               .filter(one -> ClusterHealth.concerns(risk, one) && rights.listsStorage(one.id()))
               .map(one -> "/storages/" + one.id())
@@ -137,6 +139,23 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
       case CPU, MEMORY_USED, MEMORY_PROMISED, SERVICE_FAILED, REBOOT_PENDING ->
           rights.has("/nodes/" + risk.node(), "Sys.Audit") ? "/nodes/" + risk.node() : null;
     };
+  }
+
+  private Inventory withStorageUsers(Inventory inventory) {
+    List<ObservedGuest> unread = InactiveStorages.unread(inventory);
+    Inventory read =
+        unread.isEmpty()
+            ? null
+            : cache.shortly(
+                "users of inactive storages",
+                ClusterCache.SLOWLY,
+                manager -> manager.connection().observer().withUsersOfInactiveStorages(inventory));
+    if (read == null) {
+      return inventory;
+    }
+    var all = new TreeMap<>(inventory.guests());
+    unread.forEach(guest -> all.put(guest.vmid(), read.guests().getOrDefault(guest.vmid(), guest)));
+    return inventory.withGuests(all);
   }
 
   private NodeConditions replication(Inventory inventory) {

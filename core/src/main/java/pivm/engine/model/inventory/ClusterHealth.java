@@ -42,7 +42,8 @@ public record ClusterHealth(
     TASK_STUCK,
     REBOOT_PENDING,
     REPLICATION_FAILED,
-    DISK_USED_TWICE
+    DISK_USED_TWICE,
+    STORAGE_INACTIVE
   }
 
   /**
@@ -100,6 +101,7 @@ public record ClusterHealth(
     }
     inventory.guests().values().forEach(guest -> disk(guest, risks));
     conditions.replication().forEach(job -> replication(job, inventory, now, risks));
+    risks.addAll(InactiveStorages.risks(inventory));
     risks.addAll(ExclusiveDisks.risks(inventory));
     stuck(conditions, limits, now, risks);
     var guests = inventory.guests().values().stream().filter(guest -> !guest.template()).toList();
@@ -316,13 +318,13 @@ public record ClusterHealth(
     }
   }
 
-  private static String subject(Storage storage, @Nullable String node) {
+  static String subject(Storage storage, @Nullable String node) {
     return "storage " + storage.id() + (storage.shared() ? "" : " on " + node);
   }
 
-  /** True if the risk is that this storage is full. */
+  /** True if the risk is that this storage is full or inactive. */
   public static boolean concerns(Risk risk, Storage storage) {
-    return risk.cause() == Cause.STORAGE_FULL
+    return (risk.cause() == Cause.STORAGE_FULL || risk.cause() == Cause.STORAGE_INACTIVE)
         && risk.subject().equals(subject(storage, risk.node()));
   }
 

@@ -1,0 +1,76 @@
+package pivm.engine.model.inventory;
+
+import java.util.ArrayList;
+import java.util.List;
+import pivm.engine.model.backup.GuestJobs;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
+
+/** Finds the storages that don't work on an online node, although guests there need them. */
+public final class InactiveStorages {
+  private InactiveStorages() {}
+
+  /** Returns the guests whose configuration is needed to tell whether such a storage is in use. */
+  public static List<ObservedGuest> unread(Inventory inventory) {
+    return inventory.guests().values().stream()
+        .filter(guest -> guest.config() == null && !guest.template())
+        .filter(guest ->
+            inventory.storages().values().stream()
+                .anyMatch(storage ->
+                    isInactive(storage, guest.node(), inventory)
+                        && (storage.content().contains("images")
+                            || storage.content().contains("rootdir"))))
+        .toList();
+  }
+
+  private static boolean isInactive(Storage storage, String node, Inventory inventory) {
+    return inventory.online(node) && storage.onNode(node) && !storage.usableOn(node);
+  }
+
+  /** A shared storage has one risk for all nodes. */
+  static List<ClusterHealth.Risk> risks(Inventory inventory) {
+    List<ClusterHealth.Risk> risks = new ArrayList<>();
+    for (Storage storage : inventory.storages().values()) {
+      List<String> nodes =
+          inventory.nodes().keySet().stream()
+              .filter(node -> isInactive(storage, node, inventory))
+              .toList();
+      if (storage.shared()) {
+        add(storage, nodes, inventory, risks);
+      } else {
+        nodes.forEach(node -> add(storage, List.of(node), inventory, risks));
+      }
+    }
+    return risks;
+  }
+
+  private static void add(
+      Storage storage, List<String> nodes, Inventory inventory, List<ClusterHealth.Risk> risks) {
+    List<ObservedGuest> guests =
+        inventory.guests().values().stream().filter(guest -> nodes.contains(guest.node())).toList();
+    List<String> uses = new ArrayList<>();
+    if (guests.stream()
+        .flatMap(guest -> GuestDisk.of(guest).stream())
+        .anyMatch(disk -> storage.id().equals(disk.storage()))) {
+      uses.add("it holds guests' disks");
+    }
+    if (guests.stream()
+        .anyMatch(guest -> GuestJobs.of(inventory, guest).targets().containsKey(storage.id()))) {
+      uses.add("a backup job writes to it");
+    }
+    if (!uses.isEmpty()) {
+      risks.add(
+          new ClusterHealth.Risk(
+              ClusterHealth.subject(storage, nodes.getFirst()),
+              storage.shared() ? null : nodes.getFirst(),
+              ClusterHealth.Cause.STORAGE_INACTIVE,
+              null,
+              "inactive"
+                  + (storage.shared() ? " on " + SpelledNumbers.list(nodes) : "")
+                  + ", but "
+                  + String.join(" and ", uses)
+                  + "; see pvesm status on "
+                  + nodes.getFirst()));
+    }
+  }
+}
