@@ -82,7 +82,7 @@ public record PreparedPlan(
   }
 
   /** Adds notes to be shown before the plan. */
-  PreparedPlan remarking(List<String> more) {
+  public PreparedPlan remarking(List<String> more) {
     List<String> all = new ArrayList<>(more);
     all.addAll(settled);
     return new PreparedPlan(

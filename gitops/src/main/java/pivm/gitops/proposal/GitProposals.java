@@ -121,7 +121,8 @@ public final class GitProposals implements Proposals {
       throws InterruptedException {
     return use(preview -> {
       Commit head = preview.newest();
-      SortedMap<String, String> files = files(changes, preview, head);
+      List<String> warnings = new ArrayList<>();
+      SortedMap<String, String> files = files(changes, preview, head, warnings);
       if (files.isEmpty()) {
         throw new PivmException(
             ExitCode.FAILED,
@@ -134,8 +135,10 @@ public final class GitProposals implements Proposals {
       String requester = PrintableText.line(by.label());
       String message = PrintableText.line(title) + "\n\nRequested-by: " + requester + "\n";
       Commit commit = OutgoingCommits.commit(preview.mirror(), head, files, message, time.now());
-      return new Draft(
-          head, commit, by, preview.mirror().difference(head, commit), plan(preview, head, commit));
+      List<String> lines = new ArrayList<>(preview.mirror().difference(head, commit));
+      lines.addAll(warnings);
+      warnings.forEach(settings::remark);
+      return new Draft(head, commit, by, lines, plan(preview, head, commit));
     });
   }
 
@@ -152,7 +155,10 @@ public final class GitProposals implements Proposals {
 
   /** Returns the edited files by their paths in the repository. */
   private SortedMap<String, String> files(
-      List<? extends ManifestChange> changes, MergePreview preview, Commit head)
+      List<? extends ManifestChange> changes,
+      MergePreview preview,
+      Commit head,
+      List<String> warnings)
       throws GitException, InterruptedException {
     String below = preview.repository().below();
     var files = new TreeMap<String, String>();
@@ -175,6 +181,7 @@ public final class GitProposals implements Proposals {
           .apply(changes)
           .changed()
           .forEach((path, text) -> files.put(below.isEmpty() ? path : below + "/" + path, text));
+      warnings.addAll(texts.warnings());
     } catch (IOException unreadable) {
       throw new UncheckedIOException("the manifests can't be read", unreadable);
     }

@@ -25,7 +25,7 @@ public interface Proposals {
    * @param base the newest commit of the watched branch
    * @param commit the commit that contains the change
    * @param by the user who requested it
-   * @param lines the removed and added lines: {@code -…}, {@code +…}
+   * @param lines the removed and added lines: {@code -…}, {@code +…}; then any warnings about them
    * @param planned the plan after a merge; null if the cluster wouldn't change, for example because
    *     only a comment was edited
    */

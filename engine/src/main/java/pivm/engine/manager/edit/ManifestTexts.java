@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -75,6 +78,7 @@ public final class ManifestTexts {
   private final GuestTexts entries;
   private final KindTexts kinds;
   private final SortedMap<Integer, EntryUpdate.Result> updates = new TreeMap<>();
+  private final Set<String> notes = new LinkedHashSet<>();
   private @Nullable GuestAdoption adoption;
 
   /**
@@ -231,7 +235,7 @@ public final class ManifestTexts {
       if (repeatable) {
         EntryFields.requireAbsolute(texts.text(place.getKey()), place.getValue(), fields);
       }
-      entries.edit(place.getKey(), text -> EntryFields.set(text, place.getValue(), fields));
+      editEntries(place, text -> EntryFields.set(text, place.getValue(), fields));
     }
   }
 
@@ -250,8 +254,33 @@ public final class ManifestTexts {
     for (var place : declared(ofGuests.navigableKeySet()).entrySet()) {
       var own = new TreeMap<>(ofGuests);
       own.keySet().retainAll(place.getValue());
-      entries.edit(place.getKey(), text -> FirewallEditor.guests(text, own));
+      editEntries(place, text -> FirewallEditor.guests(text, own));
     }
+  }
+
+  /** Edits the entries of some guests in a file, and notes the edits that will have no effect. */
+  private void editEntries(Map.Entry<Path, SortedSet<Integer>> place, UnaryOperator<String> edit)
+      throws IOException {
+    // Reading all entries takes time, and few of them ignore anything.
+    DesiredState before =
+        texts.text(place.getKey()).contains("\"ignore\"") ? entries.desired() : null;
+    entries.edit(place.getKey(), edit);
+    if (before != null) {
+      for (DesiredGuest now : entries.desired().only(place.getValue()).guests()) {
+        DesiredGuest was = before.guest(now.vmid());
+        notes.addAll(was == null ? List.of() : IgnoredEdits.between(was, now));
+      }
+    }
+  }
+
+  /** Returns what a user should know about the edits, as sentences without a full stop. */
+  public List<String> notes() {
+    return List.copyOf(notes);
+  }
+
+  /** Returns the {@link #notes} as lines to print. */
+  public List<String> warnings() {
+    return notes.stream().map(note -> "warning: " + note + ".").toList();
   }
 
   /** Returns the guests, grouped by the file that declares them. */
@@ -465,6 +494,8 @@ public final class ManifestTexts {
     if (WATCHER.isBound() && !changed().isEmpty()) {
       WATCHER.get().beforeWrite(guests.read(keys).value(), this);
     }
-    return texts.write();
+    FileEdits written = texts.write();
+    warnings().forEach(workspace::remark);
+    return written;
   }
 }

@@ -51,13 +51,16 @@ final class ManifestCopy implements AutoCloseable {
     return copy.workspace();
   }
 
-  void edit(List<ManifestChange> changes, Function<ObservationRequest, Inventory> cluster) {
+  /** Returns the {@linkplain ManifestTexts#notes notes} about the changes. */
+  List<String> edit(List<ManifestChange> changes, Function<ObservationRequest, Inventory> cluster) {
     try {
-      changed.putAll(new ManifestTexts(copy.workspace(), cluster).apply(changes).changed());
+      ManifestTexts texts = new ManifestTexts(copy.workspace(), cluster).apply(changes);
+      changed.putAll(texts.changed());
       changed.entrySet().removeIf(one -> one.getValue().equals(before.get(one.getKey())));
       for (var edited : changed.entrySet()) {
         SafeFile.write(copy.root().resolve(edited.getKey()), edited.getValue());
       }
+      return texts.notes();
     } catch (IOException unusable) {
       throw failed(unusable);
     }

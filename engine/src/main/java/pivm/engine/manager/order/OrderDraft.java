@@ -66,8 +66,9 @@ public final class OrderDraft implements AutoCloseable {
    * @throws PivmException if it can't be declared or planned
    */
   void plan(boolean exact, @Nullable Grant grant) throws InterruptedException {
+    List<String> notes = List.of();
     if (copy != null) {
-      copy.edit(EditChanges.of(order.edits()), new FirewallAdoption(manager)::observe);
+      notes = copy.edit(EditChanges.of(order.edits()), new FirewallAdoption(manager)::observe);
       manager.declared().check();
     }
     boolean adapts = grant != null && depth == Depth.IDENTITY;
@@ -79,7 +80,7 @@ public final class OrderDraft implements AutoCloseable {
               RequestedChanges.fields(
                   order, ManifestDifference.between(workspace, copy.workspace())));
     }
-    PreparedPlan planned = request == null ? null : manager.plan(request);
+    PreparedPlan planned = request == null ? null : manager.plan(request).remarking(notes);
     prepared = grant != null && adapts && planned != null ? narrowed(planned, grant) : planned;
   }
 
