@@ -41,6 +41,27 @@ final class ReplicaChanges {
             "replicated to " + target + " once the job has run");
       }
     });
+    turned(guest);
+  }
+
+  /** Proxmox turns a job around when its guest moves to the job's target. */
+  private static void turned(GuestComparison guest) {
+    int vmid = guest.will().vmid();
+    for (ReplicationJob was : guest.before().inventory().cluster().replicationOf(vmid)) {
+      for (ReplicationJob will : guest.after().inventory().cluster().replicationOf(vmid)) {
+        if (will.id().equals(was.id())
+            && was.target().equals(guest.will().node())
+            && !will.target().equals(was.target())) {
+          guest.note(
+              Consequence.Topic.REPLICATION,
+              Consequence.Direction.CHANGED,
+              "its replication job "
+                  + will.id()
+                  + " turns around, and copies it to "
+                  + will.target());
+        }
+      }
+    }
   }
 
   /** A job fails as a whole if its target lacks the storage of one disk. */
