@@ -17,6 +17,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.DelayedEffects;
 import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PreparedPlan;
@@ -509,13 +510,20 @@ public final class ApplyFlow implements ApplyClient {
       if (!printsResult) {
         return ExitCode.DONE;
       }
+      DelayedEffects delayed = DelayedEffects.of(outcome());
       print(
-          "Verified: "
-              + (partial || request.isPartial()
-                  ? "these changes are in effect."
-                  : report.reported().isEmpty() ? "no differences." : report.status()));
+          !delayed.isEmpty()
+              ? delayed.text()
+              : "Verified: "
+                  + (partial || request.isPartial()
+                      ? "these changes are in effect."
+                      : report.reported().isEmpty() ? "no differences." : report.status()));
       if (!outcome().prepared().remains().isEmpty()) {
         print("What can't be undone is listed above.");
+      }
+      if (!delayed.restarts().isEmpty()) {
+        call.printProgress(
+            "Next: " + PlanPrinter.restart(delayed.restarts().first(), now.inventory()));
       }
       return ExitCode.DONE;
     }

@@ -265,7 +265,7 @@ public final class PlanPrinter {
     };
   }
 
-  private static String restart(int vmid, Inventory inventory) {
+  static String restart(int vmid, Inventory inventory) {
     ObservedGuest guest = inventory.guest(vmid);
     GuestConfig config = guest == null ? null : guest.config();
     if (config != null && PendingChange.of(config).stream().anyMatch(one -> one.losing() != null)) {

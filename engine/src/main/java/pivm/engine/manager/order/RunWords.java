@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyOutcome;
+import pivm.engine.manager.DelayedEffects;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
@@ -78,7 +79,7 @@ record RunWords(State state, String run, String told, boolean untouched, Set<Int
     }
     PlanningResult left = outcome.left();
     if (left != null) {
-      lines.add(left(left, result));
+      lines.add(left(left, result, DelayedEffects.of(outcome)));
     }
     lines.removeIf(String::isEmpty);
     return new RunWords(
@@ -231,12 +232,12 @@ record RunWords(State state, String run, String told, boolean untouched, Set<Int
         : ": " + PrintableText.line(step.message());
   }
 
-  private static String left(PlanningResult left, RunResult result) {
+  private static String left(PlanningResult left, RunResult result, DelayedEffects delayed) {
     PlanReport report =
         PlanReport.of(left.reviewed(), left.inventory(), left.preflights(), left.took());
     if (report.inSync()) {
       return result.succeeded()
-          ? "Verified: these changes are in effect."
+          ? delayed.isEmpty() ? "Verified: these changes are in effect." : delayed.text()
           : "The configuration is as asked, so don't repeat the change; tell the user what failed.";
     }
     int waiting = report.waiting().size();

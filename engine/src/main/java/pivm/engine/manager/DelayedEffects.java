@@ -1,0 +1,76 @@
+package pivm.engine.manager;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.PendingChange;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * What a run has set, but Proxmox hasn't put into effect yet. Planning again doesn't always show
+ * it: an undo takes pending values for the present ones, and HA's state is only a request.
+ *
+ * @param sentences one for each such effect
+ * @param restarts the guests that have to restart
+ */
+public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts) {
+  private static final int MOST = 3;
+
+  public static DelayedEffects of(ApplyOutcome outcome) {
+    PlanningResult left = outcome.left();
+    Set<String> sentences = new LinkedHashSet<>();
+    var restarts = new TreeSet<Integer>();
+    for (Operation operation : outcome.done().toList()) {
+      ObservedGuest guest = left == null ? null : left.inventory().guest(operation.vmid());
+      if (guest == null) {
+        continue;
+      }
+      if (operation instanceof Operation.Configure change && guest.running()) {
+        List<String> keys = pending(change, guest);
+        if (!keys.isEmpty()) {
+          restarts.add(guest.vmid());
+          sentences.add(
+              "The change to %s of %s takes effect when it restarts."
+                  .formatted(String.join(", ", keys), guest.subject()));
+        }
+      } else if (operation instanceof Operation.SetHa set
+          && (guest.running() ? set.stops() : set.starts())) {
+        sentences.add(
+            "HA " + (set.stops() ? "shuts down " : "starts ") + guest.subject() + " shortly.");
+      }
+    }
+    return new DelayedEffects(List.copyOf(sentences), restarts);
+  }
+
+  private static List<String> pending(Operation.Configure change, ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return config == null
+        ? List.of()
+        : PendingChange.of(config).stream()
+            .map(PendingChange::key)
+            .filter(key -> change.set().containsKey(key) || change.delete().contains(key))
+            .toList();
+  }
+
+  public boolean isEmpty() {
+    return sentences.isEmpty();
+  }
+
+  /** Returns the words that take the place of "Verified". */
+  public String text() {
+    int more = sentences.size() - MOST;
+    return "Saved in Proxmox. "
+        + String.join(" ", sentences.subList(0, Math.min(MOST, sentences.size())))
+        + (more > 0
+            ? " "
+                + CountedNouns.of(more, "more change isn't", "more changes aren't")
+                + " in effect yet."
+            : "");
+  }
+}
