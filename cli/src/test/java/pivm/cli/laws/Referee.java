@@ -33,9 +33,11 @@ final class Referee {
    * @return true if PIVM has carried the order out
    */
   boolean run(Order order, Manner manner, Random random, boolean wasInSync) {
+    String edited = scene.lastOutput();
     List<String> expectations = order.all("expect").stream().map(scene::fill).toList();
     Run run = judged(order, manner, random);
-    if (run.exit() != ExitCode.DONE) {
+    // With git, a command that edits the manifests only makes a proposal.
+    if (run.exit() != ExitCode.DONE || (scene.followsGit() && !run.plan().exists())) {
       return false;
     }
     Law law =
@@ -46,7 +48,7 @@ final class Referee {
         Silence.unmet(scene, expectations, run.after()).stream()
             .map(one -> law.broken("done, but " + one))
             .toList(),
-        run.text());
+        edited + run.text());
     if (manner == Manner.PASTED) {
       scene.inSync = false;
       return false;

@@ -307,6 +307,11 @@ final class Scene {
     return DumpReader.read(testbed);
   }
 
+  /** What PIVM printed last. */
+  String lastOutput() {
+    return transcript.getLast();
+  }
+
   void note(String line) {
     transcript.add(line);
   }

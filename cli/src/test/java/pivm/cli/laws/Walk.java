@@ -151,6 +151,8 @@ record Walk(List<Trait> traits, List<Step> steps) {
         List<String> words = Words.split(scene.fill(line));
         tally.planted();
         referee.add(Silence.reported(scene, words.get(1), words.subList(3, words.size())), "");
+      } else if (line.equals("if not in git")) {
+        goesOn = !scene.followsGit();
       } else if (line.equals("if in sync")) {
         goesOn = scene.inSync;
       } else if (line.startsWith("if it has ")) {

@@ -35,7 +35,7 @@ final class WayBack {
     String now = pending.isEmpty() ? left.to() : pending.replaceFirst("^deleted$", "");
     return !left.isWhole()
         && (left.field().startsWith("pending.") && left.from().isEmpty()
-            || now.replaceAll("-disk-\\d+", "").equals(left.from().replaceAll("-disk-\\d+", "")));
+            || (now.equals("0") && left.from().isEmpty()) || now.replaceAll("-disk-\\d+", "").equals(left.from().replaceAll("-disk-\\d+", "")));
   }
 
   /** PIVM's own snapshots and backups stay, and so does a disk that it has detached. */

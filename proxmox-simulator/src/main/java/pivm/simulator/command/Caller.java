@@ -55,6 +55,9 @@ public abstract class Caller {
     int shown = 0;
     while (true) {
       var status = ask("GET", path + "/status", Map.of());
+      if (!status.isOk()) {
+        return status.reason();
+      }
       shown = lines(path, shown, terminal);
       if (status.data() instanceof Doc doc && "stopped".equals(doc.text("status"))) {
         var exit = doc.text("exitstatus");
