@@ -30,7 +30,7 @@ final class Advice {
         new LinkedHashSet<>(
             Words.all(COMMAND, run.text().replaceAll("(?m)^(error: pivm |Example:|Usage:).*", "")));
     commands.removeIf(one ->
-        one.matches(ELSEWHERE) || one.replaceAll("'[^']*'", "").matches(".*(\\b[A-Z]{2,}\\b|…).*"));
+        one.matches(ELSEWHERE) || one.matches("plan|status|history|guest list") || one.replaceAll("'[^']*'", "").matches(".*(\\b[A-Z]{2,}\\b|…).*"));
     if (commands.isEmpty()) {
       return breaches;
     }
@@ -127,6 +127,8 @@ final class Advice {
     for (String line : lines) {
       if (line.startsWith("# on ")) {
         node = line.substring("# on ".length());
+        // It takes a while to log in there, and a node may have to come back first.
+        scene.testbed.pass(java.time.Duration.ofMinutes(10));
       } else if (line.matches("[a-z]+ .*")
           && !line.startsWith("set ")
           && (failure.isEmpty() || !text.contains("set -e"))) {

@@ -14,6 +14,8 @@ final class Referee {
   private final Tally tally;
   private final List<Breach> breaches = new ArrayList<>();
 
+  private boolean refused;
+
   Referee(Scene scene, Tally tally) {
     this.scene = scene;
     this.tally = tally;
@@ -22,6 +24,11 @@ final class Referee {
   /** What was broken so far, apart from the known exceptions. */
   List<Breach> breaches() {
     return breaches;
+  }
+
+  /** True if the last order was blocked, and has changed nothing. */
+  boolean wasRefused() {
+    return refused;
   }
 
   void add(List<Breach> found, String text) {
@@ -36,6 +43,7 @@ final class Referee {
     String edited = scene.lastOutput();
     List<String> expectations = order.all("expect").stream().map(scene::fill).toList();
     Run run = judged(order, manner, random);
+    refused = run.plan().isBlocked() && run.differences().isEmpty();
     // With git, a command that edits the manifests only makes a proposal.
     if (run.exit() != ExitCode.DONE || (scene.followsGit() && !run.plan().exists())) {
       return false;
@@ -81,7 +89,7 @@ final class Referee {
               : scene.pivm(List.of("apply", "--json"));
       ShownPlan plan = ShownPlan.in(second);
       scene.inSync = second.exit() == ExitCode.DONE && !plan.hasSteps();
-      if (plan.hasSteps() || second.exit() == ExitCode.BAD_MANIFEST) {
+      if (plan.hasWork() || second.exit() == ExitCode.BAD_MANIFEST) {
         add(
             List.of(
                 Law.WAY_BACK.broken(

@@ -75,7 +75,8 @@ final class Search {
     }
     Walk smallest = new Walk(walk.traits(), walk.steps().subList(0, outcome.taken()));
     // A real cluster is too slow for that.
-    for (boolean shrunk = testbeds == SIMULATED; shrunk; ) {
+    boolean shrinks = testbeds.equals(SIMULATED) && !Boolean.getBoolean("pivm.laws.unshrunk");
+    for (boolean shrunk = shrinks; shrunk; ) {
       shrunk = false;
       for (Walk smaller : smallest.smaller()) {
         Outcome again = take(smaller, new Tally());

@@ -42,7 +42,12 @@ record ShownPlan(Json.Obj json) {
 
   /** True if it has work to do, and nothing is blocked, unread or put off. */
   boolean passes() {
-    return hasSteps() && !isBlocked() && json.flag("complete") && json.integer("waiting", 0) == 0;
+    return hasWork() && json.flag("complete");
+  }
+
+  /** True if it has steps, and none of them is blocked or put off. */
+  boolean hasWork() {
+    return hasSteps() && !isBlocked() && json.integer("waiting", 0) == 0;
   }
 
   boolean hasSteps() {

@@ -136,6 +136,7 @@ record Walk(List<Trait> traits, List<Step> steps) {
         step.request().all("covers").contains("each run") ? random.nextInt(runs) : runs - 1;
     boolean wasInSync = scene.inSync;
     boolean goesOn = true;
+    SavedFiles unedited = SavedFiles.of(scene.manifests);
     for (int i = 0, run = 0; i < lines.size() && goesOn && referee.breaches().isEmpty(); i++) {
       String line = lines.get(i);
       if (line.startsWith("run ")) {
@@ -146,6 +147,12 @@ record Walk(List<Trait> traits, List<Step> steps) {
             referee.run(
                     new Order(line.substring("run ".length()), remarks), manner, random, wasInSync)
                 && manner != Manner.UNDONE;
+        if (referee.wasRefused() && !scene.followsGit()) {
+          // Otherwise, the rest of the walk would only meet this refusal again.
+          scene.note("git checkout .");
+          unedited.restore();
+        }
+        unedited = SavedFiles.of(scene.manifests);
         wasInSync = scene.inSync;
       } else if (line.startsWith("reported ")) {
         List<String> words = Words.split(scene.fill(line));

@@ -10,6 +10,9 @@ import pivm.simulator.api.call.SimResponse;
 
 /** Law 8: undo restores, a killed run can be finished, and a second apply does nothing. */
 final class WayBack {
+  /** What a move changes in a disk's value. */
+  private static final String RENAMED = "-disk-\\d+|(?<=cdrom),size=4M";
+
   private WayBack() {}
 
   /** Compares the cluster before a run with the cluster after its undo. */
@@ -35,7 +38,7 @@ final class WayBack {
     String now = pending.isEmpty() ? left.to() : pending.replaceFirst("^deleted$", "");
     return !left.isWhole()
         && (left.field().startsWith("pending.") && left.from().isEmpty()
-            || (now.equals("0") && left.from().isEmpty()) || now.replaceAll("-disk-\\d+", "").equals(left.from().replaceAll("-disk-\\d+", "")));
+            || (now.equals("0") && left.from().isEmpty()) || now.replaceAll(RENAMED, "").equals(left.from().replaceAll(RENAMED, "")));
   }
 
   /** PIVM's own snapshots and backups stay, and so does a disk that it has detached. */
