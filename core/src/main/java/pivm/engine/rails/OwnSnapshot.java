@@ -119,7 +119,11 @@ public final class OwnSnapshot {
   }
 
   public static boolean is(Snapshot snapshot) {
-    return isName(snapshot.name()) && snapshot.description().startsWith(MARK);
+    return is(snapshot.name(), snapshot.description());
+  }
+
+  public static boolean is(String name, String description) {
+    return isName(name) && description.startsWith(MARK);
   }
 
   /**

@@ -210,12 +210,10 @@ public final class GuestProtection {
    * snapshot is taken.
    */
   private boolean protect(ObservedGuest of, SnapshotSteps own) {
-    SnapshotAbility ability = SnapshotAbility.of(of, request.inventory());
-    List<String> full = SnapshotAbility.fullStorages(of, request.inventory());
-    if (!ability.possible() || !full.isEmpty()) {
-      String reason = ability.possible() ? String.join("; ", full) : ability.reason();
+    SnapshotAbility ability = SnapshotAbility.forSafety(of, request.inventory());
+    if (!ability.possible()) {
       new BackupSteps(of, changes, request, safeguards)
-          .add("no snapshot is possible (" + reason + ")");
+          .add("no snapshot is possible (" + ability.reason() + ")");
       return false;
     }
     ChangeEffect effect = effect(of, changes.getFirst());

@@ -10,8 +10,10 @@ import pivm.engine.model.inventory.MachineVersion;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeUses;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -21,13 +23,20 @@ import pivm.proxmox.config.GuestConfig;
  * prevent one.
  *
  * <p>Based on {@code has_feature} in qemu-server (src/PVE/QemuConfig.pm) and pve-container
- * (src/PVE/LXC/Config.pm).
+ * (src/PVE/LXC/Config.pm). A disk with {@code backup=0} counts too: {@code __snapshot_prepare} in
+ * pve-guest-common (src/PVE/AbstractConfig.pm) only skips it for vzdump's own snapshot.
  *
  * @param obstacles part of a sentence for each volume without snapshot support; empty if a snapshot
  *     is possible
  */
 public record SnapshotAbility(List<String> obstacles) {
   private static final long LVM_EXTENT = 4L << 20;
+
+  /** The room for growth that PIVM leaves if it takes a snapshot of its own accord, at most. */
+  private static final long SAFETY_RESERVE = 10L << 30;
+
+  /** The same for a snapshot that someone asked for. A full thin pool stops all its guests. */
+  private static final long REQUESTED_RESERVE = 1L << 30;
 
   public SnapshotAbility {
     obstacles = List.copyOf(obstacles);
@@ -41,7 +50,44 @@ public record SnapshotAbility(List<String> obstacles) {
     return String.join("; ", obstacles);
   }
 
+  /** Checks the guest's volumes, but not the free space. */
   public static SnapshotAbility of(ObservedGuest guest, Inventory inventory) {
+    return of(guest, inventory, _ -> true);
+  }
+
+  /** Checks volumes and free space for a safety snapshot. */
+  static SnapshotAbility forSafety(ObservedGuest guest, Inventory inventory) {
+    return of(guest, inventory).withRoom(guest, inventory, SAFETY_RESERVE);
+  }
+
+  /**
+   * Checks volumes and free space for a step. If someone asked for the snapshot, Proxmox decides
+   * about the storages that PIVM can't see or doesn't know.
+   */
+  public static SnapshotAbility forStep(
+      Operation.TakeSnapshot take, ObservedGuest guest, Inventory inventory) {
+    return OwnSnapshot.is(take.name(), take.description())
+        ? forSafety(guest, inventory)
+        : of(guest, inventory, disk -> isKnown(disk, inventory))
+            .withRoom(guest, inventory, REQUESTED_RESERVE);
+  }
+
+  private SnapshotAbility withRoom(ObservedGuest guest, Inventory inventory, long reserve) {
+    return possible() ? new SnapshotAbility(fullStorages(guest, inventory, reserve)) : this;
+  }
+
+  private static boolean isKnown(GuestDisk disk, Inventory inventory) {
+    Storage storage = storage(disk, inventory);
+    return disk.isPath() || (storage != null && SnapshotMethod.knows(storage));
+  }
+
+  private static @Nullable Storage storage(GuestDisk disk, Inventory inventory) {
+    String id = disk.storage();
+    return id == null ? null : inventory.storage(id);
+  }
+
+  private static SnapshotAbility of(
+      ObservedGuest guest, Inventory inventory, Predicate<GuestDisk> judged) {
     GuestConfig config = guest.config();
     if (config == null) {
       return new SnapshotAbility(List.of("its configuration was not read"));
@@ -52,7 +98,7 @@ public record SnapshotAbility(List<String> obstacles) {
     List<String> obstacles = new ArrayList<>();
     for (GuestDisk disk : GuestDisk.of(config)) {
       String obstacle = obstacle(disk, inventory);
-      if (obstacle != null) {
+      if (obstacle != null && judged.test(disk)) {
         obstacles.add(disk.key() + " " + obstacle);
       }
     }
@@ -120,14 +166,13 @@ public record SnapshotAbility(List<String> obstacles) {
     if (disk.isPath()) {
       return "is the host path " + disk.volume() + ", not a storage volume";
     }
-    String id = disk.storage();
-    Storage storage = id == null ? null : inventory.storage(id);
+    Storage storage = storage(disk, inventory);
     if (storage == null) {
       return "is on " + disk.volume() + ", a storage that PIVM can't see";
     }
     return SnapshotMethod.of(disk, inventory) != SnapshotMethod.NONE
         ? null
-        : "is " + disk.format() + " on " + id + " (" + storage.type() + ")";
+        : "is " + disk.format() + " on " + disk.storage() + " (" + storage.type() + ")";
   }
 
   /**
@@ -135,7 +180,7 @@ public record SnapshotAbility(List<String> obstacles) {
    *
    * @return part of a sentence for each storage
    */
-  public static List<String> fullStorages(ObservedGuest guest, Inventory inventory) {
+  private static List<String> fullStorages(ObservedGuest guest, Inventory inventory, long reserve) {
     List<String> full = new ArrayList<>();
     GuestDisk.of(guest).stream()
         .map(GuestDisk::storage)
@@ -145,7 +190,8 @@ public record SnapshotAbility(List<String> obstacles) {
           Storage.Use use = storage == null ? null : storage.use().get(guest.node());
           Long total = use == null ? null : use.total();
           Long available = use == null ? null : use.available();
-          long needed = total == null ? 0 : needed(id, total, guest, inventory);
+          long needed =
+              total == null ? 0 : needed(id, Math.min(total / 20, reserve), guest, inventory);
           if (available != null && available < needed) {
             full.add(
                 id
@@ -164,9 +210,15 @@ public record SnapshotAbility(List<String> obstacles) {
    * src/PVE/Storage/LVMPlugin.pm).
    */
   private static long needed(
-      @Nullable String storage, long total, ObservedGuest guest, Inventory inventory) {
+      @Nullable String storage, long reserve, ObservedGuest guest, Inventory inventory) {
     long allocated = allocated(guest, inventory, disk -> Objects.equals(disk.storage(), storage));
-    return allocated > 0 ? allocated : Math.min(total / 20, 10L << 30);
+    // A snapshot can't outgrow its disks.
+    long most =
+        GuestDisk.of(guest).stream()
+            .filter(disk -> Objects.equals(disk.storage(), storage))
+            .mapToLong(disk -> Objects.requireNonNullElse(disk.size(), reserve))
+            .sum();
+    return allocated > 0 ? allocated : Math.min(reserve, most);
   }
 
   /** Returns the space that a snapshot of the guest takes at once, in bytes. */

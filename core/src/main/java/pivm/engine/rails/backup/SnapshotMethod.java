@@ -56,6 +56,11 @@ public enum SnapshotMethod {
     };
   }
 
+  /** False for other makers' plugins, which may well take snapshots. */
+  static boolean knows(Storage storage) {
+    return of(storage, "qcow2") != NONE || storage.type().startsWith("iscsi");
+  }
+
   /** True if the volume can only be rolled back to its latest snapshot. */
   public boolean onlyLatest() {
     return this == ZFS || isChain();

@@ -39,6 +39,7 @@ import pivm.engine.rails.rule.NodeAddressRail;
 import pivm.engine.rails.rule.OutOfServiceRail;
 import pivm.engine.rails.rule.QuorumRail;
 import pivm.engine.rails.rule.ReplicationRail;
+import pivm.engine.rails.rule.RequestedSnapshotRail;
 import pivm.engine.rails.rule.ReusedVmidRail;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.rails.rule.SelfProtectionRail;
@@ -173,6 +174,7 @@ public final class Rails {
       rules.add(new MissingGuestRail());
       rules.add(new ReusedVmidRail());
       rules.add(new ImportSizeRail());
+      rules.add(new RequestedSnapshotRail());
       rules.add(new AddressRail());
       rules.add(new NodeAddressRail());
     }

@@ -189,15 +189,10 @@ final class StepRecheck {
       return;
     }
     switch (step.operation()) {
-      case Operation.TakeSnapshot _ -> {
-        SnapshotAbility ability = SnapshotAbility.of(guest, facts.inventory());
-        List<String> full = SnapshotAbility.fullStorages(guest, facts.inventory());
-        if (!ability.possible() || !full.isEmpty()) {
-          blocked(
-              worse,
-              guest.subject()
-                  + " can no longer be snapshotted: "
-                  + (ability.possible() ? String.join("; ", full) : ability.reason()));
+      case Operation.TakeSnapshot take -> {
+        SnapshotAbility ability = SnapshotAbility.forStep(take, guest, facts.inventory());
+        if (!ability.possible()) {
+          blocked(worse, guest.subject() + " can no longer be snapshotted: " + ability.reason());
         }
       }
       case Operation.Backup backup -> room(backup, worse);

@@ -1,0 +1,42 @@
+package pivm.engine.rails.rule;
+
+import java.util.List;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.backup.SnapshotAbility;
+
+/**
+ * Blocks a snapshot that someone asked for and that can't be taken. A safety snapshot is only
+ * planned if it can.
+ */
+public final class RequestedSnapshotRail implements RailRule {
+  @Override
+  public List<Verdict> check(Step step, ProjectedCluster before) {
+    if (!(step.operation() instanceof Operation.TakeSnapshot take)
+        || OwnSnapshot.is(take.name(), take.description())) {
+      return List.of();
+    }
+    ObservedGuest guest = before.inventory().guest(step.vmid());
+    // Other rails report a guest that is missing or can't be read.
+    if (guest == null || guest.config() == null) {
+      return List.of();
+    }
+    SnapshotAbility ability = SnapshotAbility.forStep(take, guest, before.inventory());
+    if (ability.possible()) {
+      return List.of();
+    }
+    return List.of(
+        Verdict.blocked(
+                Rail.SNAPSHOT,
+                step.id(),
+                before.subject(step),
+                "can't be snapshotted: " + ability.reason())
+            .advising("make a backup instead: pivm guest backup " + step.vmid()));
+  }
+}
