@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,6 +35,9 @@ public final class NodeScript {
 
   private final Map<String, StepLine> steps = new HashMap<>();
 
+  /** The other steps add no commands, but others may wait for them. */
+  private final Set<String> scripted;
+
   /** The groups in a round only depend on those of earlier rounds. */
   private final List<SequencedMap<String, CommandGroup>> rounds = new ArrayList<>();
 
@@ -42,12 +46,13 @@ public final class NodeScript {
 
   /** Returns the script, in an order that the plan allows. Blocked steps are left out. */
   public static String of(PlanReport report) {
-    return new NodeScript(report.steps()).text();
+    return new NodeScript(report).text();
   }
 
-  private NodeScript(List<StepLine> lines) {
+  private NodeScript(PlanReport report) {
+    scripted = report.scripted().stream().map(StepLine::id).collect(Collectors.toSet());
     var stages = new TreeMap<Integer, List<StepLine>>();
-    for (StepLine line : lines) {
+    for (StepLine line : report.steps()) {
       if (line.state() != StepState.BLOCKED) {
         steps.put(line.id(), line);
         stages.computeIfAbsent(line.step().stage(), _ -> new ArrayList<>()).add(line);
@@ -83,8 +88,14 @@ public final class NodeScript {
         .computeIfAbsent(
             group(line), _ -> new CommandGroup(node(line), line.step().vmid(), new ArrayList<>()))
         .commands()
-        .addAll(line.command().lines().map(NodeScript::strict).toList());
+        .addAll(commands(line));
     return round;
+  }
+
+  private List<String> commands(StepLine line) {
+    return scripted.contains(line.id())
+        ? line.command().lines().map(NodeScript::strict).toList()
+        : List.of();
   }
 
   private static String group(StepLine line) {

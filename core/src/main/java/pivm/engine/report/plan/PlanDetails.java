@@ -116,7 +116,9 @@ public final class PlanDetails {
       text.append("  ").append(report.grant()).append('\n');
     }
     title("Equivalent commands on " + steps.getFirst().step().node());
-    steps.forEach(line -> text.append("  ").append(line.command()).append('\n'));
+    report.scripted().stream()
+        .filter(line -> ids.contains(line.id()))
+        .forEach(line -> text.append("  ").append(line.command()).append('\n'));
   }
 
   private static String sign(Verdict verdict) {

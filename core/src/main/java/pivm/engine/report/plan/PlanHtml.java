@@ -200,7 +200,7 @@ public final class PlanHtml {
   private void commands() {
     if (!report.steps().isEmpty()) {
       var lines = new ArrayList<String>();
-      report.steps().forEach(step -> lines.add(step.command()));
+      report.scripted().forEach(step -> lines.add(step.command()));
       html.append("<details class=\"card\">\n");
       element("summary", "", "Equivalent commands (" + lines.size() + ")");
       html.append("<pre>")

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.StepCommand;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
@@ -265,5 +266,22 @@ public record PlanReport(
   /** Returns a one-sentence summary of a plan that has no steps. */
   public String status() {
     return PlanWords.statusSummary(this);
+  }
+
+  /**
+   * Returns the steps whose commands belong in a script. A transaction's commit already has the
+   * commands of its objects' steps.
+   */
+  public List<StepLine> scripted() {
+    Set<String> commits =
+        steps.stream()
+            .filter(line -> line.step().operation() instanceof CommitOperation)
+            .map(line -> line.step().unit())
+            .collect(Collectors.toSet());
+    return steps.stream()
+        .filter(line ->
+            line.step().operation() instanceof CommitOperation
+                || !commits.contains(line.step().unit()))
+        .toList();
   }
 }
