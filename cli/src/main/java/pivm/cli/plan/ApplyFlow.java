@@ -65,6 +65,7 @@ public final class ApplyFlow implements ApplyClient {
   private boolean waits = true;
   private boolean someLeftOut;
   private boolean partial;
+  private @Nullable OpenQuestions unanswered;
   private @Nullable ApplyOutcome ended;
   private ExitCode left = ExitCode.DONE;
   private @Nullable PlanReport approvedPlan;
@@ -213,6 +214,9 @@ public final class ApplyFlow implements ApplyClient {
         manager.apply(request, confirms ? call.parsed().confirmations() : List.of(), this);
     ended = outcome;
     RunResult run = outcome.run();
+    if (unanswered != null) {
+      unanswered.printHint(outcome);
+    }
     if (manager.context().actor() instanceof Actor.Timer) {
       TimerNotices.send(call, outcome, summary);
     }
@@ -411,7 +415,11 @@ public final class ApplyFlow implements ApplyClient {
     var prompt = new Prompt(call);
     if (!prompt.present() || !(actor instanceof Actor.Human)) {
       boolean rest = call.parsed().has("--yes") && !atomic && !reviewed.runnable().isEmpty();
-      prompt.printApprovalHint(planned, actor, rest);
+      if (rest && actor instanceof Actor.Human) {
+        unanswered = new OpenQuestions(call, manager, request, planned);
+      } else {
+        prompt.printApprovalHint(planned, actor, rest);
+      }
       return rest ? new PlanDecision.Run() : leave(ExitCode.UNCONFIRMED);
     }
     if (reviewed.blocked() && !skipsBlocked() && !prompt.yes(PlanPrinter.applyTheRest(planned))) {
@@ -458,6 +466,7 @@ public final class ApplyFlow implements ApplyClient {
         "\nThe cluster or a manifest was changed in the meantime, so the plan has changed.");
     shows = true;
     someLeftOut = false;
+    unanswered = null;
   }
 
   @Override

@@ -249,6 +249,12 @@ public final class Prompt {
    * @param rest true if something else is done meanwhile
    */
   public void printApprovalHint(PlanningResult planned, Actor actor, boolean rest) {
+    printApprovalHint(planned, planned.reviewed().openConfirmations(), actor, rest);
+  }
+
+  /** Does the same for some of the plan's questions. */
+  public void printApprovalHint(
+      PlanningResult planned, List<Question> open, Actor actor, boolean rest) {
     String begin = rest ? "\n" : "\nNothing was changed: ";
     String id = planned.plan().id();
     if (actor instanceof Actor.Assistant
@@ -263,7 +269,7 @@ public final class Prompt {
             + id
             + "\nor, within 15 minutes, rerun the command with "
             + (yes ? "" : "--yes ")
-            + byId(planned.reviewed().openConfirmations())
+            + byId(open)
             + (offers(planned) && !call.parsed().has(BACKUP_FIRST)
                 ? "\nAdd " + BACKUP_FIRST + " to make a backup before anything is destroyed."
                 : ""));

@@ -211,7 +211,7 @@ public record PreparedPlan(
   }
 
   /** Replaces the judged plan. */
-  PreparedPlan with(PlanningResult reviewed) {
+  public PreparedPlan with(PlanningResult reviewed) {
     return new PreparedPlan(
         request, reviewed, settled, leftOut, packages, remains, edits, objectEdits, renewal);
   }
