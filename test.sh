@@ -26,8 +26,8 @@
 #
 # --editors opens manifests in VS Code's JSON language service, which comes by npm.
 #
-# --faults and --mutants ask how good the tests are: the first puts known faults into what runs plans and
-# keeps history, the second changes the rails and the comparison of guests, each class in ten places
+# --faults and --mutants ask how good the tests are: the first puts known faults into the code, one of
+# them for each law, the second changes the rails and the comparison of guests, each class in ten places
 # or as many as are named. The first takes a few minutes, the second half an hour and more.
 #
 # With PIVM_TEST_RERUNS=1, a test that fails runs once more. If it passes then, it is listed as flaky.
@@ -100,7 +100,7 @@ case ${1-} in
     -Dpivm.clients=true -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --editors) goals=(test -pl cli -am -Dquick -Dtest=EditorsTest -Dpivm.editors=true
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
-  --faults) goals=(verify -pl engine -am -Dquick -Dtest=SeededFaultsTest -Dpivm.faults=true
+  --faults) goals=(test -pl cli -am -Dquick -Dtest=SeededFaultsTest -Dpivm.faults=true
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --mutants) goals=(test -pl engine -am -Dquick -Dtest=None -Pmutants
     "-Dmutants.most=${2:-10}" -Dsurefire.failIfNoSpecifiedTests=false) ;;

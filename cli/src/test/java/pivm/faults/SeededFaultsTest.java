@@ -3,8 +3,6 @@ package pivm.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -27,22 +25,30 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * -Dpivm.faults=WORDS} only the faults whose description contains the words.
  */
 class SeededFaultsTest {
-  private static final List<Path> MODULES = List.of(Path.of("../core"), Path.of("."));
+  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+  /** The modules whose tests can run with the class path of this one. */
+  private static final List<String> TESTED = List.of("core", "engine", "cli");
+
+  private static final List<String> MODULES =
+      List.of("proxmox-client", "core", "engine", "gitops", "server", "assistant", "cli");
 
   private static List<SeededFault> faults() throws IOException {
-    try (InputStream list = SeededFaultsTest.class.getResourceAsStream("faults.txt")) {
-      return SeededFault.parse(
-          new String(Objects.requireNonNull(list).readAllBytes(), StandardCharsets.UTF_8));
-    }
+    return SeededFault.parse(
+        Files.readString(ROOT.resolve("engine/src/test/resources/pivm/faults/faults.txt")));
   }
 
   @Test
   void eachFaultStillFitsTheCode() throws IOException {
+    List<String> tests = new ArrayList<>();
+    for (String module : TESTED) {
+      classes(module).forEach(name -> tests.add(simple(name)));
+    }
     assertThat(faults())
         .allSatisfy(fault -> {
           String code = code(fault);
           assertThat(fault.putInto(code)).isNotEqualTo(code);
-          assertThat(classes(fault.tests())).as(fault.toString()).isNotEmpty();
+          assertThat(tests).as(fault.toString()).containsAll(fault.tests());
         });
   }
 
@@ -83,14 +89,29 @@ class SeededFaultsTest {
    */
   private static boolean oneFails(List<String> tests, String before, Path output)
       throws IOException, InterruptedException {
+    for (String module : TESTED) {
+      List<String> own =
+          classes(module).stream().filter(name -> tests.contains(simple(name))).toList();
+      if (!own.isEmpty() && oneFailsIn(ROOT.resolve(module), own, before, output)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Tests read files relative to their module's folder. */
+  private static boolean oneFailsIn(Path module, List<String> classes, String before, Path output)
+      throws IOException, InterruptedException {
+    String own = module.resolve("target/test-classes") + ":";
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx1g"));
-    command.addAll(List.of("-cp", before + System.getProperty("java.class.path")));
+    command.addAll(List.of("-cp", before + own + System.getProperty("java.class.path")));
     command.add(UntilOneFails.class.getName());
-    command.addAll(classes(tests));
+    command.addAll(classes);
     Process running =
         new ProcessBuilder(command)
+            .directory(module.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
@@ -102,7 +123,7 @@ class SeededFaultsTest {
   }
 
   private static Path compile(SeededFault fault, Path folder) throws IOException {
-    Path source = folder.resolve("source").resolve(fault.source() + ".java");
+    Path source = folder.resolve("source").resolve(fault.file());
     Files.createDirectories(Objects.requireNonNull(source.getParent()));
     Files.writeString(source, fault.putInto(code(fault)));
     Path classes = Files.createDirectories(folder.resolve("classes"));
@@ -123,24 +144,25 @@ class SeededFaultsTest {
     return classes;
   }
 
-  /** The full names of the test classes. */
-  private static List<String> classes(List<String> tests) throws IOException {
-    List<String> names = new ArrayList<>();
-    for (Path module : MODULES) {
-      Path folder = module.resolve("src/test/java");
-      try (Stream<Path> files = Files.walk(folder)) {
-        files
-            .filter(file -> tests.contains(file.getFileName().toString().replace(".java", "")))
-            .map(file -> folder.relativize(file).toString().replace(".java", "").replace('/', '.'))
-            .forEach(names::add);
-      }
+  /** The full names of the classes in a module's test sources. */
+  private static List<String> classes(String module) throws IOException {
+    Path folder = ROOT.resolve(module).resolve("src/test/java");
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files
+          .map(file -> folder.relativize(file).toString())
+          .filter(file -> file.endsWith(".java"))
+          .map(file -> file.replace(".java", "").replace('/', '.'))
+          .toList();
     }
-    return names;
+  }
+
+  private static String simple(String name) {
+    return name.substring(name.lastIndexOf('.') + 1);
   }
 
   private static String code(SeededFault fault) throws IOException {
-    for (Path module : MODULES) {
-      Path file = module.resolve("src/main/java/pivm/engine/" + fault.source() + ".java");
+    for (String module : MODULES) {
+      Path file = ROOT.resolve(module).resolve("src/main/java").resolve(fault.file());
       if (Files.exists(file)) {
         return Files.readString(file);
       }

@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
  * A fault that replaces lines of a class.
  *
  * @param what description of the fault
- * @param source the class below {@code pivm.engine}, such as {@code execution/Sender}
+ * @param source the class below {@code pivm.engine}, such as {@code run/CallSender}; or any class
+ *     with its whole package, such as {@code pivm/cli/plan/ApplyFlow}
  * @param tests simple names of the test classes that should detect it
  */
 record SeededFault(
@@ -47,6 +48,11 @@ record SeededFault(
         .filter(line -> line.startsWith(mark))
         .map(line -> line.substring(mark.length()).strip())
         .toList();
+  }
+
+  /** The path of the class's source file, below a module's {@code src/main/java}. */
+  String file() {
+    return (source.startsWith("pivm/") ? "" : "pivm/engine/") + source + ".java";
   }
 
   /**
