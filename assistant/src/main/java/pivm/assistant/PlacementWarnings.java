@@ -45,7 +45,7 @@ record PlacementWarnings(ToolContext context) {
       health.risks().stream()
           .filter(risk -> load.node().equals(risk.node()))
           .filter(risk -> risk.cause() != ClusterHealth.Cause.DISK_FULL)
-          .forEach(risk -> problems.add(risk.message()));
+          .forEach(risk -> problems.add(risk.sentence()));
       if (!problems.isEmpty()) {
         lines.add(
             "warning: "

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -103,14 +104,12 @@ record StatusTool(ToolContext context) {
     return risk.cause() == ClusterHealth.Cause.DISK_FULL
         ? UntrustedText.sentence(risk.subject() + ", " + risk.message(), seen)
             + ". To enlarge it: show_guest"
-        : UntrustedText.sentence(risk.message(), seen);
+        : UntrustedText.sentence(risk.sentence(), seen);
   }
 
-  /** A node's row also has the risks of its guests. */
+  /** A node's row also has the risks of its guests, storages and tasks. */
   private static String ofNode(ClusterHealth.Risk risk, Inventory seen) {
-    boolean ofGuest =
-        seen.guests().values().stream().anyMatch(guest -> guest.subject().equals(risk.subject()));
-    return UntrustedText.sentence((ofGuest ? risk.subject() + ": " : "") + risk.message(), seen);
+    return UntrustedText.sentence(risk.sentence(), seen);
   }
 
   /** Lists the guests that use almost all of their cores. */
@@ -151,7 +150,10 @@ record StatusTool(ToolContext context) {
   private Json.Obj data(
       ClusterHealth health, Inventory seen, Collection<Node> nodes, Map<String, NodeLoad> loads) {
     AssistantPolicy policy = AssistantPolicy.of(context.store());
-    Json.Builder form = Json.object().put("cluster", String.valueOf(health.cluster()));
+    // The schema promises a text, so a standalone node stands for its cluster.
+    String name =
+        Objects.requireNonNullElse(health.cluster(), String.join(", ", seen.nodes().keySet()));
+    Json.Builder form = Json.object().put("cluster", name);
     Boolean quorate = health.quorate();
     if (quorate != null) {
       form.put("quorum", quorate);
@@ -200,8 +202,8 @@ record StatusTool(ToolContext context) {
   private static String head(ClusterHealth health) {
     Boolean quorate = health.quorate();
     int risks = health.nodesAtRisk().size();
-    return "Cluster "
-        + UntrustedText.name(String.valueOf(health.cluster()))
+    String name = health.cluster();
+    return (name == null ? "Standalone node" : "Cluster " + UntrustedText.name(name))
         + ": "
         + health.nodesOnline()
         + " of "

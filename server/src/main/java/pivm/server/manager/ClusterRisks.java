@@ -51,6 +51,7 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
       }
     }
     int first = 0;
+    List<Fact> inactive = new ArrayList<>();
     for (ClusterHealth.Risk risk :
         ClusterHealth.of(
                 withStorageUsers(view.planned().inventory()),
@@ -65,11 +66,16 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
         boolean space =
             risk.cause() == ClusterHealth.Cause.STORAGE_FULL
                 || risk.cause() == ClusterHealth.Cause.DISK_FULL;
-        risks.add(
-            space ? first++ : risks.size(), new Fact(risk.subject(), risk.message() + ".", path));
+        var fact = new Fact(risk.subject(), risk.message() + ".", path);
+        if (risk.cause() == ClusterHealth.Cause.STORAGE_INACTIVE) {
+          inactive.add(fact);
+        } else {
+          risks.add(space ? first++ : risks.size(), fact);
+        }
       }
     }
     risks.addAll(first, promises(view.planned().inventory()));
+    risks.addAll(first, inactive);
     return new Found(risks, first > 0);
   }
 

@@ -55,7 +55,29 @@ public record ClusterHealth(
    * @param message the problem, including the figures
    */
   public record Risk(
-      String subject, @Nullable String node, Cause cause, @Nullable Double share, String message) {}
+      String subject, @Nullable String node, Cause cause, @Nullable Double share, String message) {
+
+    /** Returns the message for a place that only names the node, or the cluster. */
+    public String sentence() {
+      return switch (cause) {
+        case OFFLINE,
+            NO_QUORUM,
+            CPU,
+            MEMORY_USED,
+            MEMORY_PROMISED,
+            SERVICE_FAILED,
+            REBOOT_PENDING ->
+            message;
+        case STORAGE_FULL,
+            STORAGE_INACTIVE,
+            DISK_FULL,
+            DISK_USED_TWICE,
+            TASK_STUCK,
+            REPLICATION_FAILED ->
+            subject + ": " + message;
+      };
+    }
+  }
 
   public ClusterHealth {
     risks = List.copyOf(risks);
@@ -256,6 +278,7 @@ public record ClusterHealth(
     long promised = Math.max(used, configured);
     double promisedShare = (double) promised / total;
     if (promisedShare > limits.memoryPromised()) {
+      boolean full = (limits.startsByUse() ? usedShare : promisedShare) > limits.starts();
       risks.add(
           new Risk(
               subject,
@@ -267,7 +290,8 @@ public record ClusterHealth(
                   + gib(promised)
                   + " of "
                   + gib(total)
-                  + "); no more guests can be started on this node"));
+                  + ")"
+                  + (full ? "; no more guests can be started on this node" : "")));
     }
   }
 

@@ -10,12 +10,20 @@ import java.time.Duration;
  * @param memoryPromised share of a node's memory that is committed to guests
  * @param storage usage of a storage
  * @param task duration after which a running task counts as stuck
+ * @param starts share of a node's memory above which the memory rail starts no more guests
+ * @param startsByUse true if that rail only counts the memory in use
  */
 public record HealthLimits(
-    double cpu, double memoryUsed, double memoryPromised, double storage, Duration task) {
+    double cpu,
+    double memoryUsed,
+    double memoryPromised,
+    double storage,
+    Duration task,
+    double starts,
+    boolean startsByUse) {
 
   /** The limit for committed memory is the same one that the memory rail uses. */
   public static HealthLimits defaults() {
-    return new HealthLimits(0.80, 0.90, 0.80, 0.90, Duration.ofHours(12));
+    return new HealthLimits(0.80, 0.90, 0.80, 0.90, Duration.ofHours(12), 0.80, false);
   }
 }

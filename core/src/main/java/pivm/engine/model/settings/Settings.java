@@ -196,7 +196,9 @@ public final class Settings {
         integer(SettingKeys.MEMORY_LIMIT) / 100.0,
         integer(SettingKeys.PROMISED_LIMIT) / 100.0,
         integer(SettingKeys.STORAGE_LIMIT) / 100.0,
-        duration(SettingKeys.TASK_LIMIT));
+        duration(SettingKeys.TASK_LIMIT),
+        (100 - integer(SettingKeys.RAM_HEADROOM)) / 100.0,
+        required(SettingKeys.RAM_BASIS).equalsIgnoreCase(RailPolicy.RamBasis.USED.name()));
   }
 
   /** Returns the configuration of the safety rails. */

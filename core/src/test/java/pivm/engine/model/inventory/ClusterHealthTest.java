@@ -121,6 +121,26 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void guestsCanStillStartIfOnlyTheMemoryInUseCounts() {
+    var cluster =
+        new Cluster(
+            "lab", "9.2.11", true, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
+    var inventory =
+        new Inventory(
+            cluster,
+            new TreeMap<>(Map.of("pve-a", node("pve-a", true, 50, 0.1))),
+            new TreeMap<>(Map.of(100, guest(100, "pve-a", PowerState.RUNNING, 200))),
+            new TreeMap<>(),
+            AccessRights.all(),
+            List.of());
+    var limits = new HealthLimits(0.8, 0.9, 0.8, 0.9, Duration.ofHours(12), 0.8, true);
+
+    assertThat(ClusterHealth.of(inventory, limits, NodeConditions.none(), NOW).risks())
+        .extracting(ClusterHealth.Risk::message)
+        .containsExactly("200 % of its memory allocated (200.0 GiB of 100.0 GiB)");
+  }
+
+  @Test
   void memoryOfTheArcThatComesBackIsNotUsed() {
     var node =
         new Node(
