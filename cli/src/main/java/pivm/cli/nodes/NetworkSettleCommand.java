@@ -60,7 +60,7 @@ final class NetworkSettleCommand implements Command {
             null);
       }
       NetworkRollback.Status status = status(node, manager.networks());
-      return !keep && status.state() == NetworkRollback.State.CONFIRMED
+      return !keep && status.endsWithConfirmedChange()
           ? goBackTo(call, manager, node)
           : settle(call, node, status, manager.networks());
     }

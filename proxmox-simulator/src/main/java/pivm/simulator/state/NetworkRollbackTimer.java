@@ -22,6 +22,7 @@ public final class NetworkRollbackTimer {
   private String id = "";
   private String saved = "";
   private @Nullable String previous;
+  private boolean returning;
   private long until;
   private int reverts;
 
@@ -47,6 +48,7 @@ public final class NetworkRollbackTimer {
     state = State.ARMED;
     id = change;
     saved = node.network().file();
+    returning = previous != null && previous.equals(node.network().pending());
     until = time.seconds() + seconds;
     time.after(
         Duration.ofSeconds(seconds),
@@ -120,7 +122,8 @@ public final class NetworkRollbackTimer {
     return switch (state) {
       case NONE -> line;
       case ARMED -> line + "id=" + id + "\nleft=" + Math.max(0, until - time.seconds()) + "\n";
-      case REVERTED, CONFIRMED -> line + "id=" + id + "\n";
+      case REVERTED -> line + "id=" + id + "\n" + (returning ? "returning=1\n" : "");
+      case CONFIRMED -> line + "id=" + id + "\n";
     };
   }
 }

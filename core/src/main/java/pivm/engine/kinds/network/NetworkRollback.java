@@ -49,8 +49,17 @@ public final class NetworkRollback {
    *
    * @param id the id of the change; null for {@link State#NONE}
    * @param left seconds until the change is reverted; null if none is waiting
+   * @param returning true if the change that was reverted was itself the rollback of a confirmed
+   *     one
    */
-  public record Status(State state, @Nullable String id, @Nullable Integer left) {}
+  public record Status(
+      State state, @Nullable String id, @Nullable Integer left, boolean returning) {
+
+    /** True if a confirmed change is in effect, and no other change has been tried since. */
+    public boolean endsWithConfirmedChange() {
+      return state == State.CONFIRMED || returning;
+    }
+  }
 
   /** Parses the output of {@code status} and {@code arm}. */
   public static Status status(String out) {
@@ -68,6 +77,9 @@ public final class NetworkRollback {
         };
     String left = values.get("left");
     return new Status(
-        state, values.get("id"), left == null ? null : (Integer) Integer.parseInt(left));
+        state,
+        values.get("id"),
+        left == null ? null : (Integer) Integer.parseInt(left),
+        values.containsKey("returning"));
   }
 }

@@ -127,7 +127,9 @@ arm() {
   if is_waiting; then
     fail "another $what change waits here to be confirmed"
   fi
-  rm -f "$dir/confirmed" "$dir/reverted" "$dir/touched" "$dir/failed"
+  rm -f "$dir/confirmed" "$dir/reverted" "$dir/touched" "$dir/failed" "$dir/returning"
+  # If a return to the earlier file is itself taken back, it can be asked for again.
+  ! cmp -s "$dir/previous" "$net/interfaces.new" || : >"$dir/returning"
   save "$@"
   write_units "$seconds" || give_up "the units can't be written to $units"
   systemctl daemon-reload || give_up "systemd does not read its units"
@@ -272,6 +274,9 @@ status() {
         left=$((($(cat "$stamps/$(cat "$dir/armed")") - $(ticks)) / 100))
         [ "$left" -gt 0 ] || left=0
         echo "left=$left"
+      fi
+      if [ "$state" = reverted ] && [ -e "$dir/returning" ]; then
+        echo "returning=1"
       fi
       return 0
     fi

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +43,7 @@ class NetworkRollbackTest {
   private void apply() throws IOException, InterruptedException {
     Path staged = node.interfaces().resolveSibling("interfaces.new");
     Files.writeString(staged, NodeInNamespace.file(NodeInNamespace.WRONG));
-    Files.move(staged, node.interfaces(), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+    Files.move(staged, node.interfaces(), StandardCopyOption.REPLACE_EXISTING);
     node.inNode("ifreload");
   }
 
@@ -128,6 +129,28 @@ class NetworkRollbackTest {
     Files.writeString(pending, "# somebody's edit\n");
     assertThat(node.back("unstage").code()).isZero();
     assertThat(pending).hasContent("# somebody's edit");
+  }
+
+  @Test
+  void aRollbackThatIsTakenBackCanBeRepeated() throws Exception {
+    arm(60);
+    apply();
+    node.back("confirm", "change-1");
+    arm(60);
+    node.back("now");
+    assertThat(NetworkRollback.status(node.back("status").out()).endsWithConfirmedChange())
+        .as("after another change")
+        .isFalse();
+    node.back("restage");
+    arm(60);
+    Files.move(
+        node.interfaces().resolveSibling("interfaces.new"),
+        node.interfaces(),
+        java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+    node.back("now");
+    assertThat(NetworkRollback.status(node.back("status").out()).endsWithConfirmedChange())
+        .isTrue();
+    assertThat(node.back("earlier").out()).isEqualTo(before);
   }
 
   @Test
