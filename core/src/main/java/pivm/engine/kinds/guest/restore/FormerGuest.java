@@ -143,9 +143,9 @@ record FormerGuest(
       return Objects.requireNonNull(field.from(), field.path());
     }
 
-    /** HA controls the power state of its guests. */
+    /** HA controls the power state of its guests. A template has none. */
     private void power(FieldChange field) {
-      if (isRestorable(field, now.power().name().toLowerCase(Locale.ROOT))) {
+      if (!now.template() && isRestorable(field, now.power().name().toLowerCase(Locale.ROOT))) {
         power = PowerState.valueOf(known(field).toUpperCase(Locale.ROOT));
         if (ha != null && !ha.ignores()) {
           String state = power == PowerState.RUNNING ? "started" : "stopped";
@@ -162,6 +162,10 @@ record FormerGuest(
       if (change != null && !Objects.equals(change.from(), change.to())) {
         String present = is == null ? null : is.state();
         state = isRestorable(change, present) ? change.from() : present;
+      }
+      if (now.template() && "started".equals(state) && (is == null || !state.equals(is.state()))) {
+        stays("its HA settings are not put back, because HA can't start a template", "");
+        return;
       }
       if (state == null) {
         ha = null;
