@@ -2,8 +2,11 @@ package pivm.engine.kinds.guest.restore;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.model.inventory.ConfigFingerprint;
@@ -11,20 +14,23 @@ import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.SizeText;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.ProxmoxWrittenParts;
+import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.config.ValueComparison;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Names the settings that a guest loses when it is replaced. Values are left out, because they may
- * hold passwords.
+ * Names the settings that a guest loses when it is replaced. Values that may hold passwords are
+ * left out.
  *
  * @param next the configuration of the guest that takes its place
  */
@@ -41,6 +47,10 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
    */
   List<String> byRecreation(DesiredGuest entry, List<String> raw) {
     List<String> notes = new ArrayList<>();
+    List<String> changed = changedBy(entry);
+    if (!changed.isEmpty()) {
+      notes.add("its entry changes " + String.join(", ", changed));
+    }
     List<String> lost = keys();
     lost.removeIf(entry.settings()::containsKey);
     lost.removeIf(key -> BOOT.contains(FieldSelection.key(key)));
@@ -73,6 +83,70 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     return lost.isEmpty()
         ? List.of()
         : List.of("changed since that backup: " + String.join(", ", lost));
+  }
+
+  /** Describes the declared values that differ from the old guest's. */
+  private List<String> changedBy(DesiredGuest entry) {
+    List<String> changed = new ArrayList<>();
+    GuestConfig config = old.config();
+    if (config == null) {
+      return changed;
+    }
+    Map<String, String> before = ImageMark.without(config).nextValues();
+    ImageMark.without(next)
+        .nextValues()
+        .forEach((name, value) -> {
+          GuestKey key = GuestKeys.of(old.type()).find(name);
+          if (key != null
+              && entry.settings().get(name) instanceof Setting.Value
+              && !name.equals("cipassword")) {
+            changed.addAll(changed(key, name, before.get(name), value));
+          }
+        });
+    return changed;
+  }
+
+  private List<String> changed(GuestKey key, String name, @Nullable String was, String value) {
+    if (key.holdsVolume()) {
+      String from = was == null ? null : volume(name, was);
+      String to = volume(name, value);
+      return to == null || to.equals(from)
+          ? List.of()
+          : List.of(name + " " + Objects.requireNonNullElse(from, "none") + " → " + to);
+    }
+    if (ValueComparison.same(key, was, value)) {
+      return List.of();
+    }
+    if (RedactedValue.hasPassword(name, value)
+        || (was != null && RedactedValue.hasPassword(name, was))) {
+      return List.of(name);
+    }
+    if (was == null || key.parts().isEmpty()) {
+      return List.of(difference(name, was, value));
+    }
+    Map<String, String> parts = ValueComparison.normalParts(key, was);
+    return ValueComparison.normalParts(key, value).entrySet().stream()
+        .filter(part -> !part.getValue().equals(parts.get(part.getKey())))
+        .map(part ->
+            difference(name + "." + part.getKey(), parts.get(part.getKey()), part.getValue()))
+        .toList();
+  }
+
+  /** A new volume gets another name anyway, so only its storage and size count. */
+  private @Nullable String volume(String name, String value) {
+    GuestDisk disk = GuestDisk.read(old.type(), name, value);
+    Long size = disk.size();
+    return size == null || disk.storage() == null
+        ? null
+        : SizeText.of(size) + " on " + disk.storage();
+  }
+
+  /** Free text, such as a description, is only named. */
+  private static String difference(String path, @Nullable String from, String to) {
+    String was = Objects.requireNonNullElse(from, "none");
+    return Stream.of(was, to).allMatch(value -> value.matches("\\S{1,80}"))
+        ? path + " " + was + " → " + to
+        : path;
   }
 
   private List<String> rawKeys(List<String> raw) {
