@@ -3,16 +3,19 @@ package pivm.engine.report;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import pivm.engine.model.operation.DrainOperation;
+import java.util.stream.Stream;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanReport.StepLine;
 import pivm.engine.report.plan.PlanReport.StepState;
@@ -38,15 +41,27 @@ public final class NodeScript {
   /** The other steps add no commands, but others may wait for them. */
   private final Set<String> scripted;
 
+  private final ScriptCommands commands;
+
   /** The groups in a round only depend on those of earlier rounds. */
   private final List<SequencedMap<String, CommandGroup>> rounds = new ArrayList<>();
+
+  /** What the plan does and no command can. */
+  private final Set<String> gaps = new LinkedHashSet<>();
+
+  /** The nodes that reboot at the end of a round. */
+  private final Map<Integer, Set<String>> reboots = new HashMap<>();
 
   private final Map<String, Integer> roundOfStep = new HashMap<>();
   private final Map<String, Integer> roundOfGroup = new HashMap<>();
 
-  /** Returns the script, in an order that the plan allows. Blocked steps are left out. */
+  /**
+   * Returns the script, in an order that the plan allows. Blocked steps are left out. If commands
+   * can't do all of the rest, the script only has comments: half of a job may be worse than none.
+   */
   public static String of(PlanReport report) {
-    return new NodeScript(report).text();
+    var script = new NodeScript(report);
+    return script.gaps.isEmpty() ? script.text() : script.incomplete();
   }
 
   private NodeScript(PlanReport report) {
@@ -58,6 +73,7 @@ public final class NodeScript {
         stages.computeIfAbsent(line.step().stage(), _ -> new ArrayList<>()).add(line);
       }
     }
+    commands = new ScriptCommands(steps.values());
     for (List<StepLine> stage : stages.values()) {
       int first = rounds.size();
       stage.forEach(line -> place(line, first));
@@ -74,8 +90,8 @@ public final class NodeScript {
     for (String id : line.after()) {
       StepLine earlier = steps.get(id);
       if (earlier != null) {
-        round =
-            Math.max(round, place(earlier, first) + (group(earlier).equals(group(line)) ? 0 : 1));
+        boolean together = group(earlier).equals(group(line)) && !ScriptCommands.reboots(earlier);
+        round = Math.max(round, place(earlier, first) + (together ? 0 : 1));
       }
     }
     round = roundOfGroup.merge(group(line), round, Math::max);
@@ -86,29 +102,25 @@ public final class NodeScript {
     rounds
         .get(round)
         .computeIfAbsent(
-            group(line), _ -> new CommandGroup(node(line), line.step().vmid(), new ArrayList<>()))
+            group(line),
+            _ -> new CommandGroup(commands.node(line), line.step().vmid(), new ArrayList<>()))
         .commands()
         .addAll(commands(line));
+    if (ScriptCommands.reboots(line)) {
+      reboots.computeIfAbsent(round, _ -> new HashSet<>()).add(line.step().node());
+    }
+    Optional.ofNullable(commands.gap(line)).ifPresent(gaps::add);
     return round;
   }
 
   private List<String> commands(StepLine line) {
     return scripted.contains(line.id())
-        ? line.command().lines().map(NodeScript::strict).toList()
+        ? commands.of(line).stream().map(NodeScript::strict).toList()
         : List.of();
   }
 
-  private static String group(StepLine line) {
-    return node(line) + " " + line.step().vmid();
-  }
-
-  /** A guest's return from maintenance starts on the node that took it in. */
-  private static String node(StepLine line) {
-    return line.step().operation() instanceof DrainOperation.OfGuest move
-            && move.action() == DrainOperation.Action.RETURN
-            && !move.other().isEmpty()
-        ? move.other()
-        : line.step().node();
+  private String group(StepLine line) {
+    return commands.node(line) + " " + line.step().vmid();
   }
 
   /** {@code set -e} ignores a failure on the left of {@code &&}. */
@@ -116,22 +128,41 @@ public final class NodeScript {
     return command.matches("[^'\"#]* && [^'\"#]*") ? command + " || exit" : command;
   }
 
+  private String incomplete() {
+    return Stream.of(
+            Stream.of(
+                "These commands are commented out, because they are only a part of the plan.",
+                "Let PIVM apply it. It also has to:"),
+            gaps.stream().map(gap -> "- " + gap),
+            text().lines())
+        .flatMap(lines -> lines)
+        .map(line -> "# " + line + "\n")
+        .collect(Collectors.joining());
+  }
+
   private String text() {
     var text = new StringBuilder();
     List<String> nodes = new ArrayList<>();
-    for (var round : rounds) {
-      byNodeAndShape(round.values())
-          .forEach((node, shapes) -> {
-            if (nodes.isEmpty() || !nodes.getLast().equals(node)) {
-              text.append(nodes.isEmpty() ? "" : END).append("# on " + node + "\n").append(BEGIN);
-              nodes.add(node);
-            }
-            shapes.forEach((shape, groups) -> write(text, shape, groups));
-          });
+    boolean rebooted = false;
+    boolean waits = false;
+    for (int round = 0; round < rounds.size(); round++) {
+      for (var block : byNodeAndShape(rounds.get(round).values()).entrySet()) {
+        String node = block.getKey();
+        if (rebooted || nodes.isEmpty() || !nodes.getLast().equals(node)) {
+          text.append(nodes.isEmpty() ? "" : END).append("# on " + node + "\n").append(BEGIN);
+          nodes.add(node);
+        }
+        block.getValue().forEach((shape, groups) -> write(text, shape, groups));
+        waits |= rebooted;
+        rebooted = reboots.getOrDefault(round, Set.of()).contains(node);
+      }
     }
     text.append(nodes.isEmpty() ? "" : END);
     return nodes.size() > 1 && rounds.size() > 1
         ? "# Run each block on its node, and only if those above it have succeeded.\n"
+            + (waits
+                ? "# After a block that reboots its node, wait until that node is online again.\n"
+                : "")
             + BEGIN
             + text
             + END

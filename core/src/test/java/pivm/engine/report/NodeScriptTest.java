@@ -3,9 +3,14 @@ package pivm.engine.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.operation.FileSystemGrowth;
+import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.report.plan.PlanReport.StepState;
 import pivm.proxmox.GuestType;
@@ -38,6 +43,37 @@ class NodeScriptTest {
             qm destroy 109 --destroy-unreferenced-disks 0 --purge 1
             )
             """);
+  }
+
+  @Test
+  void aScriptThatWouldDoHalfOfAPlanRunsNothing() {
+    var plan = new Plans();
+    plan.step("vm 9", "pve-1", StepState.RUNS, new Operation.Start(GuestType.QEMU, 109));
+    plan.step("vm 9", "pve-1", StepState.RUNS, new FileSystemGrowth(109, "scsi0"));
+
+    assertThat(NodeScript.of(plan.report(1)).lines())
+        .allMatch(line -> line.startsWith("#"))
+        .contains("# - find the partition to grow in guest 109", "# qm start 109");
+  }
+
+  @Test
+  void aGuestInHaIsAwaitedAndGetsItsOwnRuleAgain() {
+    var plan = new Plans();
+    var rule =
+        new GuestAttachment(
+            GuestAttachment.Kind.HA_RULE,
+            "pin",
+            new TreeMap<>(Map.of("type", "node-affinity", "resources", "vm:109")));
+    plan.step("vm 9", "pve-1", StepState.RUNS, new Operation.Shutdown(GuestType.QEMU, 109, 60));
+    plan.step(
+        "vm 9",
+        "pve-1",
+        StepState.RUNS,
+        new ReattachOperation.Reattach(GuestType.QEMU, 109, List.of(rule)));
+
+    assertThat(NodeScript.of(plan.report(1)))
+        .containsSubsequence(
+            "qm shutdown 109", "until [ \"$(qm status 109)\"", "pvesh create /cluster/ha/rules ");
   }
 
   @Test

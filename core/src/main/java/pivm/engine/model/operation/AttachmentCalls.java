@@ -3,6 +3,7 @@ package pivm.engine.model.operation;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -34,11 +35,14 @@ public record AttachmentCalls(GuestType type, int vmid, String node) {
         .toList();
   }
 
-  /** Returns the call that is needed if other guests have kept a job or HA rule in existence. */
+  /** Returns the call that is needed after the guest has been destroyed. */
   ApiCall usual(GuestAttachment one) {
     return switch (one.kind()) {
-      case BACKUP_JOB -> join(one, one.field(one.list(vmid)));
-      case HA_RULE -> join(one, one.field("resources"));
+      case BACKUP_JOB ->
+          one.list(vmid).equals("vmid")
+              ? rejoin(one, "vmid")
+              : join(one, one.field(one.list(vmid)));
+      case HA_RULE -> rejoin(one, "resources");
       case REPLICATION_JOB,
           ACCESS_RULE,
           FIREWALL_OPTIONS,
@@ -49,6 +53,18 @@ public record AttachmentCalls(GuestType type, int vmid, String node) {
           HA_RESOURCE ->
           create(one);
     };
+  }
+
+  /** A job or HA rule only still exists if it has other guests. */
+  private ApiCall rejoin(GuestAttachment one, String list) {
+    return WordList.split(one.field(list)).size() > 1 ? join(one, one.field(list)) : create(one);
+  }
+
+  /** Gives the HA resource that the guest's entry has created its other former settings. */
+  ApiCall updateHa(GuestAttachment one, Set<String> declared) {
+    var fields = new TreeMap<>(one.fields());
+    fields.keySet().removeAll(declared);
+    return new ApiCall(ApiCall.Method.PUT, HA_RESOURCES + "/" + service(), fields);
   }
 
   /** Creates an attachment. Proxmox deletes a job or HA rule along with its last guest. */

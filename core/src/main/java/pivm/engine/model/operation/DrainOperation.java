@@ -146,7 +146,10 @@ public sealed interface DrainOperation extends Work {
       return switch (action) {
         case LEAVE ->
             List.of(StepCommand.of(new Operation.Migrate(type, guest, elsewhere, running), node));
-        case LEAVE_BY_HA -> List.of();
+        case LEAVE_BY_HA ->
+            List.of(
+                "while [ -e /etc/pve/nodes/%s/%s/%d.conf ]; do sleep 5; done"
+                    .formatted(node, type == GuestType.QEMU ? "qemu-server" : "lxc", guest));
         case SHUT_DOWN -> List.of(type.command() + " shutdown " + guest);
         case RETURN ->
             List.of(StepCommand.of(new Operation.Migrate(type, guest, node, running), elsewhere));

@@ -1,6 +1,7 @@
 package pivm.engine.model.operation;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,6 +12,7 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeCommand;
+import pivm.proxmox.config.BooleanText;
 
 /**
  * Work that follows a restore or re-creation. It only adds what is missing, so it can be repeated
@@ -30,6 +32,27 @@ public sealed interface ReattachOperation extends Work {
 
   /** The attachments that the guest has afterwards. */
   List<GuestAttachment> attachments();
+
+  /**
+   * Returns the commands, which depend on what the earlier steps leave of the attachments.
+   *
+   * @param plan the plan's operations on the guest; empty if they are unknown
+   */
+  List<String> commands(String node, List<Operation> plan);
+
+  @Override
+  default List<String> commands(String node) {
+    return commands(node, List.of());
+  }
+
+  private static String line(ApiCall call) {
+    return NodeCommand.pvesh(call).printable();
+  }
+
+  /** Returns the start of a command line that only goes on if the object doesn't exist. */
+  private static String unless(String path) {
+    return "pvesh get " + NodeCommand.quoted(path) + " >/dev/null 2>&1 || ";
+  }
 
   @Override
   default ObjectKind kind() {
@@ -92,11 +115,35 @@ public sealed interface ReattachOperation extends Work {
     }
 
     @Override
-    public List<String> commands(String node) {
+    public List<String> commands(String node, List<Operation> plan) {
       var calls = new AttachmentCalls(type, vmid, node);
-      return calls.inOrder(attachments).stream()
-          .map(one -> NodeCommand.of(calls.usual(one)).printable())
-          .toList();
+      List<String> all = new ArrayList<>();
+      if (step().equals(GuestAttachment.Kind.FIREWALL_RULE.step())
+          && plan.stream().anyMatch(Reattach::bringsFirewall)) {
+        all.add("rm -f /etc/pve/firewall/" + vmid + ".fw");
+      }
+      Set<String> declared = new HashSet<>();
+      for (Operation one : plan) {
+        if (one instanceof Operation.SetHa set) {
+          declared.addAll(new OperationCalls(_ -> "").of(set, node, null).parameters().keySet());
+        }
+      }
+      for (GuestAttachment one : calls.inOrder(attachments)) {
+        if (declared.isEmpty() || one.kind() != GuestAttachment.Kind.HA_RESOURCE) {
+          all.add(line(calls.usual(one)));
+        } else if (!declared.containsAll(one.fields().keySet())) {
+          all.add(line(calls.updateHa(one, declared)));
+        }
+      }
+      return all;
+    }
+
+    /** A clone has the firewall of its source, and a restored guest that of its backup. */
+    private static boolean bringsFirewall(Operation operation) {
+      return operation instanceof Operation.Clone
+          || (operation instanceof Operation.Create create
+              && (create.parameters().containsKey("archive")
+                  || create.parameters().containsKey("restore")));
     }
   }
 
@@ -174,20 +221,24 @@ public sealed interface ReattachOperation extends Work {
       return "/nodes/" + job.field("target") + "/storage/" + volume.split(":", 2)[0] + "/content";
     }
 
+    /** Root runs the commands, and may always delete the volumes. */
     @Override
-    public List<String> commands(String node) {
+    public List<String> commands(String node, List<Operation> plan) {
       var calls = new AttachmentCalls(type, vmid, node);
-      List<ApiCall> all = new ArrayList<>();
-      if (means == Means.NEW_JOB) {
-        all.add(ApiCall.delete(AttachmentCalls.REPLICATION + "/" + job.id()));
-        all.add(calls.create(job));
-      } else {
-        stale.forEach(volume -> all.add(ApiCall.delete(content(volume) + "/" + volume)));
+      List<String> all = new ArrayList<>();
+      // The guest's own disks may have the same names, so each command names the replica's node.
+      if (!job.field("target").equals(node)) {
+        stale.forEach(volume -> all.add(line(ApiCall.delete(content(volume) + "/" + volume))));
       }
-      if (means == Means.VOLUMES_AND_START) {
-        all.add(calls.start(job));
+      if (plan.stream().anyMatch(Operation.Destroy.class::isInstance)) {
+        all.add(line(calls.create(job)));
+      } else if (plan.stream().noneMatch(Operation::destroysGuest)) {
+        all.add(unless(AttachmentCalls.REPLICATION + "/" + job.id()) + line(calls.create(job)));
       }
-      return all.stream().map(call -> NodeCommand.of(call).printable()).toList();
+      if (means != Means.VOLUMES && !BooleanText.isOn(job.field("disable"))) {
+        all.add(line(calls.start(job)));
+      }
+      return all;
     }
   }
 }

@@ -1,0 +1,106 @@
+package pivm.engine.report;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.ContainerImageOperation;
+import pivm.engine.model.operation.DrainOperation;
+import pivm.engine.model.operation.DrainOperation.Action;
+import pivm.engine.model.operation.FileSystemGrowth;
+import pivm.engine.model.operation.GuestAttachment;
+import pivm.engine.model.operation.HostOperation;
+import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.ReattachOperation;
+import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.report.plan.PlanReport.StepLine;
+
+/** What a step contributes to a script, where that depends on the other steps of its plan. */
+final class ScriptCommands {
+  private final Map<Integer, List<Operation>> byGuest;
+
+  ScriptCommands(Collection<StepLine> lines) {
+    byGuest =
+        lines.stream()
+            .map(line -> line.step().operation())
+            .collect(
+                Collectors.groupingBy(
+                    one -> one instanceof DrainOperation.OfGuest move ? move.guest() : one.vmid()));
+  }
+
+  List<String> of(StepLine line) {
+    return switch (line.step().operation()) {
+      case ReattachOperation back ->
+          back.commands(line.step().node(), byGuest.getOrDefault(back.vmid(), List.of()));
+      // HA brings back the guests that it has moved away.
+      case DrainOperation.OfGuest move when move.action() == Action.RETURN && leftByHa(move) ->
+          List.of();
+      // For a guest in HA, the command only makes a request, and returns at once.
+      case Operation.Call call when call.stopsGuest() && getsHaBack(call.vmid()) ->
+          List.of(
+              line.command(),
+              "until [ \"$(%s status %d)\" = 'status: stopped' ]; do sleep 2; done"
+                  .formatted(call.type().command(), call.vmid()));
+      default -> line.command().lines().toList();
+    };
+  }
+
+  /** A guest's return from maintenance starts on the node that took it in. */
+  String node(StepLine line) {
+    return line.step().operation() instanceof DrainOperation.OfGuest move
+            && move.action() == Action.RETURN
+            && !source(move).isEmpty()
+        ? source(move)
+        : line.step().node();
+  }
+
+  static boolean reboots(StepLine line) {
+    Operation operation = line.step().operation();
+    return operation instanceof MaintenanceOperation.Reboot
+        || operation instanceof HostOperation.Reboot;
+  }
+
+  /** Says which part of a step no command does; null if its commands are complete. */
+  @Nullable String gap(StepLine line) {
+    return switch (line.step().operation()) {
+      case ContainerImageOperation.MarkImage mark -> "record the image of guest " + mark.vmid();
+      case ContainerImageOperation.ReplaceRoot root ->
+          "replace the root disk of guest " + root.vmid();
+      case FileSystemGrowth growth -> "find the partition to grow in guest " + growth.vmid();
+      case RehearsalOperation.Rehearse _ -> "isolate, check and destroy the copies";
+      case DrainOperation.OfGuest move
+          when move.action() == Action.LEAVE && move.other().isEmpty() ->
+          "choose a node for guest " + move.guest();
+      default -> null;
+    };
+  }
+
+  private boolean getsHaBack(int vmid) {
+    return byGuest.getOrDefault(vmid, List.of()).stream()
+        .anyMatch(one ->
+            one instanceof ReattachOperation back
+                && back.step().equals(GuestAttachment.Kind.HA_RESOURCE.step()));
+  }
+
+  private String source(DrainOperation.OfGuest back) {
+    return departure(back, Action.LEAVE).map(DrainOperation.OfGuest::other).orElse(back.other());
+  }
+
+  private boolean leftByHa(DrainOperation.OfGuest back) {
+    return departure(back, Action.LEAVE_BY_HA).isPresent();
+  }
+
+  private Optional<DrainOperation.OfGuest> departure(DrainOperation.OfGuest back, Action action) {
+    for (Operation one : byGuest.getOrDefault(back.guest(), List.of())) {
+      if (one instanceof DrainOperation.OfGuest away
+          && away.action() == action
+          && away.node().equals(back.node())) {
+        return Optional.of(away);
+      }
+    }
+    return Optional.empty();
+  }
+}
