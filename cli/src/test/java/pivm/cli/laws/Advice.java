@@ -99,44 +99,4 @@ final class Advice {
     }
     return !commands.isEmpty();
   }
-
-  /**
-   * Pastes the script of {@code --commands} into the nodes' shells.
-   *
-   * @return the first error; null if there is no script that can be pasted here
-   */
-  static @org.jspecify.annotations.Nullable String paste(Scene scene, String text) {
-    int begin = text.indexOf("# on ");
-    List<String> lines =
-        begin < 0
-            ? List.of()
-            : text.substring(begin)
-                .lines()
-                .takeWhile(line -> !line.isEmpty() && !line.startsWith("Plan "))
-                .toList();
-    // Anything but Proxmox's own commands would need a whole shell.
-    if (lines.isEmpty()
-        || !lines.stream()
-            .allMatch(line ->
-                line.matches(
-                    "# on .*|[()]|set -e.*|(qm|pct|pvesh|pvesm|vzdump) (?!exec|guest)([^$&|<#']|'[^']*')*"))) {
-      return null;
-    }
-    String node = "";
-    String failure = "";
-    for (String line : lines) {
-      if (line.startsWith("# on ")) {
-        node = line.substring("# on ".length());
-        // It takes a while to log in there, and a node may have to come back first.
-        scene.testbed.pass(java.time.Duration.ofMinutes(10));
-      } else if (line.matches("[a-z]+ .*")
-          && !line.startsWith("set ")
-          && (failure.isEmpty() || !text.contains("set -e"))) {
-        String error =
-            scene.asRoot(node.isBlank() ? scene.fill("{first-node}") : node, Words.split(line));
-        failure = failure.isEmpty() && !error.isEmpty() ? line + ": " + error : failure;
-      }
-    }
-    return failure;
-  }
 }

@@ -14,9 +14,9 @@ final class Exceptions {
    *
    * @param text what PIVM printed, which must have the words that tell the user
    */
-  static boolean cover(Breach breach, String text, Tally tally) {
+  static boolean cover(Breach breach, String text, List<String> traits, Tally tally) {
     for (Block exception : ALL) {
-      if (exception.all("breach").stream().anyMatch(one -> finds(one, breach.toString()))
+      if (traits.containsAll(exception.all("with")) && exception.all("breach").stream().anyMatch(one -> finds(one, breach.toString()))
           && exception.all("says").stream().allMatch(one -> finds(one, text + "\n" + breach))) {
         tally.except(exception.name());
         return true;

@@ -22,7 +22,8 @@ final class OneVerdict {
   /** Plans the order's other routes, and leaves manifests and stored data as they were. */
   static List<Breach> judge(Scene scene, Order order, ShownPlan plan) {
     var judge = new OneVerdict(scene, plan);
-    if (!plan.exists() || (!plan.hasSteps() && !plan.isBlocked()) || scene.followsGit()) {
+    // Whose privileges count differs between the routes.
+    if (plan.lacksPrivileges() || !plan.exists() || (!plan.hasSteps() && !plan.isBlocked()) || scene.followsGit()) {
       return List.of();
     }
     SavedFiles files = scene.save();

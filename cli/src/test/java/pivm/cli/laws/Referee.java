@@ -11,13 +11,15 @@ import pivm.engine.ExitCode;
 /** Runs an order in some manner, and lets the laws judge it. */
 final class Referee {
   private final Scene scene;
+  private final List<String> traits;
   private final Tally tally;
   private final List<Breach> breaches = new ArrayList<>();
 
   private boolean refused;
 
-  Referee(Scene scene, Tally tally) {
+  Referee(Scene scene, List<String> traits, Tally tally) {
     this.scene = scene;
+    this.traits = traits;
     this.tally = tally;
   }
 
@@ -32,7 +34,7 @@ final class Referee {
   }
 
   void add(List<Breach> found, String text) {
-    found.stream().filter(one -> !Exceptions.cover(one, text, tally)).forEach(breaches::add);
+    found.stream().filter(one -> !Exceptions.cover(one, text, traits, tally)).forEach(breaches::add);
   }
 
   /**
@@ -105,7 +107,7 @@ final class Referee {
   private Run judged(Order order, Manner manner, Random random) {
     List<String> command = Words.split(scene.fill(order.command()));
     Run run = attempt(order, command, manner, random);
-    if (run.plan().blocks().stream().anyMatch(one -> one.text("rail", "").equals("rights"))
+    if (run.plan().lacksPrivileges()
         && breaches.isEmpty()) {
       List<Breach> failed = new ArrayList<>();
       if (Advice.grant(scene, run.text(), failed)) {
@@ -206,10 +208,12 @@ final class Referee {
 
   private @Nullable Run paste(Run begun) {
     Result shown = scene.pivm(with(begun.command(), "--commands"));
-    String error = Advice.paste(scene, shown.out());
-    if (error == null) {
+    Script script = Script.in(shown.out());
+    if (script == null) {
       return null;
     }
+    tally.add("scripts pasted");
+    String error = script.paste(scene);
     if (!error.isEmpty()) {
       add(List.of(Law.ADVICE_WORKS.broken("the script fails at " + error)), shown.out());
     }
@@ -224,6 +228,7 @@ final class Referee {
     if (!killed.inTime()) {
       return ended(begun, true, planOf(shown), killed.result());
     }
+    tally.add("commands killed");
     scene.testbed.pass(Duration.ofSeconds(random.nextBoolean() ? 0 : 600));
     Result offered = scene.pivm(List.of("resume", "--json"));
     var beyond = ShownPlan.in(offered).destroyed();

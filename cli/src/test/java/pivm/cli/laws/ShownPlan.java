@@ -36,6 +36,10 @@ record ShownPlan(Json.Obj json) {
     return list("verdicts").stream().filter(one -> "blocked".equals(one.text("result"))).toList();
   }
 
+  boolean lacksPrivileges() {
+    return blocks().stream().anyMatch(one -> one.text("rail", "").equals("rights"));
+  }
+
   boolean isBlocked() {
     return !blocks().isEmpty() || json.get("summary").asObject().integer("blocked", 0) > 0;
   }

@@ -80,7 +80,7 @@ final class Silence {
                             view.details(),
                             view.drifts(),
                             view.waits(),
-                            view.risks())
+                            view.risks(), view.facts().dangers())
                         .toString();
                   });
       case "agent" ->

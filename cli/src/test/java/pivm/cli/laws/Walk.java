@@ -58,7 +58,7 @@ record Walk(List<Trait> traits, List<Step> steps) {
         traits.stream().flatMap(one -> one.block().all("shape").stream()).findFirst().orElse(null);
     try (Testbed testbed = testbeds.open(shape, folder)) {
       var scene = new Scene(testbed, folder);
-      var referee = new Referee(scene, tally);
+      var referee = new Referee(scene, traits.stream().map(one -> one.block().name()).toList(), tally);
       prepare(scene, tally);
       int taken = 0;
       while (taken < steps.size() && referee.breaches().isEmpty()) {

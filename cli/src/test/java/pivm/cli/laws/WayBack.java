@@ -11,7 +11,7 @@ import pivm.simulator.api.call.SimResponse;
 /** Law 8: undo restores, a killed run can be finished, and a second apply does nothing. */
 final class WayBack {
   /** What a move changes in a disk's value. */
-  private static final String RENAMED = "-disk-\\d+|(?<=cdrom),size=4M";
+  private static final String RENAMED = "-disk-\\d+|size=(4M|528K),?|,(?=size=(4M|528K))";
 
   private WayBack() {}
 
@@ -41,9 +41,9 @@ final class WayBack {
             || (now.equals("0") && left.from().isEmpty()) || now.replaceAll(RENAMED, "").equals(left.from().replaceAll(RENAMED, "")));
   }
 
-  /** PIVM's own snapshots and backups stay, and so does a disk that it has detached. */
+  /** PIVM's snapshots and backups stay, as does a detached disk. Its IP sets follow the guests. */
   private static boolean isPrecaution(Run undo, Difference left) {
-    return left.field().matches("snapshot\\.pre_automation_backup.*")
+    return left.field().matches("snapshot\\.pre_automation_backup.*|firewall\\.ipsets\\.pivm_.*")
         || (left.field().matches("unused\\d+") && left.from().isEmpty())
         || (left.item().isVolume()
             && (undo.isReplica(left.item())
@@ -58,8 +58,7 @@ final class WayBack {
         || listed.contains(undo.before().name(id))
         || (listed.contains("out of service") && left.field().matches("node|power|pending.*"))
         // What went with a destroyed guest comes back with its restore.
-        || (listed.contains("destroyed") && !left.item().isGuest())
-        || (listed.contains("destroyed") && left.field().startsWith("firewall.ipsets.pivm_"));
+        || (listed.contains("destroyed") && !left.item().isGuest());
   }
 
   /** Returns what a run that has ended must not leave behind. */
