@@ -18,6 +18,10 @@
 # sequences of AI assistants. --random tries new random cases instead of the fixed ones, 100 of each
 # kind unless you give a number; a failure prints its seed.
 #
+# --laws searches for exceptions to the laws in CONTRIBUTING.md, with a new seed: every trait with
+# every request, then walks of 20000 steps unless you give a number. --real-laws takes 300 steps on the
+# Proxmox VE of --e2e, which needs PIVM_E2E_NODE_SHELL and PIVM_E2E_IMPORT.
+#
 # --user runs only what depends on who runs it: files, rights, the launcher. It is meant for an ordinary
 # user beside root, and fails when a test class that has the tag "user" didn't run.
 #
@@ -94,6 +98,10 @@ case ${1-} in
   --compare) goals=(verify -pl engine -am -Dquick -Dtest=RealComparisonTest "-Dpivm.calls=${2:-5000}"
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --long) goals=(verify -Dquick -DexcludedGroups= -Dgroups=long -T2) ;;
+  --laws) goals=(test -pl cli -am -Dquick -Dtest.jitLevel=4 '-Dtest=LawsTest#inEveryPairAndManyWalks'
+    "-Dpivm.laws.steps=${2:-20000}" -Dsurefire.failIfNoSpecifiedTests=false) ;;
+  --real-laws) goals=(test -pl cli -am -Dquick '-Dtest=LawsTest#onRealProxmox' "-Dpivm.laws.real=${2:-300}"
+    -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --user) goals=(verify -Dquick -Dgroups=user) ;;
   --random) goals=(verify -Dquick -DexcludedGroups= -Dgroups=random "-Dpivm.cases=${2:-100}") ;;
   --clients) goals=(verify -pl assistant -am -Dquick '-Dtest=GeminiCliTest,ClaudeCodeTest,ConformanceTest'
@@ -105,7 +113,7 @@ case ${1-} in
   --mutants) goals=(test -pl engine -am -Dquick -Dtest=None -Pmutants
     "-Dmutants.most=${2:-10}" -Dsurefire.failIfNoSpecifiedTests=false) ;;
   *)
-    printf 'Usage: ./test.sh [--quick | --e2e | --compare [CALLS] | --long | --user | --random [CASES] | --clients | --editors | --faults | --mutants [PLACES]]\n' >&2
+    printf 'Usage: ./test.sh [--quick | --e2e | --compare [CALLS] | --long | --laws [STEPS] | --real-laws [STEPS] | --user | --random [CASES] | --clients | --editors | --faults | --mutants [PLACES]]\n' >&2
     exit 64
     ;;
 esac
@@ -207,6 +215,9 @@ elif [[ -z ${1-} ]]; then
 fi
 if [[ ${1-} == --compare ]]; then
   grep -E '^Comparison: ' "$log" || true
+fi
+if [[ ${1-} == --*laws ]]; then
+  sed -n 's/^Laws: //p' "$log"
 fi
 if [[ ${1-} == --mutants ]]; then
   grep -E 'Generated .* mutations|Test strength|Line Coverage' "$log" || true

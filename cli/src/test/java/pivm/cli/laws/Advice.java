@@ -30,7 +30,9 @@ final class Advice {
         new LinkedHashSet<>(
             Words.all(COMMAND, run.text().replaceAll("(?m)^(error: pivm |Example:|Usage:).*", "")));
     commands.removeIf(one ->
-        one.matches(ELSEWHERE) || one.matches("plan|status|history|guest list") || one.replaceAll("'[^']*'", "").matches(".*(\\b[A-Z]{2,}\\b|…).*"));
+        one.matches(ELSEWHERE)
+            || one.matches("plan|status|history|guest list")
+            || one.replaceAll("'[^']*'", "").matches(".*(\\b[A-Z]{2,}\\b|…).*"));
     if (commands.isEmpty()) {
       return breaches;
     }
@@ -90,7 +92,14 @@ final class Advice {
             Words.all(
                 "(?m)(pveum (?:role|acl) (?:'[^'\\n]*'|[^\\n';&])+?)(?=\\s*(?:;|&&)|\\.? {2,}|\\.?$|\\. )",
                 text));
-    for (String command : commands) {
+    List<String> paths = Words.split(String.join(" ", Words.all("for path in ([^;]*); do", text)));
+    for (String command :
+        commands.stream()
+            .flatMap(one ->
+                one.contains("$path")
+                    ? paths.stream().map(path -> one.replace("$path", path))
+                    : java.util.stream.Stream.of(one))
+            .toList()) {
       String error = scene.asRoot(scene.fill("{first-node}"), Words.split(command));
       // Several plans print the same role, joined with ";".
       if (!error.isEmpty() && !error.contains("already exists")) {

@@ -71,7 +71,9 @@ final class NotOurs {
     }
     return run.isReplica(volume)
         || volume.name().matches(".*(-state-pre_automation_backup|-cloudinit).*")
-        || run.plan().steps(owner).matches("(?s).*(migrate|relocate|template).*")
+        || run.plan().steps(owner).contains("template")
+        || (run.after().has(Dump.GUESTS, owner)
+            && !run.before().guest(owner, "node").equals(run.after().guest(owner, "node")))
         || (run.approved() && !run.plan().questions(owner).isEmpty());
   }
 }

@@ -74,7 +74,7 @@ final class RealTestbed implements Testbed {
         "subnet",
         "192.0.2",
         "kvm",
-        "0",
+        "--kvm 0",
         "agent",
         "0");
   }

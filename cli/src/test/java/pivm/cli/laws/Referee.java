@@ -34,7 +34,9 @@ final class Referee {
   }
 
   void add(List<Breach> found, String text) {
-    found.stream().filter(one -> !Exceptions.cover(one, text, traits, tally)).forEach(breaches::add);
+    found.stream()
+        .filter(one -> !Exceptions.cover(one, text, traits, tally))
+        .forEach(breaches::add);
   }
 
   /**
@@ -47,7 +49,9 @@ final class Referee {
     Run run = judged(order, manner, random);
     refused = run.plan().isBlocked() && run.differences().isEmpty();
     // With git, a command that edits the manifests only makes a proposal.
-    if (run.exit() != ExitCode.DONE || (scene.followsGit() && !run.plan().exists())) {
+    if (run.exit() != ExitCode.DONE
+        || run.text().contains("Left out:")
+        || (scene.followsGit() && !run.plan().exists())) {
       return false;
     }
     Law law =
@@ -107,8 +111,7 @@ final class Referee {
   private Run judged(Order order, Manner manner, Random random) {
     List<String> command = Words.split(scene.fill(order.command()));
     Run run = attempt(order, command, manner, random);
-    if (run.plan().lacksPrivileges()
-        && breaches.isEmpty()) {
+    if (run.plan().lacksPrivileges() && breaches.isEmpty()) {
       List<Breach> failed = new ArrayList<>();
       if (Advice.grant(scene, run.text(), failed)) {
         Run again = attempt(order, command, manner, random);
@@ -246,7 +249,9 @@ final class Referee {
       resumed = scene.pivm(confirmed(List.of("resume"), resumed));
     }
     // A command that was killed before its run began has to be repeated.
-    if (resumed == offered && begun.before().until(scene.dump()).isEmpty()) {
+    if (resumed == offered
+        && begun.before().until(scene.dump()).stream()
+            .allMatch(one -> one.item().isVolume() && begun.isReplica(one.item()))) {
       resumed = scene.pivm(confirmed(begun.command(), scene.pivm(begun.command())));
     }
     if (resumed.exit() != ExitCode.DONE && !resumed.err().contains("Left out:")) {
@@ -267,7 +272,7 @@ final class Referee {
     return new Result(
         ExitCode.DONE,
         shown.out(),
-        String.join("", Words.all("(?m)^(warning: .*\\n)", shown.err())));
+        String.join("", Words.all("(?m)^((?:warning|Left out): .*\\n)", shown.err())));
   }
 
   private Run ended(Run begun, boolean approved, Result... results) {

@@ -72,7 +72,7 @@ record ShownPlan(Json.Obj json) {
 
   /** Everything that it says about a guest. */
   String about(String vmid) {
-    return parts("changes", "steps", "verdicts", "confirmations", "consequences")
+    return parts("changes", "steps", "verdicts", "confirmations", "consequences", "preflights")
         .filter(part -> Words.has(part, vmid))
         .collect(Collectors.joining("\n"));
   }

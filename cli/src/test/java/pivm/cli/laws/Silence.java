@@ -80,7 +80,8 @@ final class Silence {
                             view.details(),
                             view.drifts(),
                             view.waits(),
-                            view.risks(), view.facts().dangers())
+                            view.risks(),
+                            view.facts().dangers())
                         .toString();
                   });
       case "agent" ->
@@ -125,7 +126,7 @@ final class Silence {
       boolean admits =
           text(result)
               .matches(
-                  "(?is).*(got timeout|n't be (read|listed|checked)|not (be )?(checked|read)|\"unknown\"[,}]|is unknown).*");
+                  "(?is).*(got timeout|n't be (read|listed|checked)|not (be )?(checked|read)|\"unknown\"[,}]|is unknown|waiting for up to).*");
       boolean milder =
           blind.exists()
               ? (seeing.isBlocked() && !blind.isBlocked())

@@ -69,7 +69,7 @@ final class SimulatedTestbed implements Testbed, TimeSource {
     names.put("image", "local:import/debian-13-cloud.qcow2");
     names.put("first-node", "pve-1");
     names.put("subnet", "10.213.8");
-    names.put("kvm", "1");
+    names.put("kvm", "");
     names.put("agent", "1");
   }
 

@@ -28,7 +28,11 @@ final class WayBack {
     return run.before().until(undo.after()).stream()
         .filter(left ->
             !isBack(undo, left) && !isPrecaution(undo, left) && !isListed(undo, left, listed))
-        .map(left -> Law.WAY_BACK.broken("undo leaves, and doesn't list: " + left))
+        .map(left ->
+            Law.WAY_BACK.broken(
+                "undo leaves, and doesn't list: "
+                    + (wasPending(run, left) ? "the pending " : "")
+                    + left))
         .toList();
   }
 
@@ -38,7 +42,8 @@ final class WayBack {
     String now = pending.isEmpty() ? left.to() : pending.replaceFirst("^deleted$", "");
     return !left.isWhole()
         && (left.field().startsWith("pending.") && left.from().isEmpty()
-            || (now.equals("0") && left.from().isEmpty()) || now.replaceAll(RENAMED, "").equals(left.from().replaceAll(RENAMED, "")));
+            || (now.equals("0") && left.from().isEmpty())
+            || now.replaceAll(RENAMED, "").equals(left.from().replaceAll(RENAMED, "")));
   }
 
   /** PIVM's snapshots and backups stay, as does a detached disk. Its IP sets follow the guests. */
@@ -49,6 +54,12 @@ final class WayBack {
             && (undo.isReplica(left.item())
                 || (left.isWhole() && !left.isLoss())
                 || left.item().id().contains("vzdump-")));
+  }
+
+  private static boolean wasPending(Run run, Difference left) {
+    return !run.before()
+        .value(left.item(), "pending." + left.field().replace("pending.", ""))
+        .isEmpty();
   }
 
   private static boolean isListed(Run undo, Difference left, String listed) {

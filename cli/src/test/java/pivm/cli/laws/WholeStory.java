@@ -79,6 +79,8 @@ final class WholeStory {
     return switch (field) {
       case "power" -> difference.to().equals("running") ? "start|return|back" : STOPS;
       case "node" -> Pattern.quote(difference.to()) + "|HA";
+      // Proxmox drops a device from the boot order together with the device.
+      case "boot" -> "boot|net\\d|scsi\\d|ide\\d";
       case "name", "hostname" -> "name";
       case "ha" -> "\\bha\\b|" + STOPS + "|start";
       case "rootfs", "scsi0" -> field + "|storage";
