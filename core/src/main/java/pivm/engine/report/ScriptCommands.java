@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
@@ -14,9 +15,11 @@ import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.report.plan.PlanReport.StepLine;
+import pivm.proxmox.GuestType;
 
 /** What a step contributes to a script, where that depends on the other steps of its plan. */
 final class ScriptCommands {
@@ -26,9 +29,7 @@ final class ScriptCommands {
     byGuest =
         lines.stream()
             .map(line -> line.step().operation())
-            .collect(
-                Collectors.groupingBy(
-                    one -> one instanceof DrainOperation.OfGuest move ? move.guest() : one.vmid()));
+            .collect(Collectors.groupingBy(Operation::guest));
   }
 
   List<String> of(StepLine line) {
@@ -38,14 +39,41 @@ final class ScriptCommands {
       // HA brings back the guests that it has moved away.
       case DrainOperation.OfGuest move when move.action() == Action.RETURN && leftByHa(move) ->
           List.of();
-      // For a guest in HA, the command only makes a request, and returns at once.
-      case Operation.Call call when call.stopsGuest() && getsHaBack(call.vmid()) ->
-          List.of(
-              line.command(),
-              "until [ \"$(%s status %d)\" = 'status: stopped' ]; do sleep 2; done"
-                  .formatted(call.type().command(), call.vmid()));
-      default -> line.command().lines().toList();
+      default -> Stream.concat(line.command().lines(), Stream.ofNullable(waitForHa(line))).toList();
     };
+  }
+
+  /** For a guest in HA, a command only makes a request, and returns at once. */
+  private @Nullable String waitForHa(StepLine line) {
+    Operation operation = line.step().operation();
+    if (!line.byHa() && !isPutInHa(operation.guest())) {
+      return null;
+    }
+    return switch (operation) {
+      case Operation.Migrate move -> untilOn(move.target(), move.type(), move.vmid());
+      case Operation.SetHa set when set.stops() -> untilStopped(set.type(), set.vmid());
+      case Operation.Call call when call.stopsGuest() -> untilStopped(call.type(), call.vmid());
+      case DrainOperation.OfGuest part ->
+          switch (part.action()) {
+            case SHUT_DOWN -> untilStopped(part.type(), part.guest());
+            case LEAVE ->
+                part.other().isEmpty() ? null : untilOn(part.other(), part.type(), part.guest());
+            case RETURN -> untilOn(part.node(), part.type(), part.guest());
+            case LEAVE_BY_HA, START -> null;
+          };
+      default -> null;
+    };
+  }
+
+  private static String untilStopped(GuestType type, int vmid) {
+    return "until [ \"$(%s status %d)\" = 'status: stopped' ]; do sleep 2; done"
+        .formatted(type.command(), vmid);
+  }
+
+  /** HA lists a guest on its new node once the migration has ended. */
+  private static String untilOn(String node, GuestType type, int vmid) {
+    return "until ha-manager status | grep -F 'service %s (%s,'; do sleep 2; done"
+        .formatted(OperationCalls.serviceId(type, vmid), node);
   }
 
   /** A guest's return from maintenance starts on the node that took it in. */
@@ -78,11 +106,12 @@ final class ScriptCommands {
     };
   }
 
-  private boolean getsHaBack(int vmid) {
+  private boolean isPutInHa(int vmid) {
     return byGuest.getOrDefault(vmid, List.of()).stream()
         .anyMatch(one ->
-            one instanceof ReattachOperation back
-                && back.step().equals(GuestAttachment.Kind.HA_RESOURCE.step()));
+            one instanceof Operation.SetHa
+                || (one instanceof ReattachOperation back
+                    && back.step().equals(GuestAttachment.Kind.HA_RESOURCE.step())));
   }
 
   private String source(DrainOperation.OfGuest back) {

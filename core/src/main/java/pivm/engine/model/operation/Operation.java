@@ -26,6 +26,11 @@ public sealed interface Operation permits Operation.Call, Work {
   /** Returns the guest's VMID; 0 for an operation on a node. */
   int vmid();
 
+  /** Like {@link #vmid}, but also the guest that a part of a node's work moves, stops or starts. */
+  default int guest() {
+    return vmid();
+  }
+
   /** Returns the object that the operation acts on. */
   default Address address() {
     return Address.guest(vmid());

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.operation.CommitOperation;
@@ -84,8 +85,16 @@ public record PlanReport(
     BLOCKED
   }
 
-  /** A step, together with its equivalent shell command. */
-  public record StepLine(Step step, StepState state) {
+  /**
+   * A step, together with its equivalent shell command.
+   *
+   * @param byHa true if HA manages the step's guest before the run
+   */
+  public record StepLine(Step step, StepState state, boolean byHa) {
+    public StepLine(Step step, StepState state) {
+      this(step, state, false);
+    }
+
     public String id() {
       return step.id();
     }
@@ -128,7 +137,7 @@ public record PlanReport(
     List<Change> changes = reviewed.plan().changes();
     List<StepLine> steps =
         reviewed.plan().steps().stream()
-            .map(step -> new StepLine(step, status(step, reviewed)))
+            .map(step -> new StepLine(step, status(step, reviewed), isByHa(step, inventory)))
             .toList();
     List<UnreadPart> unknown = oneEach(reviewed.plan().unknown());
     var summary =
@@ -170,6 +179,11 @@ public record PlanReport(
       return StepState.BLOCKED;
     }
     return reviewed.unconfirmedSteps().contains(step.id()) ? StepState.ASKS : StepState.RUNS;
+  }
+
+  private static boolean isByHa(Step step, Inventory inventory) {
+    ObservedGuest guest = inventory.guest(step.operation().guest());
+    return guest != null && guest.byHa();
   }
 
   private static int count(List<Change> changes, ChangeAction action) {
