@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.simulator.api.call.SimRequest;
 
 /** Undoes a run, including the manifest's changes, and reports changes that can't be undone. */
 @Tag("long")
@@ -36,6 +38,32 @@ class UndoTest extends UndoFixture {
     assertThat(Files.readString(manifest()))
         .isEqualTo(BEFORE.replace("640", "768").replaceFirst("768", "640"));
     nothingIsLeft();
+  }
+
+  @Test
+  void aGuestThatWasBroughtBackIsLostAgainAndKeepsItsEntry() throws IOException {
+    done("guest", "backup", "100");
+    done("guest", "shutdown", "100");
+    var _ =
+        simulation
+            .cluster()
+            .handle(SimRequest.of("DELETE", "/nodes/" + node(100) + "/lxc/100").root());
+    simulation.cluster().advance(Duration.ofMinutes(1));
+    String entries =
+        Files.readString(manifest())
+            .replaceFirst(
+                "EXISTING", "debian-13-standard_13.1-2_amd64.tar.zst\", \"hostname\": \"web");
+    declare(entries);
+    for (String action : List.of("restore", "recreate")) {
+      InProcess.Result back = pivm.confirmed("guest", action, "100", "--yes");
+      assertThat(back.exit()).as(back.toString()).isEqualTo(ExitCode.DONE);
+
+      InProcess.Result undone = pivm.confirmed("undo", "--yes");
+
+      assertThat(undone.exit()).as(undone.toString()).isEqualTo(ExitCode.DONE);
+      assertThat(Files.readString(manifest())).isEqualTo(entries);
+      assertThat(pivm.run("plan", "--json").out()).contains("no longer exists");
+    }
   }
 
   @Test

@@ -121,9 +121,28 @@ public final class UndoTarget {
 
   /** Returns the request of an undo; null if the run wasn't an undo, or its plan has expired. */
   public Request.@Nullable Undo undone(Run run) {
+    return request(run) instanceof Request.Undo undo ? undo : null;
+  }
+
+  /** Returns null if the run's plan has expired. */
+  private @Nullable Request request(Run run) {
     JournalRecord.RunStarted start = run.started();
     PlanRecord plan = start == null ? null : plans.find(start.plan());
-    return plan != null && plan.asked().request() instanceof Request.Undo undo ? undo : null;
+    return plan == null ? null : plan.asked().request();
+  }
+
+  /** In the journal, the re-creation of a lost guest looks like any other creation. */
+  private RunChanges changesOf(Run run) {
+    RunChanges all = RunChanges.of(together(run));
+    Request asked = request(run);
+    if (!(asked instanceof Request.Recreate
+        || asked instanceof Request.Resume
+        || asked instanceof Request.Rebuild)) {
+      return all;
+    }
+    var guests = new TreeMap<>(all.guests());
+    guests.replaceAll((_, guest) -> guest.asBroughtBack());
+    return new RunChanges(guests, all.objects(), all.works());
   }
 
   private boolean isComplete(Run run) {
@@ -213,7 +232,7 @@ public final class UndoTarget {
     RunChanges all =
         history
             .run(request.run())
-            .map(run -> RunChanges.of(together(run)))
+            .map(this::changesOf)
             .orElseThrow(() ->
                 new PivmException(
                     ExitCode.FAILED,

@@ -316,8 +316,13 @@ public sealed interface Operation permits Operation.Call, Work {
    *
    * @param keepJobs true to leave its VMID in backup jobs, which Proxmox refuses for a guest with
    *     HA or replication
+   * @param stillWanted true if the guest stays declared, and counts as lost rather than removed
    */
-  record Destroy(GuestType type, int vmid, boolean keepJobs) implements Call {
+  record Destroy(GuestType type, int vmid, boolean keepJobs, boolean stillWanted) implements Call {
+    public Destroy(GuestType type, int vmid, boolean keepJobs) {
+      this(type, vmid, keepJobs, false);
+    }
+
     public Destroy(GuestType type, int vmid) {
       this(type, vmid, false);
     }

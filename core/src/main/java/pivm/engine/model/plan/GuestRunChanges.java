@@ -18,6 +18,7 @@ import pivm.proxmox.GuestType;
  * @param fields the changed fields by path, with the values before the first and after the last
  *     step
  * @param untold steps whose earlier values are missing because an older version wrote the journal
+ * @param broughtBack true if the run made the guest in place of a lost one, and not for a new entry
  */
 public record GuestRunChanges(
     GuestType type,
@@ -27,7 +28,8 @@ public record GuestRunChanges(
     boolean destroyed,
     boolean restarted,
     SortedMap<String, FieldChange> fields,
-    SortedSet<String> untold) {
+    SortedSet<String> untold,
+    boolean broughtBack) {
   public GuestRunChanges {
     fields = Collections.unmodifiableSortedMap(new TreeMap<>(fields));
     untold = Collections.unmodifiableSortedSet(new TreeSet<>(untold));
@@ -50,7 +52,8 @@ public record GuestRunChanges(
     var back = new TreeMap<String, FieldChange>();
     fields.forEach((path, one) ->
         back.put(path, new FieldChange(path, one.to(), one.from(), one.effect(), one.why())));
-    return new GuestRunChanges(type, vmid, made, name, destroyed, restarted, back, untold);
+    return new GuestRunChanges(
+        type, vmid, made, name, destroyed, restarted, back, untold, broughtBack);
   }
 
   /** The guest's type and VMID for messages: {@code lxc 210}. */
@@ -66,6 +69,11 @@ public record GuestRunChanges(
   public GuestRunChanges without(String path) {
     var rest = new TreeMap<>(fields);
     rest.remove(path);
-    return new GuestRunChanges(type, vmid, made, name, destroyed, restarted, rest, untold);
+    return new GuestRunChanges(
+        type, vmid, made, name, destroyed, restarted, rest, untold, broughtBack);
+  }
+
+  public GuestRunChanges asBroughtBack() {
+    return new GuestRunChanges(type, vmid, made, name, destroyed, restarted, fields, untold, true);
   }
 }

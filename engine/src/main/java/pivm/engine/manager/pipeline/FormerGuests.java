@@ -91,7 +91,12 @@ final class FormerGuests {
         restoring |= BackupPurpose.of(operation) == BackupPurpose.BEFORE_RESTORE;
         last =
             new FormerGuestRecord(
-                at, operation instanceof Operation.Destroy && !restoring ? at : null);
+                at,
+                operation instanceof Operation.Destroy destroy
+                        && !destroy.stillWanted()
+                        && !restoring
+                    ? at
+                    : null);
       }
     }
     return last;

@@ -183,6 +183,7 @@ public record RunChanges(
     private final SortedMap<String, FieldChange> fields = new TreeMap<>();
     private final TreeSet<String> undescribed = new TreeSet<>();
     private boolean created;
+    private boolean restored;
     private String name = "";
     private boolean destroyed;
     private boolean restarted;
@@ -197,6 +198,7 @@ public record RunChanges(
       switch (call) {
         case Operation.Create create -> {
           markCreated(done, name(create));
+          restored |= create.restores();
           // A restore that has failed may have overwritten a part of the guest.
           destroyed |= create.overwrites();
           any |= create.overwrites();
@@ -266,7 +268,7 @@ public record RunChanges(
 
     GuestRunChanges done() {
       return new GuestRunChanges(
-          type, vmid, created, name, destroyed, restarted, fields, undescribed);
+          type, vmid, created, name, destroyed, restarted, fields, undescribed, restored);
     }
   }
 }

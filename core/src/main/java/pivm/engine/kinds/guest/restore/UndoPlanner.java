@@ -284,10 +284,23 @@ public final class UndoPlanner {
               "pivm guest remove " + now.vmid()));
       return;
     }
-    plans.add(new GuestActionPlanner.Destroy().plan(now, inventory));
-    if (declared.guest(now.vmid()) != null) {
+    Plan plan = new GuestActionPlanner.Destroy().plan(now, inventory);
+    boolean hasEntry = declared.guest(now.vmid()) != null;
+    if (hasEntry && done.broughtBack()) {
+      plan =
+          Planner.revised(
+              plan, plan.changes(), plan.steps().stream().map(UndoPlanner::lostAgain).toList());
+    } else if (hasEntry) {
       edits.add(new EntryEdit(now.vmid(), List.of(), null));
     }
+    plans.add(plan);
+  }
+
+  /** The entry stays, but the next apply must not make an empty guest from it. */
+  private static Step lostAgain(Step step) {
+    return step.operation() instanceof Operation.Destroy destroy
+        ? step.with(new Operation.Destroy(destroy.type(), destroy.vmid(), destroy.keepJobs(), true))
+        : step;
   }
 
   private void change(ObservedGuest now, GuestRunChanges done) {

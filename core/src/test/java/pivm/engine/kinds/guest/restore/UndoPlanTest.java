@@ -59,7 +59,7 @@ class UndoPlanTest {
   private UndoPlanner.Result back(boolean made, String name, boolean destroyed) {
     var done =
         new GuestRunChanges(
-            GuestType.LXC, 210, made, name, destroyed, false, fields, new TreeSet<>());
+            GuestType.LXC, 210, made, name, destroyed, false, fields, new TreeSet<>(), false);
     return UndoPlanner.plan(
         List.of(done),
         world.inventory(),
@@ -220,7 +220,8 @@ class UndoPlanTest {
             false,
             false,
             fields,
-            new TreeSet<>(List.of("210/configure")));
+            new TreeSet<>(List.of("210/configure")),
+            false);
     UndoPlanner.Result back =
         UndoPlanner.plan(
             new ArrayList<>(List.of(done)),
