@@ -127,13 +127,22 @@ final class BackupSteps {
   private boolean mayBeLeftOut(GuestDisk disk, Step step) {
     if (step.operation() instanceof Operation.Configure
         || step.operation() instanceof Operation.SetDiskOptions) {
-      return !disk.belongsTo(vmid);
+      return !disk.belongsTo(vmid) || keepsVolumes();
     }
     boolean image = step.operation() instanceof ContainerImageOperation.ReplaceRoot;
     return installs(step)
         && !disk.equals(GuestDisk.system(guest))
         && ((!disk.belongsTo(vmid) && !image)
             || (isAccepted() && safeguards.mayRest(step, permission(), UNPROTECTED, request)));
+  }
+
+  /**
+   * A disk that is detached, replaced or given other options keeps its data, unless the plan also
+   * deletes a volume or the user has asked for a backup.
+   */
+  private boolean keepsVolumes() {
+    return !BackupFirst.isAsked(vmid, request)
+        && changes.stream().noneMatch(step -> SnapshotRail.refusesSnapshots(step.operation()));
   }
 
   private static boolean installs(Step step) {
