@@ -20,6 +20,9 @@ import pivm.engine.model.plan.Step;
 
 /** Plans the download of one declared image to one storage. */
 final class DownloadPlanner {
+  /** No image is smaller than this. */
+  private static final long SMALLEST = 1 << 20;
+
   private final DesiredImage image;
   private final OfferedFile offer;
   private final ImageFile file;
@@ -143,6 +146,9 @@ final class DownloadPlanner {
     Storage.Use use = storage.use().get(place.node());
     Long free = use == null ? null : use.available();
     Long size = offer.size();
+    if (size == null && use != null && use.active() && free != null && SMALLEST + promised > free) {
+      return file.name() + " does not fit on " + place + ": only " + room(free, promised);
+    }
     if (free != null && size != null && size + promised > free) {
       return file.name()
           + " does not fit on "
@@ -150,12 +156,16 @@ final class DownloadPlanner {
           + ": it needs "
           + DataAmounts.bytes(size)
           + ", but only "
-          + DataAmounts.bytes(free)
-          + " are free"
-          + (promised == 0 ? "" : ", of which other images need " + DataAmounts.bytes(promised))
-          + "; free some space or use another storage";
+          + room(free, promised);
     }
     return null;
+  }
+
+  private static String room(long free, long promised) {
+    return DataAmounts.bytes(free)
+        + " are free"
+        + (promised == 0 ? "" : ", of which other images need " + DataAmounts.bytes(promised))
+        + "; free some space or use another storage";
   }
 
   /** The change as shown in the plan. */
