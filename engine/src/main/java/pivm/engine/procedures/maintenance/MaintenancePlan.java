@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
@@ -41,6 +42,7 @@ final class MaintenancePlan {
 
   private final List<MarkedNote> marked = new ArrayList<>();
   private final GuestRelations declared;
+  private @Nullable String autostart;
 
   MaintenancePlan(Inventory inventory, Evacuation guests, GuestRelations declared) {
     this.declared = declared;
@@ -71,6 +73,22 @@ final class MaintenancePlan {
             .toList();
     if (!held.isEmpty()) {
       note("on hold, but moved or shut down too: " + StoppedGuests.names(held));
+    }
+  }
+
+  /** Names the guests that {@link NodeDrain#holdAutostart} keeps from starting with the node. */
+  void holdsAutostart(List<ObservedGuest> held) {
+    noteAutostart("these guests get onboot=0 until " + node + " is back in service: ", held);
+  }
+
+  void restoresAutostart(List<ObservedGuest> held) {
+    noteAutostart("these guests get onboot=1 again: ", held);
+  }
+
+  private void noteAutostart(String heading, List<ObservedGuest> held) {
+    if (!held.isEmpty()) {
+      autostart = heading + StoppedGuests.names(held);
+      remarks.add(autostart);
     }
   }
 
@@ -202,7 +220,8 @@ final class MaintenancePlan {
                 notes,
                 marked)
             .withFacts(facts)
-            .withMomentary(snapshots);
+            .withMomentary(snapshots)
+            .withMomentary(autostart);
     for (String note : guests.notes(inventory)) {
       change = change.withMomentary(note);
     }

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Inventory;
@@ -180,6 +181,9 @@ public record NodeMaintenance(
           "warning: HA can still place guests on it, since HA's maintenance mode takes root on a node");
     }
     checkWindow(parameters, plan);
+    if (!done) {
+      plan.holdsAutostart(startingAtBoot(guests, inventory));
+    }
     Plan result =
         done
             ? plan.withoutStep()
@@ -201,6 +205,31 @@ public record NodeMaintenance(
         plan.remarks(),
         new LoadAfterMoves(guests, inventory).sentences(parameters.declared().groupsIn(inventory)),
         result);
+  }
+
+  /** Returns the guests that stay on the emptied node, stopped, and would start with it. */
+  private List<ObservedGuest> startingAtBoot(Evacuation guests, Inventory inventory) {
+    List<Integer> others =
+        guests.vmids(
+            move -> move.way() != MoveMethod.SHUT_DOWN && (move.moves() || !move.isStopped()));
+    List<ObservedGuest> left =
+        inventory.guests().values().stream()
+            .filter(guest -> guest.node().equals(guests.node()) && !others.contains(guest.vmid()))
+            .toList();
+    var unread = new TreeSet<Integer>();
+    left.stream()
+        .filter(guest -> guest.config() == null)
+        .forEach(guest -> unread.add(guest.vmid()));
+    Inventory read =
+        unread.isEmpty()
+            ? inventory
+            : observer.details(
+                inventory,
+                new PlanningNeeds(unread, new TreeSet<>(), new TreeMap<>(), new TreeSet<>()));
+    return left.stream()
+        .flatMap(guest -> Stream.ofNullable(read.guest(guest.vmid())))
+        .filter(guest -> !guest.byHa() && GuestMoves.startsAtBoot(guest))
+        .toList();
   }
 
   private static String absent(String node, Inventory inventory) {
@@ -358,6 +387,10 @@ public record NodeMaintenance(
     if (known != null && out != null && result.isEmpty()) {
       checkNamed(parameters, plan, inventory, out);
       checkWindow(parameters, plan);
+      plan.restoresAutostart(
+          known.drain().autostart().stream()
+              .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
+              .toList());
       result =
           plan.bringBack(
               exists && known.drain().maintenance(),
