@@ -1,11 +1,13 @@
 package pivm.engine.report.plan;
 
 import java.util.List;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Question;
+import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.rails.review.PreflightText;
@@ -21,7 +23,7 @@ public final class PlanJson {
         .put("summary", summary(report))
         .put("changes", Json.array(report.changes().stream().map(PlanJson::change).toList()))
         .put("steps", Json.array(report.steps().stream().map(PlanJson::step).toList()))
-        .put("verdicts", Json.array(report.verdicts().stream().map(PlanJson::verdict).toList()))
+        .put("verdicts", verdicts(report))
         .put(
             "confirmations",
             Json.array(report.confirmations().stream().map(PlanJson::confirmation).toList()))
@@ -86,6 +88,19 @@ public final class PlanJson {
         .put("after", texts(step.after()))
         .put("command", step.command())
         .build();
+  }
+
+  /** A guest that is gone has no step for a rail to judge, but is blocked all the same. */
+  private static Json.Arr verdicts(PlanReport report) {
+    Stream<Verdict> gone =
+        report.gone().stream()
+            .map(one ->
+                Verdict.blocked(
+                    Rail.DECISION,
+                    null,
+                    one.subject() + " no longer exists: " + String.join("; ", one.notes())));
+    return Json.array(
+        Stream.concat(report.verdicts().stream(), gone).map(PlanJson::verdict).toList());
   }
 
   private static Json.Obj verdict(Verdict verdict) {

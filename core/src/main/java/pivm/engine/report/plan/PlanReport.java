@@ -232,10 +232,10 @@ public record PlanReport(
 
   /**
    * The number of blocked changes for programs. It includes the changes that wait for a hold, which
-   * people see in a group of their own.
+   * people see in a group of their own, and the guests that are gone.
    */
   public long blockedOrHeld() {
-    return summary.blocked() + verdicts.stream().filter(Hold::isBlocking).count();
+    return summary.blocked() + gone().size() + verdicts.stream().filter(Hold::isBlocking).count();
   }
 
   /** The number of guests that a user has put on hold. */
