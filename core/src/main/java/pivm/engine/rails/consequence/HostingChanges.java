@@ -58,14 +58,32 @@ final class HostingChanges {
     }
     StartCheck before = guest.before().start(was);
     StartCheck after = StartCheck.on(guest.after().inventory(), will, will.node());
-    if (before.answer() != StartCheck.Answer.NO && after.answer() == StartCheck.Answer.NO) {
+    StartCheck.Finding added =
+        after.with(StartCheck.Answer.NO).stream()
+            .filter(one ->
+                before.with(StartCheck.Answer.NO).stream()
+                    .noneMatch(old -> isSame(old, one, was, will)))
+            .findFirst()
+            .orElse(null);
+    if (added != null) {
       guest.worse(
           Topic.START,
-          "can no longer start: " + after.reason(),
+          (before.answer() == StartCheck.Answer.NO
+                  ? "can't start for a further reason: "
+                  : "can no longer start: ")
+              + added.reason(),
           Approval.of("leave {} unable to start on " + will.node()).about("no-start", will.node()));
     } else if (before.answer() == StartCheck.Answer.NO && after.answer() == StartCheck.Answer.YES) {
       guest.note(Topic.START, Direction.BETTER, "can start again");
     }
+  }
+
+  /** A reason that a guest takes along to another node isn't a new one. */
+  private static boolean isSame(
+      StartCheck.Finding old, StartCheck.Finding now, ObservedGuest was, ObservedGuest will) {
+    return old.cause() == now.cause()
+        && old.key().equals(now.key())
+        && (!was.node().equals(will.node()) || old.reason().equals(now.reason()));
   }
 
   /** Each node only orders its own guests, and leaves HA's to HA (see {@link StartupSetting}). */
