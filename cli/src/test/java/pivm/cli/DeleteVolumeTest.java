@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +97,35 @@ class DeleteVolumeTest extends StorageScene {
         .contains("the protected backup", "older backups only", "1 backup remains");
     assertThat(volumes("pve-1", "files")).contains(older).doesNotContain(newer);
     assertThat(typing("\n", older).toString()).contains("without a backup");
+  }
+
+  @Test
+  void resumeDeletesOnlyTheVolumesThatAreLeft() {
+    List<String> all = List.of("local-lvm:vm-901-disk-0", "local-lvm:vm-902-disk-0", ORPHAN);
+    for (int vmid = 900; vmid <= 902; vmid++) {
+      allocate("pve-2", "local-lvm", vmid, "vm-" + vmid + "-disk-0");
+    }
+    var attached = new AtomicBoolean();
+    Faults.in(simulation.cluster())
+        .once(
+            request -> {
+              if (request.toString().contains("imgdel") && !attached.getAndSet(true)) {
+                set(101, "scsi3", ORPHAN);
+                set(101, "scsi4", all.get(1));
+              }
+              return false;
+            },
+            new Fault.LoseAnswer());
+    pivm.confirmed("volume", "delete", all.get(0), all.get(1), ORPHAN, "--yes");
+    call("POST", "/nodes/pve-2/qemu/101/status/stop");
+    call("PUT", "/nodes/pve-2/qemu/101/config", "delete", "scsi3,scsi4");
+    call("DELETE", "/nodes/pve-2/storage/local-lvm/content/" + all.get(1));
+    assertThat(volumes("pve-2", "local-lvm")).contains(ORPHAN).doesNotContain(all.get(0));
+
+    Result resumed = pivm.confirmed("resume", "--yes");
+
+    assertThat(resumed.exit()).as(resumed.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(volumes("pve-2", "local-lvm")).doesNotContainAnyElementsOf(all);
   }
 
   @Test

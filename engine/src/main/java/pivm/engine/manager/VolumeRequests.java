@@ -22,8 +22,12 @@ record VolumeRequests(PipelineContext context, DeclaredResources declared) {
 
   PlanningResult delete(Request.DeleteVolumes request, PlanApprovals answers)
       throws InterruptedException {
-    List<VolumeName> names = request.volumes().stream().map(VolumeName::parse).toList();
-    var survey = new VolumeSurvey(context.proxmox(), context.observer(), names);
+    List<VolumeName> named = request.volumes().stream().map(VolumeName::parse).toList();
+    var survey = new VolumeSurvey(context.proxmox(), context.observer(), named);
+    List<VolumeName> names =
+        request.goesOn() == null
+            ? named
+            : named.stream().filter(name -> !survey.lacks(name)).toList();
     SortedSet<Integer> guests = VolumePlanner.guests(survey, names);
     return new Pipeline(context)
         .planDirectly(

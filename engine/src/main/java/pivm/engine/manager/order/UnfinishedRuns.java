@@ -22,11 +22,13 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
 import pivm.engine.manager.request.RequestForm;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReplicationRun;
+import pivm.engine.model.operation.VolumeDeletion;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
@@ -286,6 +288,14 @@ public record UnfinishedRuns(Store store) {
     if (request instanceof Request.RebootNode reboot && isBeforeReboot(run(begun))) {
       return new Request.RebootNode(reboot.node(), reboot.staying(), false);
     }
+    if (request instanceof Request.DeleteVolumes delete) {
+      Run run = run(begun);
+      List<String> volumes =
+          delete.volumes().stream()
+              .filter(one -> run == null || !hasDeleted(run, VolumeName.parse(one)))
+              .toList();
+      return volumes.isEmpty() ? null : new Request.DeleteVolumes(volumes, true);
+    }
     SortedSet<Integer> left = unfinishedGuests(begun);
     if (request instanceof Request.Reconcile all
         && all.fields() != null
@@ -302,6 +312,17 @@ public record UnfinishedRuns(Store store) {
     return left.isEmpty()
         ? null
         : Objects.requireNonNullElse(OrderRequests.only(request, left), request);
+  }
+
+  /** Another volume may have got the name since. */
+  private static boolean hasDeleted(Run run, VolumeName name) {
+    return run.steps().stream()
+        .filter(step -> step.ended(StepStatus.DONE.word()))
+        .flatMap(step -> step.intents().stream())
+        .anyMatch(sent ->
+            sent.operation() instanceof VolumeDeletion deletion
+                && deletion.volume().equals(name.id())
+                && (name.node().isEmpty() || deletion.shared() || name.node().equals(sent.node())));
   }
 
   /** Returns the update of maintained sets that an action didn't get to; null if there is none. */

@@ -236,8 +236,13 @@ public sealed interface Request {
    * Deletes disks, backups or images that nothing uses.
    *
    * @param volumes in the form of {@link pivm.engine.model.inventory.VolumeName}
+   * @param goesOn true to finish an interrupted run, which may have deleted some; otherwise null
    */
-  record DeleteVolumes(List<String> volumes) implements Request {
+  record DeleteVolumes(List<String> volumes, @Nullable Boolean goesOn) implements Request {
+    public DeleteVolumes(List<String> volumes) {
+      this(volumes, null);
+    }
+
     public DeleteVolumes {
       volumes = List.copyOf(volumes);
     }

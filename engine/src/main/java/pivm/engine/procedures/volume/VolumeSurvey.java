@@ -175,6 +175,13 @@ public final class VolumeSurvey {
         .toList();
   }
 
+  /** True if the volume isn't there, although its storage could be listed. */
+  public boolean lacks(VolumeName name) {
+    return inventory.storage(name.storage()) != null
+        && find(name).isEmpty()
+        && unlisted(name).isEmpty();
+  }
+
   private static boolean isAt(VolumeName name, Storage storage, String node) {
     return name.node().isEmpty() || storage.shared() || name.node().equals(node);
   }
