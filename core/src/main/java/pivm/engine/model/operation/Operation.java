@@ -36,6 +36,15 @@ public sealed interface Operation permits Operation.Call, Work {
     return Address.guest(vmid());
   }
 
+  /** Returns the source of a clone, or the guest that gets a disk; 0 if there is no such guest. */
+  default int secondGuest() {
+    return switch (this) {
+      case Clone clone -> clone.source();
+      case HandOver handOver -> handOver.to();
+      default -> 0;
+    };
+  }
+
   /** True if the guest doesn't exist yet. */
   default boolean makesGuest() {
     return this instanceof Create || this instanceof Clone;

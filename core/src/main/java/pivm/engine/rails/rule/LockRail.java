@@ -1,6 +1,8 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
@@ -27,7 +29,15 @@ public final class LockRail implements RailRule {
 
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {
-    ObservedGuest guest = before.inventory().guest(step.vmid());
+    List<Verdict> own = check(step, before.inventory().guest(step.vmid()), before);
+    // Right before a step, only its own guest is read again, so the other's lock may be long gone.
+    ObservedGuest second = waited ? null : before.inventory().guest(step.operation().secondGuest());
+    return Stream.concat(
+            own.stream(), check(step, second, before).stream().filter(Verdict::isBlocked))
+        .toList();
+  }
+
+  private List<Verdict> check(Step step, @Nullable ObservedGuest guest, ProjectedCluster before) {
     HaManager manager = before.inventory().hosting().ha();
     if (guest != null
         && guest.byHa()

@@ -29,7 +29,7 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.operation.ContainerImageOperation;
-import pivm.engine.model.operation.DrainOperation;
+import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.InterruptedGuests;
@@ -521,10 +521,9 @@ public final class Pipeline {
             new StaleLocks(context.proxmox(), context.observer())
                 .among(
                     plan.steps().stream()
-                        .map(step ->
-                            step.operation() instanceof DrainOperation.OfGuest part
-                                ? part.guest()
-                                : step.vmid())
+                        .map(Step::operation)
+                        .filter(one -> !(one instanceof PowerOperation))
+                        .flatMap(one -> Stream.of(one.guest(), one.secondGuest()))
                         .toList(),
                     inventory))
         .withIdentity(context.connection().user());
