@@ -67,7 +67,7 @@ final class WayBack {
         left.item().isVolume() ? undo.owner(left.item()) : left.item().id().replaceFirst(" .*", "");
     return java.util.Arrays.stream(id.split("/")).anyMatch(listed::contains)
         || listed.contains(undo.before().name(id))
-        || (listed.contains("out of service") && left.field().matches("node|power|pending.*"))
+        || (listed.contains("out of service") && left.field().matches("node|power|onboot|pending.*"))
         // What went with a destroyed guest comes back with its restore.
         || (listed.contains("destroyed") && !left.item().isGuest());
   }
