@@ -23,7 +23,10 @@ final class OneVerdict {
   static List<Breach> judge(Scene scene, Order order, ShownPlan plan) {
     var judge = new OneVerdict(scene, plan);
     // Whose privileges count differs between the routes.
-    if (plan.lacksPrivileges() || !plan.exists() || (!plan.hasSteps() && !plan.isBlocked()) || scene.followsGit()) {
+    if (plan.lacksPrivileges()
+        || !plan.exists()
+        || (!plan.hasSteps() && !plan.isBlocked())
+        || scene.followsGit()) {
       return List.of();
     }
     SavedFiles files = scene.save();
@@ -53,7 +56,10 @@ final class OneVerdict {
   }
 
   private void edit(String line) {
-    if (!scene.type("pivm " + line).isEmpty()) {
+    // Under HA, an entry declares the power in "ha" instead.
+    boolean byHa = !scene.dump().guest(scene.vmid(), "ha").isEmpty();
+    if ((byHa && line.matches(".* state=(running|stopped)"))
+        || !scene.type("pivm " + line).isEmpty()) {
       return;
     }
     ShownPlan other = ShownPlan.in(scene.pivm(List.of("apply", "--json")));

@@ -221,8 +221,12 @@ final class Scene {
     }
     commit();
     Result enabled = pivm(List.of("gitops", "enable", manifests.toString(), "--yes"));
+    if (enabled.exit() != ExitCode.DONE) {
+      git = null;
+      return enabled.err();
+    }
     pivm(List.of("gitops", "run", "--once"));
-    return enabled.exit() == ExitCode.DONE ? "" : enabled.err();
+    return "";
   }
 
   boolean followsGit() {
