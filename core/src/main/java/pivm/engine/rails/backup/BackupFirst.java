@@ -57,8 +57,7 @@ public final class BackupFirst {
     }
     FallbackBackup.None left =
         destroysGuest ? null : FallbackBackup.leftOut(touched(guest, steps), guest);
-    LastBackup backup =
-        LastBackup.before("it was destroyed", guest, request.dependencies(), request.policy());
+    LastBackup backup = LastBackup.before("it was destroyed", guest, request);
     Operation.Backup operation = backup.operation();
     if (left != null || operation == null) {
       return new Offer("", left != null ? left.reason() : backup.refusal());
@@ -133,8 +132,7 @@ public final class BackupFirst {
    */
   static void insert(
       ObservedGuest guest, List<Step> steps, ReviewRequest request, GuestSafeguards safeguards) {
-    LastBackup backup =
-        LastBackup.before("it was destroyed", guest, request.dependencies(), request.policy());
+    LastBackup backup = LastBackup.before("it was destroyed", guest, request);
     Step first = steps.getFirst();
     Operation.Backup operation = backup.operation();
     if (operation == null) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
@@ -78,16 +79,10 @@ sealed interface FallbackBackup {
     }
     if (BackupFirst.isAsked(guest.vmid(), request)) {
       String notes = BackupPurpose.notesBefore("a disk of it was deleted", guest);
-      return make(guest, notes, request.dependencies(), request.policy().backupStorage());
+      return make(guest, notes, request);
     }
     Recent recent = recent(guest, meaning, request);
-    return recent != null
-        ? recent
-        : make(
-            guest,
-            OwnBackups.notes(guest, meaning),
-            request.dependencies(),
-            request.policy().backupStorage());
+    return recent != null ? recent : make(guest, OwnBackups.notes(guest, meaning), request);
   }
 
   /** Returns why a backup would not include the changed disks; null if it would. */
@@ -115,7 +110,9 @@ sealed interface FallbackBackup {
 
   private static @Nullable Recent recent(
       ObservedGuest guest, String meaning, ReviewRequest request) {
+    Set<String> withdrawn = WithdrawnStorages.of(guest.node(), request);
     return KnownBackups.of(guest.vmid(), request.inventory())
+        .filter(volume -> withdrawn.stream().noneMatch(id -> volume.id().startsWith(id + ":")))
         .map(volume -> good(volume, guest, meaning, request))
         .filter(Objects::nonNull)
         .min(Comparator.comparing(Recent::age))
@@ -141,9 +138,27 @@ sealed interface FallbackBackup {
     return new Recent(volume.id(), age, older);
   }
 
-  /** Plans a backup of all disks that are included in the guest's backups. */
+  /** Plans a backup to a storage that outlasts the plan. */
+  static FallbackBackup make(ObservedGuest guest, String notes, ReviewRequest request) {
+    return make(
+        guest,
+        notes,
+        request.dependencies(),
+        request.policy().backupStorage(),
+        WithdrawnStorages.of(guest.node(), request));
+  }
+
+  /**
+   * Plans a backup of all disks that are included in the guest's backups.
+   *
+   * @param withdrawn the storages that the same plan takes away
+   */
   static FallbackBackup make(
-      ObservedGuest guest, String notes, Dependencies served, @Nullable String wanted) {
+      ObservedGuest guest,
+      String notes,
+      Dependencies served,
+      @Nullable String wanted,
+      Set<String> withdrawn) {
     Inventory inventory = served.inventory();
     List<GuestDisk> disks = GuestDisk.of(guest);
     long bytes = 0;
@@ -164,7 +179,7 @@ sealed interface FallbackBackup {
         BackupPurpose.of(notes) != BackupPurpose.OTHER
             ? List.of()
             : OwnBackups.of(guest, inventory);
-    Storage best = storage(guest, bytes, served, wanted, older, reasons);
+    Storage best = storage(guest, bytes, served, wanted, withdrawn, older, reasons);
     if (best == null) {
       return new None(
           reasons.isEmpty()
@@ -189,6 +204,7 @@ sealed interface FallbackBackup {
       long bytes,
       Dependencies served,
       @Nullable String wanted,
+      Set<String> withdrawn,
       List<String> older,
       List<String> reasons) {
     String node = guest.node();
@@ -202,7 +218,9 @@ sealed interface FallbackBackup {
       }
       Long available = available(storage, node);
       String full = ProtectedBackups.full(guest, storage, served.inventory());
-      if (served.serves(guest, storage)) {
+      if (withdrawn.contains(storage.id())) {
+        reasons.add(storage.id() + " no longer holds backups after this plan");
+      } else if (served.serves(guest, storage)) {
         reasons.add(storage.id() + " is served by " + guest.subject() + " itself");
       } else if (available == null && !storage.hidesSpace(node)) {
         reasons.add("the free space of " + storage.id() + " on " + node + " is unknown");

@@ -2,6 +2,8 @@ package pivm.engine.rails.backup;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
@@ -9,6 +11,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
 
 /**
@@ -23,7 +26,11 @@ import pivm.engine.rails.SpelledNumbers;
 public record LastBackup(Operation.@Nullable Backup operation, String terms, String refusal) {
   /** Plans the backup made before a guest is replaced. */
   public static LastBackup of(ObservedGuest guest, Inventory inventory, RailPolicy policy) {
-    return before("it was replaced", guest, Dependencies.of(inventory), policy);
+    return with(
+        BackupPurpose.notesBefore("it was replaced", guest),
+        guest,
+        Dependencies.of(inventory),
+        policy.backupStorage());
   }
 
   /** Plans the backup made before a guest is replaced by an older backup. */
@@ -41,9 +48,9 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
    *
    * @param loss the action, as in {@code it was destroyed}
    */
-  static LastBackup before(
-      String loss, ObservedGuest guest, Dependencies served, RailPolicy policy) {
-    return with(BackupPurpose.notesBefore(loss, guest), guest, served, policy.backupStorage());
+  static LastBackup before(String loss, ObservedGuest guest, ReviewRequest request) {
+    return chosen(
+        guest, () -> FallbackBackup.make(guest, BackupPurpose.notesBefore(loss, guest), request));
   }
 
   /**
@@ -51,11 +58,15 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
    */
   static LastBackup with(
       String notes, ObservedGuest guest, Dependencies served, @Nullable String storage) {
+    return chosen(guest, () -> FallbackBackup.make(guest, notes, served, storage, Set.of()));
+  }
+
+  private static LastBackup chosen(ObservedGuest guest, Supplier<FallbackBackup> choice) {
     if (guest.config() == null) {
       // Without the guest's configuration, PIVM can't tell which disks are excluded from backups.
       return new LastBackup(null, "", "its configuration could not be read");
     }
-    return switch (FallbackBackup.make(guest, notes, served, storage)) {
+    return switch (choice.get()) {
       case FallbackBackup.Create create ->
           new LastBackup(
               create.operation(),
