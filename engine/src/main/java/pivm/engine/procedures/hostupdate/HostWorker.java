@@ -292,7 +292,7 @@ final class HostWorker implements OperationWorker, NodeDrains.Ends {
     if (!problems.isEmpty()) {
       return WorkEnd.failed(String.join("; ", problems) + "; to retry: " + AGAIN);
     }
-    if (!node.context().unmet().isEmpty()) {
+    if (back.anyUnmet(node)) {
       return WorkEnd.skipped(
           node.name() + " was not restarted, and its guests are back; to retry: " + AGAIN);
     }

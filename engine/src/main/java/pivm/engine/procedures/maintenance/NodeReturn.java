@@ -8,14 +8,21 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.operation.DrainOperation;
+import pivm.engine.model.outage.GuestOutcome;
+import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
 import pivm.engine.procedures.maintenance.DrainRecord.GuestList;
 import pivm.engine.procedures.node.NodeSession;
 import pivm.engine.run.work.Wait;
@@ -45,6 +52,10 @@ public final class NodeReturn {
   private final Set<Integer> pending = ConcurrentHashMap.newKeySet();
 
   private final Set<Integer> notStarted = ConcurrentHashMap.newKeySet();
+
+  /** The failures of guests that no further attempt would start, so the node doesn't wait. */
+  private final Set<String> leftOff = ConcurrentHashMap.newKeySet();
+
   private final AtomicInteger moving = new AtomicInteger();
   private volatile boolean haIsDone;
 
@@ -116,6 +127,9 @@ public final class NodeReturn {
         drainLog.remove(GuestList.STOPPED, List.of(vmid));
       } else {
         notStarted.add(vmid);
+        if (leftOff.contains(end.message())) {
+          drainLog.remove(GuestList.STOPPED, List.of(vmid));
+        }
       }
     }
     if (pending.remove(vmid) && end.status() == StepStatus.DONE) {
@@ -228,7 +242,32 @@ public final class NodeReturn {
         placement.node() == null
             ? guest.subject() + " was not started again: " + placement.reason()
             : moves.start(guest);
-    return problem == null ? WorkEnd.done("started again") : WorkEnd.failed(problem);
+    if (problem == null) {
+      return WorkEnd.done("started again");
+    }
+    StartCheck.Finding lack = placement.node() == null ? null : lack(node, vmid);
+    if (lack != null) {
+      problem += "; it stays off: " + lack.remedy() + ", then run: pivm guest start " + vmid;
+      leftOff.add(problem);
+    }
+    return WorkEnd.failed(problem);
+  }
+
+  /** Returns what keeps a guest from starting. A storage may merely be late after a reboot. */
+  private static StartCheck.@Nullable Finding lack(NodeSession node, int vmid) {
+    Observer observer = node.context().observer();
+    Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>(List.of(vmid))));
+    ObservedGuest guest = seen.guest(vmid);
+    StartCheck.Finding obstacle =
+        guest == null
+            ? null
+            : StartCheck.obstacle(observer.withHosting(seen, List.of(guest), List.of()), guest);
+    return obstacle == null || obstacle.cause() == GuestOutcome.Cause.STORAGE ? null : obstacle;
+  }
+
+  /** True if a step wasn't completed, other than the start of a guest that is left off. */
+  public boolean anyUnmet(NodeSession node) {
+    return node.context().unmet().stream().anyMatch(step -> !leftOff.contains(step.message()));
   }
 
   /**
@@ -241,6 +280,7 @@ public final class NodeReturn {
   public List<String> finish(NodeSession node, boolean mayRestart) throws InterruptedException {
     List<String> all = new ArrayList<>(problems);
     all.addAll(NodeDrain.problems(node.context()));
+    all.removeAll(leftOff);
     for (SortedSet<Integer> wave : order.waves(List.copyOf(pending))) {
       for (int vmid : wave) {
         boolean stays = known.away().contains(vmid) && !returns.test(vmid);

@@ -21,6 +21,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.NodeShell;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.config.Kind;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
 
@@ -89,6 +90,25 @@ class NodeRebootTest extends MaintenanceScene {
             .rebooting(NODE, NONE, false);
     assertThat(alone.obstacles().toString()).contains("would lose quorum");
     assertThat(alone.steps()).isEmpty();
+  }
+
+  @Test
+  void aGuestThatCannotStartAgainDoesNotKeepItsNodeOutOfService() throws InterruptedException {
+    var world =
+        new MaintainedCluster(
+            three()
+                .guest(
+                    Kind.QEMU,
+                    201,
+                    NODE,
+                    MaintainedCluster.vm(201, "db", 1024)
+                        + "ide2: local:iso/gone.iso,media=cdrom\n",
+                    true),
+            state);
+
+    assertThat(world.run(world.rebooting(NODE, off(201), false)).message())
+        .contains("it stays off", "pivm guest start 201");
+    assertThat(world.inventory().cluster().outOfService()).isEmpty();
   }
 
   @Test
