@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.SizeText;
 import pivm.engine.rails.GuestDisk;
@@ -83,6 +84,15 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     return lost.isEmpty()
         ? List.of()
         : List.of("changed since that backup: " + String.join(", ", lost));
+  }
+
+  /** Names the unused disks among the destroyed ones, since the backup before lacks them. */
+  static List<String> unusedDisks(List<FieldChange> destroyed) {
+    List<String> unused =
+        destroyed.stream().map(FieldChange::path).filter(GuestDisk::isUnused).toList();
+    return unused.isEmpty()
+        ? List.of()
+        : List.of("it loses " + SpelledNumbers.list(unused) + ", which no backup contains");
   }
 
   /** Describes the declared values that differ from the old guest's. */

@@ -490,6 +490,7 @@ public final class RecreationPlanner {
     List<String> notes = new ArrayList<>();
     dataDisks.forEach(
         (key, disk) -> notes.add(key + " (" + disk.volume() + ") is kept with its data"));
+    notes.addAll(LostSettings.unusedDisks(fields));
     notes.addAll(furtherNotes);
 
     Set<String> shown = Set.copyOf(dataDisks.keySet());

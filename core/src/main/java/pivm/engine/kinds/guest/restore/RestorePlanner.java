@@ -336,10 +336,7 @@ public record RestorePlanner(
         notes.add("it keeps " + SpelledNumbers.list(kept) + " as unused, which the backup lacks");
       }
     }
-    List<String> unused = lost.stream().map(FieldChange::path).filter(GuestDisk::isUnused).toList();
-    if (!unused.isEmpty()) {
-      notes.add("it loses " + SpelledNumbers.list(unused) + ", which no backup contains");
-    }
+    notes.addAll(LostSettings.unusedDisks(lost));
     return lost;
   }
 
