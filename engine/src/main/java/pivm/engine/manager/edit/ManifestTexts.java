@@ -33,6 +33,7 @@ import pivm.engine.kinds.firewall.FirewallImport;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
+import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.model.firewall.FirewallScope;
@@ -41,6 +42,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.FirewallEditor;
@@ -236,6 +238,26 @@ public final class ManifestTexts {
         EntryFields.requireAbsolute(texts.text(place.getKey()), place.getValue(), fields);
       }
       editEntries(place, text -> EntryFields.set(text, place.getValue(), fields));
+      if (fields.stream().anyMatch(field -> field.startsWith("cloud_init.enable="))) {
+        dropCloudInitDrives(place, fields);
+      }
+    }
+  }
+
+  /**
+   * An import declares the drive among the options, where it would outlast turning cloud-init off.
+   */
+  private void dropCloudInitDrives(Map.Entry<Path, SortedSet<Integer>> place, List<String> fields)
+      throws IOException {
+    for (DesiredGuest guest : entries.desired().only(place.getValue()).guests()) {
+      for (String key : CloudInitDrive.keys(Setting.values(guest.settings()))) {
+        if (guest.surplusDrive() == DesiredGuest.SurplusDrive.REMOVE
+            && fields.stream().noneMatch(field -> field.startsWith("options." + key + "="))) {
+          entries.edit(
+              place.getKey(),
+              text -> ManifestEditor.unset(text, guest.vmid(), List.of("options", key)));
+        }
+      }
     }
   }
 
