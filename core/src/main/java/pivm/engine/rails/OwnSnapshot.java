@@ -20,6 +20,8 @@ import pivm.engine.model.inventory.Snapshot;
  * instead ({@code pre_automation_backup_2}) while an older snapshot has to keep that name.
  */
 public final class OwnSnapshot {
+  /** Ends the name of a step that removes a snapshot because it would prevent a move. */
+  public static final String BEFORE_MOVE = "-before-move";
 
   public static final String NAME = "pre_automation_backup";
 

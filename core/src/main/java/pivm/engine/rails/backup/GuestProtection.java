@@ -174,7 +174,10 @@ public final class GuestProtection {
     boolean all = taken && movedSnapshots(of, move).newOneBlocks();
     List<String> removed =
         own.removeBefore(
-            List.of(move), name -> all || old.contains(name), "-before-move", effect(of, move));
+            List.of(move),
+            name -> all || old.contains(name),
+            OwnSnapshot.BEFORE_MOVE,
+            effect(of, move));
     if (!removed.isEmpty()) {
       safeguards.allowed(
           move,

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.TreeSet;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
@@ -61,6 +62,7 @@ record PlanFooter(PlanReport report) {
       } else if (line.state() != StepState.BLOCKED
           && line.step().operation() instanceof Operation.DeleteSnapshot old
           && OwnSnapshot.isLastingName(old.name())
+          && !precedesMove(line.step())
           && !taken.contains(old.vmid() + "/" + old.name())) {
         names.add(old.name());
         replaced.add(old.vmid());
@@ -74,10 +76,40 @@ record PlanFooter(PlanReport report) {
               + CountedNouns.of(replaced.size(), "guest")
               + ".");
     }
+    saved.addAll(removedForMoves());
     if (backups > 0) {
       saved.add(CountedNouns.of(backups, "guest is", "guests are") + " backed up first.");
     }
     return saved;
+  }
+
+  private List<String> removedForMoves() {
+    var names = new TreeSet<String>();
+    var guests = new TreeSet<Integer>();
+    for (StepLine line : report.steps()) {
+      if (line.state() != StepState.BLOCKED
+          && line.step().operation() instanceof Operation.DeleteSnapshot old
+          && precedesMove(line.step())) {
+        names.add(old.name());
+        guests.add(old.vmid());
+      }
+    }
+    return guests.isEmpty()
+        ? List.of()
+        : List.of(
+            "This deletes the snapshot "
+                + String.join(" or ", names)
+                + " of "
+                + CountedNouns.of(guests.size(), "guest")
+                + ", since it would prevent the move.");
+  }
+
+  private static boolean precedesMove(Step step) {
+    return step.operation() instanceof Operation.DeleteSnapshot old
+        && OwnSnapshot.isLastingName(old.name())
+        && step.id()
+            .equals(
+                old.vmid() + "/" + OwnSnapshot.removalStep(old.name()) + OwnSnapshot.BEFORE_MOVE);
   }
 
   private long saved(Class<? extends Operation> how) {
