@@ -38,6 +38,7 @@ import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.rails.restore.UsableBackups;
@@ -125,7 +126,8 @@ public final class UndoPlanner {
               List.of("undo")));
     }
     Plan plan = plans.size() == 1 ? plans.getFirst() : Planner.together(plans);
-    List<Step> steps = plan.steps().stream().map(this::withFurtherHa).toList();
+    List<Step> steps =
+        plan.steps().stream().map(this::withFurtherHa).map(this::inFormerFormat).toList();
     return new Result(
         steps.equals(plan.steps()) ? plan : Planner.revised(plan, plan.changes(), steps),
         remains,
@@ -136,6 +138,31 @@ public final class UndoPlanner {
     SortedMap<String, String> further = furtherHa.get(step.vmid());
     return further != null && step.operation() instanceof Operation.SetHa set && !set.exists()
         ? step.with(new Operation.SetHa(set.type(), set.vmid(), set.ha(), false, further))
+        : step;
+  }
+
+  /**
+   * A disk moves back in the format that it had. The journal lacks that, but the move has left the
+   * old volume behind as an unused disk.
+   */
+  private Step inFormerFormat(Step step) {
+    ObservedGuest guest = inventory.guest(step.vmid());
+    GuestConfig config = guest == null ? null : guest.config();
+    if (config == null
+        || !(step.operation() instanceof Operation.MoveDisk move)
+        || move.format() == null) {
+      return step;
+    }
+    List<String> formats =
+        GuestDisk.withUnused(config).stream()
+            .filter(disk -> GuestDisk.isUnused(disk.key()) && move.storage().equals(disk.storage()))
+            .map(GuestDisk::format)
+            .distinct()
+            .toList();
+    return formats.size() == 1
+        ? step.with(
+            new Operation.MoveDisk(
+                move.type(), move.vmid(), move.disk(), move.storage(), formats.getFirst()))
         : step;
   }
 
