@@ -98,6 +98,23 @@ class UndoTest extends UndoFixture {
   }
 
   @Test
+  void aGuestThatAnotherEntryNeedsIsNotDestroyed() throws IOException {
+    String entries =
+        BEFORE.replace(
+            "\n]",
+            "\n  {\"type\": \"lxc\", \"vmid\": 900, \"hostname\": \"new\", \"storage\":"
+                + " \"local-lvm:4\", \"memory\": 128, \"template\":"
+                + " \"local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst\"},\n]");
+    declare(entries);
+    done("apply", "--yes");
+    declare(entries.replace("640}, // web", "640, \"needs\": [\"new\"]}, // web"));
+
+    assertThat(ends(ExitCode.BAD_MANIFEST, "undo", "--yes").toString())
+        .contains("the needs field refers to new", "Nothing was changed");
+    assertThat(value(900, "hostname")).isEqualTo("new");
+  }
+
+  @Test
   void aGuestThatTheRunMadeIsDestroyedOnlyWhenThatIsApproved() throws IOException {
     declare(
         BEFORE.replace(

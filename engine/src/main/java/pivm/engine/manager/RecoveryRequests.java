@@ -28,6 +28,7 @@ import pivm.engine.kinds.guest.restore.UndoPlanner;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.manager.edit.ManifestEdits;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -279,6 +280,7 @@ record RecoveryRequests(
                 });
     warnOfSecrets(planned.plan());
     UndoPlanner.Result result = undone.get();
+    new ManifestEdits(workspace, parts.context().store()).requireRemovable(result.edits());
     remains.addAll(result.remains());
     objectEdits.addAll(objects.get().edits());
     remains.addAll(objects.get().remains());

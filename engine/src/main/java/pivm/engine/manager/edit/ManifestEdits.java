@@ -1,6 +1,7 @@
 package pivm.engine.manager.edit;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -74,6 +75,22 @@ public final class ManifestEdits {
                   + ". The next apply would repeat the changes that were just undone.",
               "Once the manifest is writable, run the same command again to update it."),
           unwritable);
+    }
+  }
+
+  /**
+   * Tries the removal of entries before their guests are destroyed.
+   *
+   * @throws PivmException if the manifests would be invalid without them
+   */
+  public void requireRemovable(List<EntryEdit> edits) {
+    if (edits.stream().noneMatch(edit -> edit.path().isEmpty())) {
+      return;
+    }
+    try {
+      new ManifestTexts(workspace).apply(List.of(new ManifestChange.EditEntries(edits)));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
     }
   }
 
