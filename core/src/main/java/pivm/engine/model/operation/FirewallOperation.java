@@ -1,5 +1,6 @@
 package pivm.engine.model.operation;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -208,8 +209,18 @@ public record FirewallOperation(
 
   @Override
   public List<String> commands(String node) {
-    return edits.stream()
-        .map(edit -> NodeCommand.of(edit.call(scope.path(type, node))).printable())
-        .toList();
+    List<String> commands = new ArrayList<>();
+    // The edits start from nothing, but a restore or a clone may have left a firewall.
+    if (fresh && vmid() != 0 && only.isEmpty() && before().equals(FirewallConfig.EMPTY)) {
+      commands.add(removal(vmid()));
+    }
+    edits.forEach(
+        edit -> commands.add(NodeCommand.of(edit.call(scope.path(type, node))).printable()));
+    return List.copyOf(commands);
+  }
+
+  /** Returns the command that removes a guest's whole firewall. */
+  static String removal(int vmid) {
+    return "rm -f /etc/pve/firewall/" + vmid + ".fw";
   }
 }

@@ -120,7 +120,7 @@ public sealed interface ReattachOperation extends Work {
       List<String> all = new ArrayList<>();
       if (step().equals(GuestAttachment.Kind.FIREWALL_RULE.step())
           && plan.stream().anyMatch(Reattach::bringsFirewall)) {
-        all.add("rm -f /etc/pve/firewall/" + vmid + ".fw");
+        all.add(FirewallOperation.removal(vmid));
       }
       Set<String> declared = new HashSet<>();
       for (Operation one : plan) {
