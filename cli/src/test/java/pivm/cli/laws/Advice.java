@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import pivm.cli.InProcess.Result;
 import pivm.engine.ExitCode;
 
@@ -98,7 +99,7 @@ final class Advice {
             .flatMap(one ->
                 one.contains("$path")
                     ? paths.stream().map(path -> one.replace("$path", path))
-                    : java.util.stream.Stream.of(one))
+                    : Stream.of(one))
             .toList()) {
       String error = scene.asRoot(scene.fill("{first-node}"), Words.split(command));
       // Several plans print the same role, joined with ";".

@@ -1,5 +1,6 @@
 package pivm.cli.laws;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -236,7 +237,7 @@ final class DumpReader {
     for (Json.Obj object : testbed.get(listing.path()).objects()) {
       put(
           listing.kind(),
-          java.util.Arrays.stream(listing.id())
+          Arrays.stream(listing.id())
               .map(member -> object.text(member, "").replaceFirst("^custom-", ""))
               .collect(Collectors.joining(" ")),
           object);
@@ -269,7 +270,7 @@ final class DumpReader {
       case Json.Arr list ->
           list.elements().stream().map(DumpReader::text).sorted().collect(Collectors.joining(" "));
       default ->
-          java.util.Arrays.stream(Objects.requireNonNullElse(value.asText(), "").split(",", -1))
+          Arrays.stream(Objects.requireNonNullElse(value.asText(), "").split(",", -1))
               .sorted()
               .collect(Collectors.joining(","));
     };

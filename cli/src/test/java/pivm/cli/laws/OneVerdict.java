@@ -5,6 +5,7 @@ import java.util.List;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 import pivm.proxmox.json.Json;
+import pivm.server.service.AccessRefused;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PlanView;
 
@@ -90,7 +91,7 @@ final class OneVerdict {
     PlanView view;
     try {
       view = OtherFrontEnds.page(scene, (page, root) -> page.plans().plan(root, request));
-    } catch (pivm.server.service.AccessRefused refused) {
+    } catch (AccessRefused refused) {
       compare("form", true, true, "");
       return;
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -153,7 +154,7 @@ final class RealTestbed implements Testbed {
   /** Returns the commands that remove what walks create. */
   private List<List<String>> removals() {
     Dump dump = DumpReader.read(this);
-    List<String> commands = new java.util.ArrayList<>();
+    List<String> commands = new ArrayList<>();
     for (Item guest : dump.all(Dump.GUESTS).reversed()) {
       String tool = dump.value(guest, "type").equals("qemu") ? "qm " : "pct ";
       if (!dump.value(guest, "lock").isEmpty()) {

@@ -1,6 +1,7 @@
 package pivm.cli.laws;
 
 import java.util.List;
+import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 
 /**
@@ -22,6 +23,10 @@ record Run(
     return before.until(after);
   }
 
+  boolean changedAnything() {
+    return !differences().stream().allMatch(one -> one.item().isVolume() && isReplica(one.item()));
+  }
+
   /** True if the text names the guest. */
   boolean shows(String vmid) {
     return Words.has(text, vmid)
@@ -36,7 +41,7 @@ record Run(
 
   /** Replication copies and deletes replicas by itself. */
   boolean isReplica(Dump.Item volume) {
-    return java.util.stream.Stream.of(before, after)
+    return Stream.of(before, after)
         .anyMatch(dump ->
             dump.all("replication-jobs").stream()
                 .anyMatch(job ->

@@ -2,6 +2,7 @@ package pivm.cli.laws;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -304,7 +305,7 @@ final class Scene {
         .collect(
             Collectors.toMap(
                 file -> manifests.relativize(file.getKey()).toString(),
-                file -> new String(file.getValue(), java.nio.charset.StandardCharsets.UTF_8)));
+                file -> new String(file.getValue(), StandardCharsets.UTF_8)));
   }
 
   Dump dump() {

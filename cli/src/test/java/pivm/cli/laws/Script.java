@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /** The script of {@code --commands}, with its loops written out. */
 record Script(List<String> lines) {
   private static final String ON = "# on ";
-  private static final String COMMAND = "(qm|pct|pvesh|pvesm|vzdump) (?!exec|guest)([^$&|<#']|'[^']*')*";
+  private static final String COMMAND =
+      "(qm|pct|pvesh|pvesm|vzdump) (?!exec|guest)([^$&|<#']|'[^']*')*|rm -f /etc/pve/firewall/\\d+\\.fw";
   private static final Duration WAIT = Duration.ofMinutes(10);
 
   /** Returns null if the text has none, or one that needs more of a shell than the nodes have. */
@@ -30,7 +31,8 @@ record Script(List<String> lines) {
       }
     }
     return lines.stream().anyMatch(line -> line.matches(COMMAND))
-            && lines.stream().allMatch(line -> line.matches("#.*|[()]|set -e.*|until .*|" + COMMAND))
+            && lines.stream()
+                .allMatch(line -> line.matches("#.*|[()]|set -e.*|until .*|" + COMMAND))
         ? new Script(lines)
         : null;
   }
@@ -46,7 +48,8 @@ record Script(List<String> lines) {
         scene.testbed.pass(WAIT);
         node = line.startsWith(ON) ? line.substring(ON.length()).strip() : node;
       } else if (line.matches(COMMAND) && (failure.isEmpty() || !stops)) {
-        String error = scene.asRoot(node.isEmpty() ? scene.fill("{first-node}") : node, Words.split(line));
+        String error =
+            scene.asRoot(node.isEmpty() ? scene.fill("{first-node}") : node, Words.split(line));
         failure = failure.isEmpty() && !error.isEmpty() ? line + ": " + error : failure;
       }
     }

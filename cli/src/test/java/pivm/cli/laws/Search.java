@@ -1,6 +1,8 @@
 package pivm.cli.laws;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,8 +106,8 @@ final class Search {
       try {
         return walk.take(testbeds, own, counted);
       } catch (RuntimeException crash) {
-        var trace = new java.io.StringWriter();
-        crash.printStackTrace(new java.io.PrintWriter(trace));
+        var trace = new StringWriter();
+        crash.printStackTrace(new PrintWriter(trace));
         return new Outcome(
             List.of(Law.FINISHED.broken("crash: " + crash)), walk.steps().size(), trace.toString());
       } finally {

@@ -107,6 +107,10 @@ final class SimulatedTestbed implements Testbed, TimeSource {
 
   @Override
   public String shell(String node, List<String> words) {
+    if (words.getFirst().equals("rm")) {
+      cluster().loadFirewall(words.getLast().replace("/etc/pve/", ""), "");
+      return "";
+    }
     var terminal = new Terminal.Buffered();
     int exit = cluster().shell(node).run(words, terminal);
     return exit == 0 ? "" : "exit " + exit + ": " + terminal.errors().strip();

@@ -16,7 +16,7 @@ final class Tally {
 
   void count(Run run) {
     add(RUNS);
-    if (!run.differences().isEmpty()) {
+    if (run.changedAnything()) {
       add(CHANGED);
     }
     if (run.plan().isBlocked()) {

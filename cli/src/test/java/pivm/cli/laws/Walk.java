@@ -3,10 +3,13 @@ package pivm.cli.laws;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
 
 /** A cluster with some traits, and the requests that are sent to it. */
 record Walk(List<Trait> traits, List<Step> steps) {
@@ -58,7 +61,8 @@ record Walk(List<Trait> traits, List<Step> steps) {
         traits.stream().flatMap(one -> one.block().all("shape").stream()).findFirst().orElse(null);
     try (Testbed testbed = testbeds.open(shape, folder)) {
       var scene = new Scene(testbed, folder);
-      var referee = new Referee(scene, traits.stream().map(one -> one.block().name()).toList(), tally);
+      var referee =
+          new Referee(scene, traits.stream().map(one -> one.block().name()).toList(), tally);
       prepare(scene, tally);
       int taken = 0;
       while (taken < steps.size() && referee.breaches().isEmpty()) {
@@ -86,12 +90,10 @@ record Walk(List<Trait> traits, List<Step> steps) {
     // The manifests are written first, and git is followed last.
     traits.stream()
         .sorted(
-            java.util.Comparator.comparing(
-                    (Trait one) -> !one.block().all("group").contains("declared"))
+            Comparator.comparing((Trait one) -> !one.block().all("group").contains("declared"))
                 .thenComparing(one -> one.block().lines().contains("follow")))
         .forEach(trait -> type(scene, trait, true, tally));
-    scene.inSync =
-        scene.pivm(List.of("plan", "--detailed-exitcode")).exit() == pivm.engine.ExitCode.DONE;
+    scene.inSync = scene.pivm(List.of("plan", "--detailed-exitcode")).exit() == ExitCode.DONE;
   }
 
   private static void type(Scene scene, Trait trait, boolean afterImport, Tally tally) {
@@ -205,7 +207,7 @@ record Walk(List<Trait> traits, List<Step> steps) {
   /** The form that {@code -Dpivm.laws.walk} takes. */
   @Override
   public String toString() {
-    return java.util.stream.Stream.concat(
+    return Stream.concat(
             traits.stream().map(one -> one.block() + "/" + one.target()),
             steps.stream()
                 .map(one ->

@@ -1,12 +1,9 @@
 package pivm.cli.laws;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import pivm.cli.laws.Dump.Difference;
-import pivm.simulator.SimulatedCluster;
-import pivm.simulator.api.call.SimResponse;
 
 /** Law 8: undo restores, a killed run can be finished, and a second apply does nothing. */
 final class WayBack {
@@ -65,9 +62,10 @@ final class WayBack {
   private static boolean isListed(Run undo, Difference left, String listed) {
     String id =
         left.item().isVolume() ? undo.owner(left.item()) : left.item().id().replaceFirst(" .*", "");
-    return java.util.Arrays.stream(id.split("/")).anyMatch(listed::contains)
+    return Arrays.stream(id.split("/")).anyMatch(listed::contains)
         || listed.contains(undo.before().name(id))
-        || (listed.contains("out of service") && left.field().matches("node|power|onboot|pending.*"))
+        || (listed.contains("out of service")
+            && left.field().matches("node|power|onboot|pending.*"))
         // What went with a destroyed guest comes back with its restore.
         || (listed.contains("destroyed") && !left.item().isGuest());
   }
@@ -85,39 +83,4 @@ final class WayBack {
     }
     return breaches;
   }
-
-  /**
-   * Runs a command as if it were killed: from some call on, nothing reaches Proxmox, and its files
-   * stay as they were then.
-   *
-   * @param calls how many calls after its first change go through
-   * @return what it printed; the command may have ended before that call
-   */
-  static Killed kill(Scene scene, SimulatedCluster cluster, List<String> command, int calls) {
-    var files = new AtomicReference<SavedFiles>();
-    var passed = new AtomicInteger(-1);
-    cluster.intercept((request, answer) -> {
-      boolean begun =
-          passed.get() >= 0
-              || (request.isWrite()
-                  && !(request.path() + request.parameters()).contains("pivm-lock"));
-      if (begun && files.get() == null && passed.incrementAndGet() == calls) {
-        files.set(scene.save());
-        scene.note("# killed at " + request.method() + " " + request.path());
-      }
-      return files.get() == null ? answer.apply(request) : SimResponse.empty(401, "killed");
-    });
-    var result = scene.pivm(command);
-    cluster.intercept((request, answer) -> answer.apply(request));
-    SavedFiles left = files.get();
-    if (left != null) {
-      left.restore();
-      // This process lives on, so its lock wouldn't count as abandoned.
-      cluster.change(
-          state -> state.pools().keySet().removeIf(pool -> pool.startsWith("pivm-lock")));
-    }
-    return new Killed(result, left != null);
-  }
-
-  record Killed(pivm.cli.InProcess.Result result, boolean inTime) {}
 }

@@ -33,6 +33,12 @@ final class Words {
         .collect(Collectors.joining(" "));
   }
 
+  static List<String> with(List<String> command, String option) {
+    var words = new ArrayList<>(command);
+    words.add(option);
+    return words;
+  }
+
   /** True if the word is in the text, and isn't part of a longer word there. */
   static boolean has(String text, String word) {
     for (int at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1)) {
