@@ -12,6 +12,6 @@ record Breach(Law law, String what) {
 
   @Override
   public String toString() {
-    return "law " + law.number() + ": " + what;
+    return "law " + law.number + ": " + what;
   }
 }

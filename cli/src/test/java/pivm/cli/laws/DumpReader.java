@@ -16,7 +16,11 @@ import pivm.proxmox.json.Json;
 final class DumpReader {
 
   /** A list in the API, and the members that make up an object's id. */
-  record Listing(String kind, String path, String... id) {}
+  record Listing(String kind, String path, List<String> id) {
+    Listing(String kind, String path, String... id) {
+      this(kind, path, List.of(id));
+    }
+  }
 
   /** The lists of the whole cluster. Their kinds have the names that PIVM's manifests use. */
   static final List<Listing> LISTINGS =
@@ -237,7 +241,7 @@ final class DumpReader {
     for (Json.Obj object : testbed.get(listing.path()).objects()) {
       put(
           listing.kind(),
-          Arrays.stream(listing.id())
+          listing.id().stream()
               .map(member -> object.text(member, "").replaceFirst("^custom-", ""))
               .collect(Collectors.joining(" ")),
           object);

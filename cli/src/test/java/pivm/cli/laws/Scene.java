@@ -67,7 +67,7 @@ final class Scene {
       case "vm" -> Integer.toString(first);
       case "ct" -> Integer.toString(first + 1);
       case "other" -> Integer.toString(first + 20);
-      case "twin" -> Integer.toString(first + 21 + target.ordinal());
+      case "twin" -> Integer.toString(first + (target == Target.VM ? 21 : 22));
       case "new" -> Integer.toString(first + 30);
       case "owner" -> Integer.toString(first + 39);
       case "guests" ->

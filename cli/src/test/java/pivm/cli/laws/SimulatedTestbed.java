@@ -201,9 +201,8 @@ final class SimulatedTestbed implements Testbed, TimeSource {
 
   @Override
   public void sleep(Duration duration) throws InterruptedException {
+    // Parallel steps wait side by side, so their waits don't add up.
     Instant end = now().plus(duration);
-    // Parallel steps wait side by side, and one of them mustn't run the others out of time.
-    Thread.yield();
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }

@@ -124,7 +124,7 @@ record Tables(List<Block> traits, List<Block> requests) {
     List<Walk> walks = new ArrayList<>();
     for (Block trait : traits) {
       for (Block request : requests) {
-        Target wanted = target(trait, Target.values()[random.nextInt(2)]);
+        Target wanted = target(trait, anyTarget(random));
         Step step = step(request, wanted, random);
         walks.add(new Walk(List.of(new Trait(trait, target(trait, step.target()))), List.of(step)));
       }
@@ -135,7 +135,7 @@ record Tables(List<Block> traits, List<Block> requests) {
   /** Returns a walk with a few traits and this many requests. */
   Walk walk(long seed, int length) {
     var random = new Random(new Random(seed).nextLong());
-    Target main = Target.values()[random.nextInt(2)];
+    Target main = anyTarget(random);
     List<Trait> chosen = new ArrayList<>();
     for (int i = 2 + random.nextInt(5); i > 0; i--) {
       Block trait = traits.get(random.nextInt(traits.size()));
@@ -171,6 +171,10 @@ record Tables(List<Block> traits, List<Block> requests) {
         target(request, wanted),
         manners.get(random.nextInt(manners.size())),
         random.nextInt(1_000_000));
+  }
+
+  private static Target anyTarget(Random random) {
+    return random.nextInt(2) == 0 ? Target.VM : Target.CT;
   }
 
   private static Target target(Block block, Target wanted) {

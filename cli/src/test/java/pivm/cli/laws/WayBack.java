@@ -38,7 +38,7 @@ final class WayBack {
     String pending = undo.after().value(left.item(), "pending." + left.field());
     String now = pending.isEmpty() ? left.to() : pending.replaceFirst("^deleted$", "");
     return !left.isWhole()
-        && (left.field().startsWith("pending.") && left.from().isEmpty()
+        && ((left.field().startsWith("pending.") && left.from().isEmpty())
             || (now.equals("0") && left.from().isEmpty())
             || now.replaceAll(RENAMED, "").equals(left.from().replaceAll(RENAMED, "")));
   }
