@@ -163,7 +163,9 @@ record FormerGuest(
         String present = is == null ? null : is.state();
         state = isRestorable(change, present) ? change.from() : present;
       }
-      if (now.template() && "started".equals(state) && (is == null || !"started".equals(is.state()))) {
+      if (now.template()
+          && "started".equals(state)
+          && (is == null || !"started".equals(is.state()))) {
         stays("its HA settings are not put back, because HA can't start a template", "");
         return;
       }
