@@ -157,15 +157,23 @@ public final class Destruction {
         HaRuleApi.forget(cluster, ha.sid());
       }
     }
-    for (var job : cluster.backupJobs().values()) {
-      job.computeIfPresent(
-          "vmid",
-          (key, list) -> {
-            var ids = Call.list(list);
-            ids.remove(Integer.toString(guest.vmid()));
-            return String.join(",", ids);
-          });
-    }
+    cluster.backupJobs().values().removeIf(job -> endsWithout(job, guest.vmid()));
+  }
+
+  /**
+   * Takes a guest out of a job, and returns true if it was the job's last one (pve-guest-common,
+   * src/PVE/VZDump/Plugin.pm remove_vmid_from_job).
+   */
+  private static boolean endsWithout(Map<String, String> job, int vmid) {
+    boolean lists = job.containsKey("vmid");
+    job.computeIfPresent(
+        lists ? "vmid" : "exclude",
+        (key, list) -> {
+          var ids = Call.list(list);
+          ids.remove(Integer.toString(vmid));
+          return ids.isEmpty() ? null : String.join(",", ids);
+        });
+    return lists && !job.containsKey("vmid");
   }
 
   /** Leaves only the lock in the configuration of a guest that a restore overwrites. */
