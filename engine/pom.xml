@@ -57,7 +57,7 @@
 
   <build>
     <plugins>
-      <!-- The tests of other modules start PostgreSQL too. -->
+      <!-- The tests of other modules start PostgreSQL too, and the search for broken laws needs the rest. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -67,7 +67,10 @@
             </goals>
             <configuration>
               <includes>
+                <include>pivm/contract/*.json</include>
                 <include>pivm/engine/store/postgres/Test*</include>
+                <include>pivm/engine/testing/RemoteRunner*</include>
+                <include>pivm/engine/testing/SimulatedProxmox*</include>
               </includes>
             </configuration>
           </execution>
