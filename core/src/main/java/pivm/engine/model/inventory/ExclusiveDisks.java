@@ -40,19 +40,25 @@ public final class ExclusiveDisks {
 
   /** Returns null if the value isn't such a disk. */
   public static @Nullable String volume(GuestType type, String name, String value) {
-    GuestKey key = KEY.matcher(name).matches() ? GuestKeys.of(type).find(name) : null;
-    if (key == null) {
+    DiskValue disk = anyDisk(type, name, value);
+    if (disk == null) {
       return null;
     }
+    boolean block =
+        switch (disk.volume()) {
+          case VolumeRef.Volume volume -> !volume.name().contains("subvol-") && !volume.shared();
+          case VolumeRef.HostPath path -> type == GuestType.QEMU || path.device();
+          default -> false;
+        };
+    return block && !disk.string().isOn("ro") ? disk.volume().toString() : null;
+  }
+
+  /** Reads a disk, whether or not it is exclusive; null for a CD-ROM drive or another key. */
+  static @Nullable DiskValue anyDisk(GuestType type, String name, String value) {
+    GuestKey key = KEY.matcher(name).matches() ? GuestKeys.of(type).find(name) : null;
     try {
-      DiskValue disk = DiskValue.parse(key, value);
-      boolean block =
-          switch (disk.volume()) {
-            case VolumeRef.Volume volume -> !volume.name().contains("subvol-") && !volume.shared();
-            case VolumeRef.HostPath path -> type == GuestType.QEMU || path.device();
-            default -> false;
-          };
-      return block && !disk.cdrom() && !disk.string().isOn("ro") ? disk.volume().toString() : null;
+      DiskValue disk = key == null ? null : DiskValue.parse(key, value);
+      return disk == null || disk.cdrom() ? null : disk;
     } catch (PropertyString.Malformed unreadable) {
       return null;
     }

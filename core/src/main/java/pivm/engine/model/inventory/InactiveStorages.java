@@ -3,8 +3,8 @@ package pivm.engine.model.inventory;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.backup.GuestJobs;
-import pivm.engine.rails.GuestDisk;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.VolumeRef;
 
 /** Finds the storages that don't work on an online node, although guests there need them. */
 public final class InactiveStorages {
@@ -44,14 +44,23 @@ public final class InactiveStorages {
     return risks;
   }
 
+  private static boolean hasDiskOn(Storage storage, ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return config != null
+        && config.values().entrySet().stream()
+            .map(one -> ExclusiveDisks.anyDisk(guest.type(), one.getKey(), one.getValue()))
+            .anyMatch(disk ->
+                disk != null
+                    && disk.volume() instanceof VolumeRef.Volume volume
+                    && volume.storage().equals(storage.id()));
+  }
+
   private static void add(
       Storage storage, List<String> nodes, Inventory inventory, List<ClusterHealth.Risk> risks) {
     List<ObservedGuest> guests =
         inventory.guests().values().stream().filter(guest -> nodes.contains(guest.node())).toList();
     List<String> uses = new ArrayList<>();
-    if (guests.stream()
-        .flatMap(guest -> GuestDisk.of(guest).stream())
-        .anyMatch(disk -> storage.id().equals(disk.storage()))) {
+    if (guests.stream().anyMatch(guest -> hasDiskOn(storage, guest))) {
       uses.add("it holds guests' disks");
     }
     if (guests.stream()
@@ -66,7 +75,7 @@ public final class InactiveStorages {
               ClusterHealth.Cause.STORAGE_INACTIVE,
               null,
               "inactive"
-                  + (storage.shared() ? " on " + SpelledNumbers.list(nodes) : "")
+                  + (storage.shared() ? " on " + String.join(", ", nodes) : "")
                   + ", but "
                   + String.join(" and ", uses)
                   + "; see pvesm status on "

@@ -125,7 +125,7 @@ public sealed interface ReattachOperation extends Work {
       Set<String> declared = new HashSet<>();
       for (Operation one : plan) {
         if (one instanceof Operation.SetHa set) {
-          declared.addAll(new OperationCalls(_ -> "").of(set, node, null).parameters().keySet());
+          declared.addAll(StepCommand.options(set, node));
         }
       }
       for (GuestAttachment one : calls.inOrder(attachments)) {

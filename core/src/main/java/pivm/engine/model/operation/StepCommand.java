@@ -1,6 +1,7 @@
 package pivm.engine.model.operation;
 
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.proxmox.command.NodeCommand;
@@ -29,6 +30,11 @@ public final class StepCommand {
       case Operation.Call call -> ofCall(call, node);
       case Work work -> String.join("\n", work.commands(node));
     };
+  }
+
+  /** Returns the names of the options in a call's command. */
+  static Set<String> options(Operation.Call call, String node) {
+    return NAMED.of(call, node, null).parameters().keySet();
   }
 
   private static String ofCall(Operation.Call call, String node) {
