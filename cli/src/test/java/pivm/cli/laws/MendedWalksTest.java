@@ -3,6 +3,7 @@ package pivm.cli.laws;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,10 +17,14 @@ class MendedWalksTest {
   @ParameterizedTest
   @FieldSource("WALKS")
   void breaksNoLaw(Block walk, @TempDir Path folder) throws IOException {
-    var tally = new Tally();
-    Walk.Outcome outcome =
-        Tables.ALL.parse(String.join("", walk.lines())).take(Search.SIMULATED, folder, tally);
-    assertThat(outcome.breaches()).as(outcome.transcript()).isEmpty();
-    assertThat(tally.steps()).as(tally.reasons()).isPositive();
+    for (String line : walk.lines()) {
+      var tally = new Tally();
+      Walk.Outcome outcome =
+          Tables.ALL
+              .parse(line)
+              .take(Search.SIMULATED, Files.createTempDirectory(folder, "w"), tally);
+      assertThat(outcome.breaches()).as(outcome.transcript()).isEmpty();
+      assertThat(tally.steps()).as(tally.reasons()).isPositive();
+    }
   }
 }
