@@ -27,9 +27,10 @@ final class Advice {
   /** Tries each command in the run's text, and leaves manifests and stored data as they were. */
   static List<Breach> judge(Scene scene, Run run) {
     List<Breach> breaches = new ArrayList<>();
-    Set<String> commands =
-        new LinkedHashSet<>(
-            Words.all(COMMAND, run.text().replaceAll("(?m)^(error: pivm |Example:|Usage:).*", "")));
+    String text = run.text().replaceAll("(?m)^(error: pivm |Example:|Usage:).*", "");
+    // Advice for the time after a run doesn't hold if the run was refused.
+    String due = run.exit() == ExitCode.DONE ? text : text.replace("afterwards, run: pivm", "");
+    Set<String> commands = new LinkedHashSet<>(Words.all(COMMAND, due));
     commands.removeIf(one ->
         one.matches(ELSEWHERE)
             || one.matches("plan|status|history|guest list")
