@@ -143,9 +143,7 @@ final class SimulatedTestbed implements Testbed, TimeSource {
   private static void alter(Cluster cluster, String verb, String what, String value) {
     switch (verb) {
       case "lock" -> guest(cluster, what).config().put("lock", "backup");
-      case "unlock" -> guest(cluster, what).config().remove("lock");
       case "version" -> cluster.node(what).version(value);
-      case "memory" -> cluster.node(what).memory(Long.parseLong(value) * GIB);
       case "idle" -> guest(cluster, what).memoryPercent(5);
       case "power" -> cluster.node(what).online(value.equals("on"));
       case "fill" ->
