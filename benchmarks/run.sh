@@ -8,7 +8,8 @@ set -eu
 here=$(cd -P -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 root=${here%/*}
 rounds=${1:-5}
-all=(plans datacenter firewall timers clusters fleet runs store images page idle planner needs)
+released=c8b6b7b86
+all=(plans release datacenter firewall timers clusters fleet runs store images page idle planner needs)
 parts=("${@:2}")
 ((${#parts[@]})) || parts=("${all[@]}")
 for part in "${parts[@]}"; do
@@ -32,8 +33,21 @@ if [[ ! -e $target/built || -n $(find "$root/pom.xml" "$root"/*/pom.xml "$root"/
   touch "$target/built"
 fi
 
+earlier=$target/release-$released
+if [[ " ${parts[*]} " == *" release "* ]]; then
+  if [[ ! -d $earlier ]]; then
+    git -C "$root" archive -o "$target/release.tar" "$released" || {
+      printf 'benchmarks: the part release needs a clone with commit %s\n' "$released" >&2
+      exit 1
+    }
+    mkdir "$earlier"
+    tar -xf "$target/release.tar" -C "$earlier"
+  fi
+  "$earlier/pivm" version >/dev/null
+fi
+
 classpath="$target/classes:$target/lib/*"
 [[ " ${parts[*]} " != *" planner "* ]] || "$jdk/bin/java" -Xmx1g -cp "$classpath" org.openjdk.jmh.Main -jvmArgs -Xmx1g \
   -rf csv -rff "$target/jmh.csv" PlanBenchmark ConsequenceBenchmark >"$target/jmh.log" 2>&1
 printf 'load %s on %s processors\n\n' "$(cut -d ' ' -f 1-3 /proc/loadavg)" "$(nproc)"
-exec "$jdk/bin/java" -Xmx1g -cp "$classpath" pivm.benchmarks.Report "$root/pivm" "$rounds" "$target/jmh.csv" "${parts[@]}"
+exec "$jdk/bin/java" -Xmx1g -cp "$classpath" pivm.benchmarks.Report "$root/pivm" "$earlier/pivm" "$rounds" "$target/jmh.csv" "${parts[@]}"

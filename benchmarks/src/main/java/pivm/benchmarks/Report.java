@@ -50,23 +50,29 @@ public final class Report {
   }
 
   /**
-   * @param args the launcher, the number of repetitions, the CSV file with JMH's results, and the
-   *     parts to measure
+   * @param args the launcher, that of the last release, the number of repetitions, the CSV file
+   *     with JMH's results, and the parts to measure
    */
   public static void main(String[] args) throws IOException, InterruptedException {
     Path work = Files.createTempDirectory("pivm-benchmarks");
-    var report = new Report(Path.of(args[0]).toAbsolutePath(), work, Integer.parseInt(args[1]));
+    var report = new Report(Path.of(args[0]).toAbsolutePath(), work, Integer.parseInt(args[2]));
     Rows.header();
     report.start();
-    for (String part : List.of(args).subList(3, args.length)) {
-      report.measure(part, Path.of(args[2]));
+    for (String part : List.of(args).subList(4, args.length)) {
+      report.measure(part, Path.of(args[1]).toAbsolutePath(), Path.of(args[3]));
     }
   }
 
-  private void measure(String part, Path jmh) throws IOException, InterruptedException {
+  private void measure(String part, Path released, Path jmh) throws IOException, InterruptedException {
     var page = new PageReport(processes, launcher, work, rounds);
     switch (part) {
       case "plans" -> overHttps();
+      case "release" ->
+          new ReleaseReport(
+                  processes,
+                  new Processes(released, Files.createDirectories(work.resolve("release"))),
+                  rounds)
+              .measure();
       case "datacenter" -> new DatacenterReport(processes, rounds).measure();
       case "firewall" -> new FirewallReport(processes, rounds).measure();
       case "timers" -> {
