@@ -33,7 +33,7 @@ final class Finished {
     return run.before().processes().keySet().stream()
         .filter(vmid -> run.after().has(Dump.GUESTS, vmid) && !run.after().runs(vmid))
         .filter(vmid ->
-            run.plan().steps(vmid).matches("(?s).*(start|reboot|return).*")
+            run.plan().steps(vmid).matches("(?s).*\\b(start|restart|reboot|return)\\b.*")
                 || run.plan().steps(vmid).isEmpty())
         .map(vmid -> Law.FINISHED.broken(vmid + " ran, and was left off"))
         .toList();

@@ -45,7 +45,8 @@ final class Referee {
     String edited = scene.lastOutput();
     List<String> expectations = order.all("expect").stream().map(scene::fill).toList();
     Run run = judged(order, manner, random);
-    refused = run.plan().isBlocked() && !run.changedAnything();
+    refused =
+        (run.plan().isBlocked() || run.exit() == ExitCode.BAD_MANIFEST) && !run.changedAnything();
     // With git, a command that edits the manifests only makes a proposal.
     if (run.exit() != ExitCode.DONE
         || run.text().contains("Left out:")

@@ -9,6 +9,8 @@ import pivm.cli.InProcess.Result;
 import pivm.cli.laws.Dump.Item;
 import pivm.engine.ExitCode;
 import pivm.proxmox.json.Json;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.ClusterService;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimResponse;
 
@@ -68,22 +70,7 @@ final class Silence {
               ? ""
               : OtherFrontEnds.tool(scene, "cluster_status", Json.object().build());
       case "page" ->
-          scene.followsGit() || !(scene.testbed instanceof SimulatedTestbed)
-              ? ""
-              : OtherFrontEnds.page(
-                  scene,
-                  (page, root) -> {
-                    var view = page.overview(root);
-                    return List.of(
-                            view.answer(),
-                            view.besides(),
-                            view.details(),
-                            view.drifts(),
-                            view.waits(),
-                            view.risks(),
-                            view.facts().dangers())
-                        .toString();
-                  });
+          scene.followsGit() || !(scene.testbed instanceof SimulatedTestbed) ? "" : page(scene);
       case "agent" ->
           scene.followsGit()
               ? text(scene.pivm(List.of("gitops", "run", "--once")))
@@ -91,6 +78,23 @@ final class Silence {
               : "";
       default -> text(scene.pivm(List.of(reporter)));
     };
+  }
+
+  private static String page(Scene scene) {
+    try {
+      var view = OtherFrontEnds.page(scene, ClusterService::overview);
+      return List.of(
+              view.answer(),
+              view.besides(),
+              view.details(),
+              view.drifts(),
+              view.waits(),
+              view.risks(),
+              view.facts().dangers())
+          .toString();
+    } catch (AccessRefused refused) {
+      return "can't be checked: " + refused.getMessage();
+    }
   }
 
   private static String text(Result result) {

@@ -65,7 +65,7 @@ final class WayBack {
     return Arrays.stream(id.split("/")).anyMatch(listed::contains)
         || listed.contains(undo.before().name(id))
         || (listed.contains("out of service")
-            && left.field().matches("node|power|onboot|pending.*"))
+            && left.field().matches("node|power|ha|onboot|pending.*"))
         // What went with a destroyed guest comes back with its restore.
         || (listed.contains("destroyed") && !left.item().isGuest());
   }
