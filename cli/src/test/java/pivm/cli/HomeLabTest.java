@@ -171,4 +171,14 @@ class HomeLabTest {
     assertThat(scene.<Boolean>guest(vmid, guest -> guest.config().has("ide2")))
         .isEqualTo(vmid == 106);
   }
+
+  @Test
+  void aDeclaredDriveContradictsTurningCloudInitOff() throws IOException {
+    declare(
+        "'type': 'vm', 'vmid': 106, 'hostname': 'docker', 'cloud_init': {'enable': false}, 'options': {'ide2': 'local-lvm:cloudinit'}");
+    assertThat(scene.run("validate")).endsWith("exit DONE");
+    assertThat(scene.run("plan")).contains("contradicts the cloud-init drive", "options.ide2");
+    assertThat(scene.run("guest set 106 cloud_init.enable=true")).endsWith("exit DONE");
+    assertThat(scene.run("plan")).doesNotContain("contradicts");
+  }
 }

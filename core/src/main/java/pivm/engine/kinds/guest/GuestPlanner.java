@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.change.GuestChangePlanner;
 import pivm.engine.kinds.guest.change.GuestPlan;
 import pivm.engine.kinds.guest.change.GuestRemoval;
+import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.kinds.guest.compare.RequestedEntry;
 import pivm.engine.kinds.guest.compare.UnknownValueGuard;
 import pivm.engine.kinds.guest.create.CreationPlanner;
@@ -126,6 +127,10 @@ public final class GuestPlanner implements KindPlanner {
     boolean absent = guest.power() == DesiredGuest.Power.ABSENT;
     if (!whole && (observed == null) != absent && !(absent && RequestedEntry.hasState(requested))) {
       return existenceStays(guest, observed, requested);
+    }
+    String drive = absent ? null : CloudInitDrive.contradiction(guest, requested);
+    if (drive != null) {
+      return done(GuestPlan.obstacle(guest.asSubject(), drive));
     }
     if (observed == null) {
       return absent

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -35,6 +36,23 @@ public final class CloudInitDrive {
             .distinct()
             .filter(key -> !desired.settings().containsKey(key) && !desired.ignored().contains(key))
             .toList();
+  }
+
+  /** Says that the entry both turns cloud-init off and declares its drive; null if it doesn't. */
+  public static @Nullable String contradiction(DesiredGuest desired, FieldSelection requested) {
+    if (desired.surplusDrive() == DesiredGuest.SurplusDrive.KEEP) {
+      return null;
+    }
+    return keys(Setting.values(desired.settings())).stream()
+        .filter(key ->
+            RequestedEntry.isWhole(requested)
+                || requested.has(GuestValues.CLOUD_INIT)
+                || requested.has(key))
+        .findFirst()
+        .map(
+            "cloud_init.enable is false, which contradicts the cloud-init drive in options.%s; set enable to true to keep the drive, or remove %<s from the entry"
+                ::formatted)
+        .orElse(null);
   }
 
   /** True if the given VM config value describes a cloud-init drive. */
