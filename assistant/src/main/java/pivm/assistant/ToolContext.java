@@ -95,7 +95,8 @@ final class ToolContext implements AutoCloseable {
   /** Reads the state of each node, and returns the risks that it finds. */
   ClusterHealth health(Inventory inventory) {
     return ClusterHealth.of(
-        manager.connection().observer().withUsersOfInactiveStorages(inventory),
+        inventory,
+        manager.connection().observer()::withAddresses,
         workspace.settings().healthLimits(),
         new ConditionReader(manager.connection().proxmox()).read(inventory),
         manager.context().time().now());

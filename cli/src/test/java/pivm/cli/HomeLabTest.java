@@ -181,4 +181,14 @@ class HomeLabTest {
     assertThat(scene.run("guest set 106 cloud_init.enable=true")).endsWith("exit DONE");
     assertThat(scene.run("plan")).doesNotContain("contradicts");
   }
+
+  @Test
+  void statusFindsAnInactiveStorageOfUndeclaredGuests() throws IOException {
+    scene.declare("[]");
+    scene
+        .simulation
+        .cluster()
+        .change(cluster -> cluster.storages().get("local-lvm").inactiveOn().add("pve-1"));
+    assertThat(scene.run("status")).contains("inactive, but");
+  }
 }

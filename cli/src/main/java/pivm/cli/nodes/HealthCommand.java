@@ -26,6 +26,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.ConditionReader;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
 import pivm.engine.observe.OutageReader;
 import pivm.engine.rails.rebuild.RebuildForecast;
 import pivm.engine.report.BackupJson;
@@ -89,9 +90,8 @@ public final class HealthCommand implements Command {
       health =
           of(
               call,
-              configured == null
-                  ? connection.observer().withUsersOfInactiveStorages(seen)
-                  : seen.withGuests(configured.guests()),
+              connection.observer(),
+              configured == null ? seen : seen.withGuests(configured.guests()),
               new ConditionReader(connection.proxmox()).read(seen));
       Workspace manifests = followed.actingWorkspace(call);
       promises = PromiseReport.read(manifests, connection, seen, TimeSource.system().now());
@@ -127,9 +127,14 @@ public final class HealthCommand implements Command {
   }
 
   /** Evaluates the cluster's health against the configured limits. */
-  public static ClusterHealth of(CommandCall call, Inventory seen, NodeConditions conditions) {
+  public static ClusterHealth of(
+      CommandCall call, Observer observer, Inventory seen, NodeConditions conditions) {
     return ClusterHealth.of(
-        seen, call.settings().healthLimits(), conditions, TimeSource.system().now());
+        seen,
+        observer::withAddresses,
+        call.settings().healthLimits(),
+        conditions,
+        TimeSource.system().now());
   }
 
   private static void show(

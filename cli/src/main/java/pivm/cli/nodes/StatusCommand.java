@@ -85,6 +85,7 @@ public final class StatusCommand implements Command {
     String holder;
     List<OutOfService> out;
     BackupStatus backups;
+    ClusterHealth health;
     try (ClusterManager manager = followed.manager(call)) {
       planned = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
       open =
@@ -100,6 +101,10 @@ public final class StatusCommand implements Command {
       if (!copies.isEmpty() && manager.changing() == null) {
         waiting.addAll(copies);
       }
+      // For speed, this leaves out the nodes' conditions, which pivm health asks them for.
+      health =
+          HealthCommand.of(
+              call, manager.connection().observer(), planned.inventory(), NodeConditions.none());
       backups = BackupCoverage.recent(manager, planned.inventory());
       out = manager.maintenance().outOfService(planned.inventory());
       holder = last != null && last.ended() == null ? manager.changing() : null;
@@ -108,7 +113,7 @@ public final class StatusCommand implements Command {
     if (call.output().json()) {
       call.output()
           .json(
-              form(call, store, planned, last, waiting)
+              form(call, store, planned, health, last, waiting)
                   .with("backups", BackupJson.gaps(backups))
                   .with(
                       "outOfService",
@@ -118,6 +123,7 @@ public final class StatusCommand implements Command {
           call,
           store,
           planned,
+          health,
           open == null ? null : open.planned(),
           last,
           holder,
@@ -147,6 +153,7 @@ public final class StatusCommand implements Command {
       CommandCall call,
       Store store,
       PlanningResult planned,
+      ClusterHealth health,
       @Nullable PlanningResult commit,
       @Nullable Run last,
       @Nullable String holder,
@@ -157,7 +164,6 @@ public final class StatusCommand implements Command {
     CommandOutput output = call.output();
     Inventory seen = planned.inventory();
     PlanReport report = PlanPrinter.report(planned);
-    ClusterHealth health = health(call, seen);
     List<ClusterHealth.Risk> risks = health.risks();
     var rows = new StatusRows(output.screen(), planned, commit, followed.declaredIn(call));
     rows.offline(seen);
@@ -227,14 +233,6 @@ public final class StatusCommand implements Command {
         : "still running, since " + HistoryCommand.begun(call, last) + ": " + holder;
   }
 
-  /**
-   * For speed, this only evaluates the cluster's resource list; {@code pivm health} also queries
-   * the nodes.
-   */
-  private static ClusterHealth health(CommandCall call, Inventory seen) {
-    return HealthCommand.of(call, seen, NodeConditions.none());
-  }
-
   private static String next(
       PlanningResult planned,
       PlanReport report,
@@ -292,6 +290,7 @@ public final class StatusCommand implements Command {
       CommandCall call,
       Store store,
       PlanningResult planned,
+      ClusterHealth health,
       @Nullable Run last,
       List<String> waiting)
       throws IOException {
@@ -325,7 +324,7 @@ public final class StatusCommand implements Command {
         .put("waiting", report.waiting().size())
         .put("complete", report.coverage().complete())
         .put("plan", report.id())
-        .put("risks", health(call, seen).risks().size())
+        .put("risks", health.risks().size())
         .put("lastRun", last == null ? null : last.id())
         .build();
   }

@@ -2,12 +2,10 @@ package pivm.engine.observe;
 
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.InactiveStorages;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.PlanningNeeds;
@@ -82,23 +80,6 @@ public interface Observer {
    * @throws ProxmoxException as {@link #observe}
    */
   Inventory withAddresses(Inventory inventory);
-
-  /**
-   * Adds the configurations of the guests that may have disks on an inactive storage. Reads nothing
-   * while all storages work.
-   *
-   * @throws ProxmoxException as {@link #observe}
-   */
-  default Inventory withUsersOfInactiveStorages(Inventory inventory) {
-    var unread = new TreeMap<Integer, ObservedGuest>();
-    InactiveStorages.unread(inventory).forEach(guest -> unread.put(guest.vmid(), guest));
-    if (unread.isEmpty()) {
-      return inventory;
-    }
-    var all = new TreeMap<>(inventory.guests());
-    all.putAll(withAddresses(inventory.withGuests(unread)).guests());
-    return inventory.withGuests(all);
-  }
 
   /**
    * Adds the facts that determine whether some guests can start on their nodes and on the given

@@ -2,7 +2,6 @@ package pivm.server.manager;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
@@ -11,7 +10,6 @@ import pivm.engine.manager.query.Visibility;
 import pivm.engine.manager.query.VisibleNetwork;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
-import pivm.engine.model.inventory.InactiveStorages;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeConditions;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -54,7 +52,8 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
     List<Fact> inactive = new ArrayList<>();
     for (ClusterHealth.Risk risk :
         ClusterHealth.of(
-                withStorageUsers(view.planned().inventory()),
+                view.planned().inventory(),
+                this::withConfigs,
                 view.limits(),
                 replication(view.planned().inventory()),
                 view.dates().now())
@@ -147,21 +146,13 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
     };
   }
 
-  private Inventory withStorageUsers(Inventory inventory) {
-    List<ObservedGuest> unread = InactiveStorages.unread(inventory);
+  private Inventory withConfigs(Inventory inventory) {
     Inventory read =
-        unread.isEmpty()
-            ? null
-            : cache.shortly(
-                "users of inactive storages",
-                ClusterCache.SLOWLY,
-                manager -> manager.connection().observer().withUsersOfInactiveStorages(inventory));
-    if (read == null) {
-      return inventory;
-    }
-    var all = new TreeMap<>(inventory.guests());
-    unread.forEach(guest -> all.put(guest.vmid(), read.guests().getOrDefault(guest.vmid(), guest)));
-    return inventory.withGuests(all);
+        cache.shortly(
+            "users of inactive storages",
+            ClusterCache.SLOWLY,
+            manager -> manager.connection().observer().withAddresses(inventory));
+    return read == null ? inventory : read;
   }
 
   private NodeConditions replication(Inventory inventory) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -102,9 +103,15 @@ public record ClusterHealth(
    * Evaluates the health of a cluster.
    *
    * @param now the current time, to calculate the age of tasks
+   * @param withConfigs adds the configurations of an inventory's guests; only called while a
+   *     storage is inactive
    */
   public static ClusterHealth of(
-      Inventory inventory, HealthLimits limits, NodeConditions conditions, Instant now) {
+      Inventory inventory,
+      UnaryOperator<Inventory> withConfigs,
+      HealthLimits limits,
+      NodeConditions conditions,
+      Instant now) {
     List<Risk> risks = new ArrayList<>();
     Boolean quorate = inventory.cluster().quorate();
     String name = inventory.cluster().name();
@@ -123,7 +130,7 @@ public record ClusterHealth(
     }
     inventory.guests().values().forEach(guest -> disk(guest, risks));
     conditions.replication().forEach(job -> replication(job, inventory, now, risks));
-    risks.addAll(InactiveStorages.risks(inventory));
+    risks.addAll(InactiveStorages.risks(inventory, withConfigs));
     risks.addAll(ExclusiveDisks.risks(inventory));
     stuck(conditions, limits, now, risks);
     var guests = inventory.guests().values().stream().filter(guest -> !guest.template()).toList();

@@ -2,16 +2,30 @@ package pivm.engine.model.inventory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import pivm.engine.model.backup.GuestJobs;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.VolumeRef;
 
 /** Finds the storages that don't work on an online node, although guests there need them. */
-public final class InactiveStorages {
+final class InactiveStorages {
   private InactiveStorages() {}
 
-  /** Returns the guests whose configuration is needed to tell whether such a storage is in use. */
-  public static List<ObservedGuest> unread(Inventory inventory) {
+  /** Adds the configurations of the guests that may use such a storage. */
+  private static Inventory withUsers(Inventory inventory, UnaryOperator<Inventory> withConfigs) {
+    var unread = new TreeMap<Integer, ObservedGuest>();
+    unread(inventory).forEach(guest -> unread.put(guest.vmid(), guest));
+    if (unread.isEmpty()) {
+      return inventory;
+    }
+    Inventory read = withConfigs.apply(inventory.withGuests(unread));
+    var all = new TreeMap<>(inventory.guests());
+    unread.forEach((vmid, guest) -> all.put(vmid, read.guests().getOrDefault(vmid, guest)));
+    return inventory.withGuests(all);
+  }
+
+  private static List<ObservedGuest> unread(Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> guest.config() == null && !guest.template())
         .filter(guest ->
@@ -28,7 +42,8 @@ public final class InactiveStorages {
   }
 
   /** A shared storage has one risk for all nodes. */
-  static List<ClusterHealth.Risk> risks(Inventory inventory) {
+  static List<ClusterHealth.Risk> risks(Inventory seen, UnaryOperator<Inventory> withConfigs) {
+    Inventory inventory = withUsers(seen, withConfigs);
     List<ClusterHealth.Risk> risks = new ArrayList<>();
     for (Storage storage : inventory.storages().values()) {
       List<String> nodes =

@@ -58,6 +58,7 @@ final class ClusterHealthTest {
             "lab", "9.2.11", quorate, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
     return ClusterHealth.of(
         new Inventory(cluster, byName, byId, byStorage, AccessRights.all(), List.of()),
+        read -> read,
         HealthLimits.defaults(),
         conditions,
         NOW);
@@ -135,7 +136,8 @@ final class ClusterHealthTest {
             List.of());
     var limits = new HealthLimits(0.8, 0.9, 0.8, 0.9, Duration.ofHours(12), 0.8, true);
 
-    assertThat(ClusterHealth.of(inventory, limits, NodeConditions.none(), NOW).risks())
+    assertThat(
+            ClusterHealth.of(inventory, read -> read, limits, NodeConditions.none(), NOW).risks())
         .extracting(ClusterHealth.Risk::message)
         .containsExactly("200 % of its memory allocated (200.0 GiB of 100.0 GiB)");
   }
