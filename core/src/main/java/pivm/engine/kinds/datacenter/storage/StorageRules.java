@@ -7,7 +7,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
@@ -24,10 +23,8 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
-import pivm.engine.model.operation.SetupHandOver;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.rule.MissingGuestRail;
@@ -135,6 +132,14 @@ final class StorageRules implements CollectionRules {
 
   @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    if (change.action() != ChangeAction.CREATE) {
+      new StorageUses(change.id())
+          .keepFor(
+              StorageDefinition.of(change.id(), change.before()),
+              change.removes() ? null : StorageDefinition.of(change.id(), change.after()),
+              facts,
+              review);
+    }
     if (change.removes()) {
       removal(change, facts, review);
       return;
@@ -337,22 +342,7 @@ final class StorageRules implements CollectionRules {
 
   @Override
   public boolean isNeededBy(String id, Operation operation) {
-    return switch (operation) {
-      case Operation.Create create -> isNamed(id, create.parameters());
-      case Operation.Configure configure -> isNamed(id, configure.set());
-      case Operation.Clone clone -> id.equals(clone.storage());
-      case Operation.MoveDisk move -> id.equals(move.storage());
-      case ImageOperation image -> id.equals(image.storage());
-      case SetupHandOver setup -> id.equals(setup.storage());
-      default -> false;
-    };
-  }
-
-  private static boolean isNamed(String id, Map<String, Setting> settings) {
-    Pattern volume = Pattern.compile("(?:^|[=,])" + Pattern.quote(id) + ":");
-    return Setting.of(id).equals(settings.get("storage"))
-        || Setting.values(settings).values().stream()
-            .anyMatch(value -> volume.matcher(value).find());
+    return new StorageUses(id).needed(operation).findAny().isPresent();
   }
 
   private static boolean addsKey(ObjectDifference change) {

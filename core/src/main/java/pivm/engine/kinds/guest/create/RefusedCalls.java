@@ -67,31 +67,36 @@ final class RefusedCalls {
                   .formatted(step.node(), storage.id()));
         }
       }
-      case Operation.Create create -> set(create.parameters());
+      case Operation.Create create -> set(create.parameters(), step.node());
       case Operation.Configure configure -> {
         cloudInit(Setting.texts(configure.set()));
         Setting.texts(configure.set()).forEach((key, text) -> format(configure.vmid(), key, text));
         values.keySet().removeAll(configure.delete());
-        set(configure.set());
+        set(configure.set(), step.node());
         bridges(step.node(), true);
       }
-      case Operation.MoveDisk move -> target(move, step.node());
+      case Operation.MoveDisk move ->
+          takes(move.storage(), move.disk() + " can't be moved to", step.node());
       case Operation.Start _ -> bridges(step.node(), false);
       default -> {}
     }
   }
 
-  private void set(Map<String, Setting> settings) {
+  private void set(Map<String, Setting> settings, String node) {
     Map<String, String> texts = Setting.texts(settings);
     values.putAll(texts);
     texts.forEach((key, text) -> {
       DiskSetting disk =
-          type == GuestType.QEMU && DiskSetting.isDisk(type, key)
-              ? GuestDisk.read(type, key, text).setting()
-              : null;
+          DiskSetting.isDisk(type, key) ? GuestDisk.read(type, key, text).setting() : null;
       if (disk != null && disk.makesVolume()) {
-        allowed(
-            key, disk.storage(), disk.options().get("format"), disk instanceof DiskSetting.Import);
+        takes(disk.storage(), key + " can't be created on", node);
+        if (type == GuestType.QEMU) {
+          allowed(
+              key,
+              disk.storage(),
+              disk.options().get("format"),
+              disk instanceof DiskSetting.Import);
+        }
       }
       if (type == GuestType.QEMU
           && DiskSetting.isDisk(type, key)
@@ -148,21 +153,28 @@ final class RefusedCalls {
     }
   }
 
-  private void target(Operation.MoveDisk move, String node) {
-    Storage storage = inventory.storage(move.storage());
-    String content = type == GuestType.QEMU ? "images" : "rootdir";
-    if (storage != null && !storage.content().isEmpty() && !storage.content().contains(content)) {
-      problems.add(
-          "%s can't be moved to %s, which doesn't allow the content type %s"
-              .formatted(move.disk(), storage.id(), content));
+  /**
+   * Checks that a storage takes a new volume. The inventory has the plan's changes to storages.
+   *
+   * @param refusal the words before the storage's name
+   */
+  private void takes(@Nullable String id, String refusal, String node) {
+    Storage storage = id == null ? null : inventory.storage(id);
+    if (storage == null) {
+      return;
     }
-    if (storage != null
-        && storage.onNode(node)
-        && inventory.online(node)
-        && !storage.usableOn(node)) {
+    String start = refusal + " " + id + ", which ";
+    String content = type == GuestType.QEMU ? "images" : "rootdir";
+    if (!storage.content().isEmpty() && !storage.content().contains(content)) {
+      problems.add(start + "doesn't allow the content type " + content);
+    }
+    if (!storage.onNode(node)) {
       problems.add(
-          "%s can't be moved to %s, which is not active on %s; find out why with pvesm status"
-              .formatted(move.disk(), storage.id(), node));
+          start
+              + (storage.enabled() ? "is limited to other nodes than " + node : "is disabled")
+              + ", or will be by this plan; choose another storage");
+    } else if (inventory.online(node) && !storage.usableOn(node)) {
+      problems.add(start + "is not active on " + node + "; find out why with pvesm status");
     }
   }
 
