@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.install.UnitFiles;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
@@ -355,6 +356,28 @@ class SetupCommandTest {
       Map<String, String> here = InProcess.over(one);
       assertThat(elsewhere().with(here).run("doctor").out().replaceAll("\\s+", " "))
           .contains("realm sso", "register https://PAGE:8007/openid as a redirect address");
+    }
+  }
+
+  @Test
+  void aTimerThatTheAgentReplacedWasNotRemovedManually() throws IOException {
+    Path machine = machine();
+    try (Simulation simulation = Simulation.start(Simulation.Options.standard().withNodes(1))) {
+      InProcess pivm = elsewhere().with(InProcess.over(simulation));
+      String[] words = {
+        "setup", "--yes", "--root", "machine", "--storage", "local-lvm", "--no-proxmox"
+      };
+      InProcess.Result first = pivm.run(words);
+      assertThat(first.exit()).as(first.toString()).isEqualTo(ExitCode.DONE);
+      Path link = machine.resolve("etc/systemd/system/timers.target.wants/pivm-drift.timer");
+      Files.delete(link);
+      assertThat(pivm.run(words).out()).contains("removed manually");
+
+      SafeFile.write(machine.resolve("etc/systemd/system/" + UnitFiles.AGENT + ".service"), "");
+      assertThat(pivm.run(words).out())
+          .contains("the git agent")
+          .doesNotContain("removed manually");
+      assertThat(Files.isSymbolicLink(link)).isFalse();
     }
   }
 }

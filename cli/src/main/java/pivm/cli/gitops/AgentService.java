@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import pivm.cli.install.Machine;
+import pivm.cli.install.ReplacedTimers;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.install.FilePart;
 import pivm.engine.install.InstallLayout;
@@ -16,23 +17,13 @@ import pivm.engine.install.PartRemover;
 import pivm.engine.install.SetupRecord;
 import pivm.engine.install.TimerPart;
 import pivm.engine.install.UnitFiles;
-import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.secret.ThisUser;
-import pivm.engine.store.FileStore;
-import pivm.proxmox.json.Json;
 
 /** Manages the git agent's systemd service. */
 final class AgentService {
   private static final String SERVICE = UnitFiles.AGENT + ".service";
-
-  /** Timers that the agent replaces. */
-  private static final List<SettingKey> TIMERS =
-      List.of(UnitKeys.IAC, UnitKeys.ISO, UnitKeys.DRIFT);
-
-  /** The stored names of the timers that were disabled for the agent. */
-  private static final String REPLACED = "replaced-timers";
 
   private final CommandCall call;
   private final Machine machine;
@@ -61,10 +52,11 @@ final class AgentService {
    * @return the disabled timers
    */
   List<String> begin(boolean own) throws IOException {
-    List<String> off = timers().stream().filter(timer -> own && unit(timer).isOn()).toList();
+    List<String> off =
+        timers().candidates().stream().filter(timer -> own && unit(timer).isOn()).toList();
     var all = new TreeSet<>(off);
     all.addAll(replaced());
-    records().change(REPLACED, _ -> Json.array(all.stream().map(Json::of).toList()));
+    timers().store(all);
     var installer = new PartInstaller(machine.setupRecord());
     installer.carryOut(installer.plan(parts()), _ -> {});
     for (String timer : off) {
@@ -94,15 +86,9 @@ final class AgentService {
     machine.systemd().reload();
   }
 
-  /** Returns the timers that were disabled for the agent. Earlier releases didn't record them. */
+  /** Returns the timers that were disabled for the agent. */
   List<String> replaced() {
-    Json names = records().read(REPLACED);
-    if (names.isNull()) {
-      return Files.exists(machine.layout().at(machine.layout().unit(SERVICE)))
-          ? timers()
-          : List.of();
-    }
-    return names.elements().stream().map(name -> String.valueOf(name.asText())).toList();
+    return timers().names();
   }
 
   /**
@@ -136,16 +122,12 @@ final class AgentService {
           "The timers that apply manifests are disabled. To enable them: systemctl enable --now "
               + String.join(" ", waiting));
     }
-    records().change(REPLACED, _ -> Json.array(List.of()));
+    timers().store(List.of());
     return sentences;
   }
 
-  private List<String> timers() {
-    return TIMERS.stream().map(unit -> call.settings().text(unit) + ".timer").toList();
-  }
-
-  private FileStore records() {
-    return new FileStore(machine.layout().stateFolder());
+  private ReplacedTimers timers() {
+    return new ReplacedTimers(machine.layout(), call.settings());
   }
 
   private void remove(List<? extends InstallPart> parts) throws IOException {

@@ -86,7 +86,8 @@ public final class SetupCommand implements Command {
       wanted.addAll(parts.changingTimers());
     }
     var installer = new PartInstaller(machine.setupRecord());
-    List<Intent> plan = installer.plan(wanted);
+    var replaced = new ReplacedTimers(layout, call.settings());
+    List<Intent> plan = installer.plan(wanted).stream().map(replaced::explained).toList();
     show(call, plan);
     notes(call, machine);
     if (call.parsed().has("--dry-run")) {
