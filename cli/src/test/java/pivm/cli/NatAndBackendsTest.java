@@ -105,6 +105,7 @@ class NatAndBackendsTest extends CollectionsFixture {
         .startsWith("Open")
         .contains("until the guest restarts");
     assertThat(pivm("drift")).contains("Broken promise");
+    assertThat(pivm("health")).contains("internet → db is open");
 
     here().confirmed("guest", "reboot", "db", "--yes");
     assertThat(pivm("reach", "internet", "db", "22")).startsWith("Closed");
