@@ -3,7 +3,6 @@ package pivm.cli.plan;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
@@ -18,7 +17,6 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.progress.RunResult;
-import pivm.engine.run.progress.StepResult;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -61,11 +59,7 @@ record OpenQuestions(
 
   /** An action would be planned again for the guests that have had it. */
   private static List<Question> stillOpen(PreparedPlan now, RunResult run) {
-    Set<String> done =
-        run.steps().stream()
-            .filter(StepResult::done)
-            .map(StepResult::step)
-            .collect(Collectors.toSet());
+    Set<String> done = run.done();
     return now.planned().reviewed().openConfirmations().stream()
         .filter(one -> !done.containsAll(one.steps()))
         .toList();

@@ -29,8 +29,7 @@ public record ApplyOutcome(
   public SortedSet<Integer> wellDone(SortedSet<Integer> guests) {
     var well = new TreeSet<Integer>();
     if (run != null) {
-      var done = new TreeSet<String>();
-      run.steps().stream().filter(StepResult::done).forEach(step -> done.add(step.step()));
+      Set<String> done = run.done();
       for (int vmid : guests) {
         List<Step> steps =
             prepared.planned().plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
@@ -53,13 +52,7 @@ public record ApplyOutcome(
 
   /** Returns the operations of the steps that succeeded. */
   Stream<Operation> done() {
-    Set<String> done =
-        run == null
-            ? Set.of()
-            : run.steps().stream()
-                .filter(StepResult::done)
-                .map(StepResult::step)
-                .collect(Collectors.toSet());
+    Set<String> done = run == null ? Set.of() : run.done();
     return prepared.planned().plan().steps().stream()
         .filter(step -> done.contains(step.id()))
         .map(Step::operation);

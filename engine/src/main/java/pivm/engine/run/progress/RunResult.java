@@ -1,6 +1,8 @@
 package pivm.engine.run.progress;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import pivm.engine.model.plan.StepStatus;
 
 /**
@@ -19,6 +21,14 @@ public record RunResult(
   /** Returns true if every step succeeded. */
   public boolean succeeded() {
     return steps.stream().allMatch(StepResult::done);
+  }
+
+  /** Returns the ids of the steps that succeeded. */
+  public Set<String> done() {
+    return steps.stream()
+        .filter(StepResult::done)
+        .map(StepResult::step)
+        .collect(Collectors.toSet());
   }
 
   public long count(StepStatus status) {

@@ -1,12 +1,10 @@
 package pivm.server.manager.run;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Hold;
 import pivm.engine.run.progress.RunResult;
-import pivm.engine.run.progress.StepResult;
 
 /**
  * A hold that keeps a guest in another power state than git declares.
@@ -22,11 +20,6 @@ public record PowerHold(Hold hold, List<String> steps) {
 
   /** True if the run has switched this guest, whatever became of the others. */
   boolean isDue(RunResult run) {
-    return !steps.isEmpty()
-        && run.steps().stream()
-            .filter(StepResult::done)
-            .map(StepResult::step)
-            .collect(Collectors.toSet())
-            .containsAll(steps);
+    return !steps.isEmpty() && run.done().containsAll(steps);
   }
 }
