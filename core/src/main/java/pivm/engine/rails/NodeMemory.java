@@ -38,10 +38,7 @@ public sealed interface NodeMemory {
 
     /** Returns the memory that counts as allocated before the plan. */
     public long promised(RailPolicy.RamBasis basis) {
-      return switch (basis) {
-        case COMMITTED -> Math.max(used, committed());
-        case USED -> used;
-      };
+      return basis.promised(used, committed());
     }
 
     /**
@@ -65,7 +62,7 @@ public sealed interface NodeMemory {
 
     /** True if this allocation leaves as much memory free as the policy requires. */
     public boolean holds(long promised, RailPolicy policy) {
-      return fits(promised, total, policy.ramHeadroomPercent());
+      return policy.leavesHeadroom(promised, total);
     }
   }
 
@@ -75,11 +72,6 @@ public sealed interface NodeMemory {
    * @param reason such as {@code the memory of vm 105 is unknown}
    */
   record Unknown(String node, String reason) implements NodeMemory {}
-
-  /** True if {@code promised} is at most {@code 100 - percent} percent of {@code total}. */
-  static boolean fits(long promised, long total, int percent) {
-    return Math.multiplyExact(promised, 100L) <= Math.multiplyExact(total, 100L - percent);
-  }
 
   /** Returns the memory of a node in an inventory. */
   static NodeMemory of(Inventory inventory, String name) {

@@ -10,6 +10,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.text.RoughTime;
 
 /**
@@ -282,10 +283,11 @@ public record ClusterHealth(
                   + gib(total)
                   + ")"));
     }
-    long promised = Math.max(used, configured);
+    long promised = RailPolicy.RamBasis.COMMITTED.promised(used, configured);
     double promisedShare = (double) promised / total;
     if (promisedShare > limits.memoryPromised()) {
-      boolean full = (limits.startsByUse() ? usedShare : promisedShare) > limits.starts();
+      RailPolicy rails = limits.rails();
+      boolean full = !rails.leavesHeadroom(rails.ramBasis().promised(used, configured), total);
       risks.add(
           new Risk(
               subject,

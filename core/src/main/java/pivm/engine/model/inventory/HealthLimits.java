@@ -1,6 +1,7 @@
 package pivm.engine.model.inventory;
 
 import java.time.Duration;
+import pivm.engine.model.settings.RailPolicy;
 
 /**
  * The limits above which the health check reports a risk. Shares are fractions between 0 and 1.
@@ -10,8 +11,7 @@ import java.time.Duration;
  * @param memoryPromised share of a node's memory that is committed to guests
  * @param storage usage of a storage
  * @param task duration after which a running task counts as stuck
- * @param starts share of a node's memory above which the memory rail starts no more guests
- * @param startsByUse true if that rail only counts the memory in use
+ * @param rails decides whether more guests can start on a node
  */
 public record HealthLimits(
     double cpu,
@@ -19,11 +19,10 @@ public record HealthLimits(
     double memoryPromised,
     double storage,
     Duration task,
-    double starts,
-    boolean startsByUse) {
+    RailPolicy rails) {
 
   /** The limit for committed memory is the same one that the memory rail uses. */
   public static HealthLimits defaults() {
-    return new HealthLimits(0.80, 0.90, 0.80, 0.90, Duration.ofHours(12), 0.80, false);
+    return new HealthLimits(0.80, 0.90, 0.80, 0.90, Duration.ofHours(12), RailPolicy.defaults());
   }
 }

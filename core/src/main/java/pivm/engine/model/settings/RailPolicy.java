@@ -42,7 +42,12 @@ public record RailPolicy(
      */
     COMMITTED,
     /** Only the memory in use. */
-    USED
+    USED;
+
+    /** Returns the memory that counts as allocated on a node. */
+    public long promised(long used, long configured) {
+      return this == USED ? used : Math.max(used, configured);
+    }
   }
 
   /** The policy for guests that aren't in any manifest. */
@@ -64,6 +69,12 @@ public record RailPolicy(
       throw new IllegalArgumentException(
           "rails.ramHeadroomPercent is " + ramHeadroomPercent + "; it must be 20 to 90");
     }
+  }
+
+  /** True if this allocation leaves as much of a node's memory free as is required. */
+  public boolean leavesHeadroom(long promised, long total) {
+    return Math.multiplyExact(promised, 100L)
+        <= Math.multiplyExact(total, 100L - ramHeadroomPercent);
   }
 
   public static RailPolicy defaults() {

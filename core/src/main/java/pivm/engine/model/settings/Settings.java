@@ -197,8 +197,7 @@ public final class Settings {
         integer(SettingKeys.PROMISED_LIMIT) / 100.0,
         integer(SettingKeys.STORAGE_LIMIT) / 100.0,
         duration(SettingKeys.TASK_LIMIT),
-        (100 - integer(SettingKeys.RAM_HEADROOM)) / 100.0,
-        required(SettingKeys.RAM_BASIS).equalsIgnoreCase(RailPolicy.RamBasis.USED.name()));
+        railPolicy());
   }
 
   /** Returns the configuration of the safety rails. */

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.plan.EarlierNames;
+import pivm.engine.model.settings.RailPolicy;
 import pivm.proxmox.GuestType;
 
 final class ClusterHealthTest {
@@ -134,7 +135,22 @@ final class ClusterHealthTest {
             new TreeMap<>(),
             AccessRights.all(),
             List.of());
-    var limits = new HealthLimits(0.8, 0.9, 0.8, 0.9, Duration.ofHours(12), 0.8, true);
+    var byUse =
+        new RailPolicy(
+            20,
+            RailPolicy.RamBasis.USED,
+            RailPolicy.Foreign.WARN,
+            false,
+            Duration.ZERO,
+            Duration.ZERO,
+            null,
+            30,
+            3,
+            5,
+            Duration.ZERO,
+            null,
+            Duration.ZERO);
+    var limits = new HealthLimits(0.8, 0.9, 0.8, 0.9, Duration.ofHours(12), byUse);
 
     assertThat(
             ClusterHealth.of(inventory, read -> read, limits, NodeConditions.none(), NOW).risks())
