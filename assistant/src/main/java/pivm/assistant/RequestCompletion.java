@@ -17,6 +17,7 @@ import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.FreeAddresses;
 import pivm.engine.manager.order.Order;
 import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -25,7 +26,6 @@ import pivm.engine.model.manifest.edit.FirewallEditor;
 import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.observe.LoadReader;
-import pivm.engine.rails.GuestDisk;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.proxmox.GuestType;
 

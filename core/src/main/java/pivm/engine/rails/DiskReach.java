@@ -1,6 +1,7 @@
 package pivm.engine.rails;
 
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 

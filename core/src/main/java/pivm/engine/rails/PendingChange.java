@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ConfigFingerprint;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;

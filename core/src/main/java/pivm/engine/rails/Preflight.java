@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.Operation;

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -15,7 +16,6 @@ import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.SpelledNumbers;
 
 /**

@@ -11,6 +11,7 @@ import pivm.engine.model.backup.GuestJobs;
 import pivm.engine.model.backup.Retention;
 import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.inventory.ConfiguredMemory;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
@@ -23,7 +24,6 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
-import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.prediction.PredictedState;
 import pivm.proxmox.config.GuestConfig;
 

@@ -5,24 +5,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DiskSetting;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.DiskValue;
+import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
-import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.config.VolumeRef;
-import pivm.proxmox.schema.GuestKey;
-import pivm.proxmox.schema.GuestKeys;
 
 /**
  * The disks that only one guest at a time can safely have: writable volumes and block devices.
  * Containers can share folders and subvolumes, because the node's kernel manages those.
  */
 public final class ExclusiveDisks {
-  private static final Pattern KEY =
-      Pattern.compile("rootfs|(?:mp|scsi|virtio|sata|ide|efidisk|tpmstate)\\d+");
-
   private ExclusiveDisks() {}
 
   /** Returns their volumes and paths by key; empty if the configuration wasn't read. */
@@ -40,28 +34,18 @@ public final class ExclusiveDisks {
 
   /** Returns null if the value isn't such a disk. */
   public static @Nullable String volume(GuestType type, String name, String value) {
-    DiskValue disk = anyDisk(type, name, value);
-    if (disk == null) {
+    DiskSetting disk =
+        GuestDisk.isDisk(type, name) ? GuestDisk.read(type, name, value).setting() : null;
+    if (disk == null || disk.makesVolume() || disk instanceof DiskSetting.CdRom) {
       return null;
     }
     boolean block =
-        switch (disk.volume()) {
+        switch (VolumeRef.parse(disk.volume())) {
           case VolumeRef.Volume volume -> !volume.name().contains("subvol-") && !volume.shared();
           case VolumeRef.HostPath path -> type == GuestType.QEMU || path.device();
           default -> false;
         };
-    return block && !disk.string().isOn("ro") ? disk.volume().toString() : null;
-  }
-
-  /** Reads a disk, whether or not it is exclusive; null for a CD-ROM drive or another key. */
-  static @Nullable DiskValue anyDisk(GuestType type, String name, String value) {
-    GuestKey key = KEY.matcher(name).matches() ? GuestKeys.of(type).find(name) : null;
-    try {
-      DiskValue disk = key == null ? null : DiskValue.parse(key, value);
-      return disk == null || disk.cdrom() ? null : disk;
-    } catch (PropertyString.Malformed unreadable) {
-      return null;
-    }
+    return block && !BooleanText.isOn(disk.options().get("ro")) ? disk.volume() : null;
   }
 
   /** True if the volume has the same data on all nodes, or may have. */

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import pivm.engine.model.backup.GuestJobs;
-import pivm.proxmox.config.GuestConfig;
-import pivm.proxmox.config.VolumeRef;
 
 /** Finds the storages that don't work on an online node, although guests there need them. */
 final class InactiveStorages {
@@ -60,14 +58,7 @@ final class InactiveStorages {
   }
 
   private static boolean hasDiskOn(Storage storage, ObservedGuest guest) {
-    GuestConfig config = guest.config();
-    return config != null
-        && config.values().entrySet().stream()
-            .map(one -> ExclusiveDisks.anyDisk(guest.type(), one.getKey(), one.getValue()))
-            .anyMatch(disk ->
-                disk != null
-                    && disk.volume() instanceof VolumeRef.Volume volume
-                    && volume.storage().equals(storage.id()));
+    return GuestDisk.of(guest).stream().anyMatch(disk -> storage.id().equals(disk.storage()));
   }
 
   private static void add(

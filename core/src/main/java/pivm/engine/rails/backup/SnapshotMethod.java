@@ -1,8 +1,8 @@
 package pivm.engine.rails.backup;
 
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.config.BooleanText;
 
 /**

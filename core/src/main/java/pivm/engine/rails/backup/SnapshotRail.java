@@ -3,11 +3,11 @@ package pivm.engine.rails.backup;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription.Trait;
-import pivm.engine.rails.GuestDisk;
 
 /**
  * Provides the facts for rail 4, which protects existing guests before they are changed. {@link

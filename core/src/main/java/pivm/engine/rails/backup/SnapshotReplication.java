@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Snapshot;
-import pivm.engine.rails.GuestDisk;
 
 /**
  * What replication means for a guest's snapshots. Proxmox deletes no snapshot of a volume that

@@ -1,10 +1,10 @@
 package pivm.engine.rails.move;
 
 import java.util.List;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DiskSetting;
-import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 

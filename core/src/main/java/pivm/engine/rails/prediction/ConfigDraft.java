@@ -7,11 +7,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import pivm.engine.model.inventory.FileSystemUse;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.load.GuestLoad;
-import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.GuestType;
 
 /**

@@ -7,9 +7,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.config.GuestConfig;
 
 /**

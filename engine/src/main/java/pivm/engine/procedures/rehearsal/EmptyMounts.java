@@ -1,7 +1,7 @@
 package pivm.engine.procedures.rehearsal;
 
 import java.util.TreeMap;
-import pivm.engine.rails.GuestDisk;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -15,6 +15,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.RequestedObjects;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
@@ -28,7 +29,6 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.move.UnreplicableDisks;
 import pivm.proxmox.config.GuestConfig;
 

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -15,7 +16,6 @@ import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.SetupHandOver;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.GuestType;
 
 /** What the other steps of a plan do on one storage. */

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.kinds.guest.compare.DiskFormats;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -21,7 +22,6 @@ import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

@@ -3,10 +3,10 @@ package pivm.engine.kinds.guest.restore;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DiskSetting;
-import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

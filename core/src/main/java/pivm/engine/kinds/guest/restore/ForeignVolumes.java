@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ExclusiveDisks;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
@@ -14,7 +15,6 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.rails.GuestDisk;
 
 /**
  * The volumes of other owners that a re-created guest gets back, such as those of Kubernetes.

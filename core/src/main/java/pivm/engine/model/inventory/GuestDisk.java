@@ -1,4 +1,4 @@
-package pivm.engine.rails;
+package pivm.engine.model.inventory;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,8 +6,6 @@ import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
@@ -94,7 +92,7 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
     return UNUSED.matcher(key).matches();
   }
 
-  static boolean isCdrom(GuestType type, String key, String value) {
+  public static boolean isCdrom(GuestType type, String key, String value) {
     return read(type, key, value).setting() instanceof DiskSetting.CdRom;
   }
 
