@@ -14,11 +14,13 @@ import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -124,6 +126,18 @@ public record WayBack(
     GuestConfig config = guest.config();
     if (config != null && !config.pending().isEmpty()) {
       costs.add("its pending changes are discarded");
+      for (GuestDisk disk : pendingDisks(config)) {
+        if (then.stream().noneMatch(one -> one.volume().equals(disk.volume()))) {
+          costs.add(
+              "the pending disk %s (%s) %s and keeps its data"
+                  .formatted(
+                      disk.key(),
+                      disk.volume(),
+                      guest.running() && guest.type() == GuestType.QEMU
+                          ? "becomes an unused disk"
+                          : "isn't attached"));
+        }
+      }
     }
     for (GuestDisk disk : GuestDisk.of(guest)) {
       GuestDisk earlier =
@@ -147,6 +161,18 @@ public record WayBack(
                 "%s (%s) isn't its own, but its data is rolled back too"
                     .formatted(disk.key(), disk.volume())));
     return costs;
+  }
+
+  /**
+   * Returns the volumes that wait to be attached. A VM's stop before a rollback attaches them
+   * (qemu-server, src/PVE/QemuServer.pm {@code vm_stop_cleanup}), and the rollback detaches them.
+   */
+  private static List<GuestDisk> pendingDisks(GuestConfig config) {
+    List<String> attached = GuestDisk.of(config).stream().map(GuestDisk::volume).toList();
+    return GuestDisk.of(GuestConfig.of(config.type(), config.nextValues())).stream()
+        .filter(disk -> disk.setting() instanceof DiskSetting.Attach && !disk.isPath())
+        .filter(disk -> !attached.contains(disk.volume()))
+        .toList();
   }
 
   /** True unless a reason is known why the rollback would be refused. */

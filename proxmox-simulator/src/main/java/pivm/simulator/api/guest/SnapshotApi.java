@@ -314,7 +314,12 @@ final class SnapshotApi {
           guest.checkLock();
           boolean withRam = snapshot.containsKey("vmstate");
           Duration takes = rollbackTime(call.cluster(), guest, snapshot);
+          boolean ran = guest.isRunning();
           guest.stopped();
+          if (ran && kind == Kind.QEMU) {
+            // qemu-server, src/PVE/QemuServer.pm, vm_stop_cleanup
+            Pending.apply(call.cluster(), guest);
+          }
           guest.config().put("lock", "rollback");
           task.onEnd(() -> guest.config().remove("lock"));
           surpriseHa(call.cluster(), guest, takes);
