@@ -1,5 +1,6 @@
 package pivm.engine.kinds.guest;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -202,8 +203,17 @@ final class RollbackSteps {
 
   private void replicate(
       List<ReplicationJob> jobs, String rollback, int stage, StepChain chain, List<String> notes) {
-    List<String> ids =
-        jobs.stream().filter(ReplicationJob::enabled).map(ReplicationJob::id).toList();
+    List<String> ids = new ArrayList<>();
+    for (ReplicationJob job : jobs) {
+      if (job.enabled() && job.lacksBase()) {
+        notes.add(
+            ("its replica on %s stays as it is, because the replication job %s already fails: the two"
+                    + " sides have no snapshot in common; to repair that, delete the replica's volumes there")
+                .formatted(job.target(), job.id()));
+      } else if (job.enabled()) {
+        ids.add(job.id());
+      }
+    }
     if (ids.isEmpty()) {
       return;
     }

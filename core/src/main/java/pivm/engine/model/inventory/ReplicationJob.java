@@ -63,6 +63,15 @@ public record ReplicationJob(
     return status != null && status.failures() > 0;
   }
 
+  /**
+   * True if the target has a volume that the job can't update, such as the replica of an earlier
+   * guest. Every run then fails (pve-guest-common, src/PVE/Replication.pm).
+   */
+  public boolean lacksBase() {
+    String error = status == null ? null : status.error();
+    return error != null && error.contains("No common base snapshot");
+  }
+
   /** Returns the VMID in a job's id; 0 if there is none. */
   public static int guestOf(String id) {
     String vmid = id.split("-", 2)[0];
