@@ -127,7 +127,8 @@ class NodeAddressesTest extends CollectionsFixture {
     for (String state : List.of("stopped", "running")) {
       guests(existing(103, card) + ", " + existing(101, card + ", 'state': '" + state + "'"));
       assertThat(asked(new Actor.Assistant("gemini-cli"))).containsExactly("lxc 101 db-101");
-      applied(here().run("apply", "--yes"));
+      assertThat(here().run("apply", "--yes").exit())
+          .isEqualTo(state.equals("stopped") ? ExitCode.DONE : ExitCode.UNCONFIRMED);
     }
   }
 

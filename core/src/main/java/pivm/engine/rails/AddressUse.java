@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
@@ -69,6 +72,39 @@ public final class AddressUse {
       gained.keySet().removeAll(present(guest.config()).keySet());
     }
     return gained;
+  }
+
+  /** Returns the addresses that a guest has, but only begins to use when the plan starts it. */
+  public Set<Address> started(int vmid) {
+    if (!starts(vmid)) {
+      return Set.of();
+    }
+    Set<Address> started = of(planned(vmid)).keySet();
+    ObservedGuest guest = inventory.guest(vmid);
+    GuestConfig config = guest == null || !guest.running() ? null : guest.config();
+    if (config != null) {
+      started.removeAll(of(config.type(), config.values()).keySet());
+    }
+    return started;
+  }
+
+  /** True if the plan starts a guest with an address that another guest's entry has. */
+  public boolean startsWithAddressIn(DesiredState desired) {
+    var starters = new HashMap<Address, List<Integer>>();
+    for (int vmid : changed()) {
+      started(vmid).forEach(one -> starters.computeIfAbsent(one, _ -> new ArrayList<>()).add(vmid));
+    }
+    return !starters.isEmpty()
+        && desired.guests().stream()
+            .anyMatch(entry ->
+                declared(entry).stream()
+                    .flatMap(one -> starters.getOrDefault(one, List.of()).stream())
+                    .anyMatch(vmid -> vmid != entry.vmid()));
+  }
+
+  /** Returns the addresses in a guest's entry. */
+  public static Set<Address> declared(DesiredGuest entry) {
+    return of(entry.type(), Setting.values(entry.settings())).keySet();
   }
 
   /** Returns the guests that have steps. */

@@ -15,16 +15,19 @@ import java.util.TreeSet;
  * @param reset guests that a user wants to reset to their entries, including manual starts and
  *     stops
  * @param declines the questions that users have declined
+ * @param undone guests that an undo returns to their earlier values
  */
 public record GuestOverrides(
     SortedMap<Integer, Hold> holds,
     SortedSet<Integer> named,
     SortedSet<Integer> reset,
-    List<Answer> declines) {
+    List<Answer> declines,
+    SortedSet<Integer> undone) {
   public GuestOverrides {
     holds = Collections.unmodifiableSortedMap(new TreeMap<>(holds));
     named = Collections.unmodifiableSortedSet(new TreeSet<>(named));
     reset = Collections.unmodifiableSortedSet(new TreeSet<>(reset));
     declines = List.copyOf(declines);
+    undone = Collections.unmodifiableSortedSet(new TreeSet<>(undone));
   }
 }

@@ -67,7 +67,8 @@ public record ReviewRequest(
         actor,
         List.of(),
         List.of(),
-        new GuestOverrides(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), List.of()),
+        new GuestOverrides(
+            new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), List.of(), new TreeSet<>()),
         new GuestBackground(
             new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), Map.of(), Set.of()),
         new ConnectionAccess(null, null, new TreeSet<>(), null),
@@ -117,7 +118,8 @@ public record ReviewRequest(
   public ReviewRequest withHolds(SortedMap<Integer, Hold> held) {
     return with(draft ->
         draft.overrides =
-            new GuestOverrides(held, named(), overrides.reset(), overrides.declines()));
+            new GuestOverrides(
+                held, named(), overrides.reset(), overrides.declines(), overrides.undone()));
   }
 
   public ReviewRequest withWindow(WindowState state) {
@@ -127,17 +129,26 @@ public record ReviewRequest(
   public ReviewRequest withNamed(SortedSet<Integer> vmids) {
     return with(draft ->
         draft.overrides =
-            new GuestOverrides(holds(), vmids, overrides.reset(), overrides.declines()));
+            new GuestOverrides(
+                holds(), vmids, overrides.reset(), overrides.declines(), overrides.undone()));
   }
 
   public ReviewRequest withReset(SortedSet<Integer> vmids) {
     return with(draft ->
-        draft.overrides = new GuestOverrides(holds(), named(), vmids, overrides.declines()));
+        draft.overrides =
+            new GuestOverrides(holds(), named(), vmids, overrides.declines(), overrides.undone()));
   }
 
   public ReviewRequest withDeclines(List<Answer> declines) {
     return with(draft ->
-        draft.overrides = new GuestOverrides(holds(), named(), overrides.reset(), declines));
+        draft.overrides =
+            new GuestOverrides(holds(), named(), overrides.reset(), declines, overrides.undone()));
+  }
+
+  public ReviewRequest withUndone(SortedSet<Integer> vmids) {
+    return with(draft ->
+        draft.overrides =
+            new GuestOverrides(holds(), named(), overrides.reset(), overrides.declines(), vmids));
   }
 
   /** Adds the connected user or token. */

@@ -234,10 +234,11 @@ record RecoveryRequests(
                   objectEdits.addAll(found.edits());
                 });
     PlanningResult planned =
-        new RecoveryRequests(parts, declared, workspace, pipeline.with(firewalls))
-            .directly(
+        pipeline
+            .with(firewalls)
+            .planDirectly(
+                declared.guests(),
                 changes.vmids(),
-                answers,
                 (inventory, all) -> {
                   Function<Inventory, Plan> guests =
                       then -> {
@@ -277,7 +278,8 @@ record RecoveryRequests(
                     objects.set(undo.apply(undone.get().edits()));
                   }
                   return objects.get().plan();
-                });
+                },
+                answers.with(changes.vmids()).undoing(changes.vmids()));
     warnOfSecrets(planned.plan());
     UndoPlanner.Result result = undone.get();
     new ManifestEdits(workspace, parts.context().store()).requireRemovable(result.edits());

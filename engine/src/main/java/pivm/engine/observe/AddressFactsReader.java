@@ -22,6 +22,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeInterfaces;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.ObjectOperation;
@@ -64,9 +65,11 @@ public final class AddressFactsReader {
   /**
    * Also adds the configurations of all guests if the plan gives anybody an address.
    *
-   * @param comparesStarts true if starting a guest counts as that
+   * @param comparesStarts true if starting a guest counts as that, even if no other entry has its
+   *     address
    */
-  public Inventory forPlan(Plan plan, Observer observer, boolean comparesStarts) {
+  public Inventory forPlan(
+      Plan plan, DesiredState desired, Observer observer, boolean comparesStarts) {
     if (plan.steps().isEmpty()) {
       return inventory;
     }
@@ -97,7 +100,10 @@ public final class AddressFactsReader {
                   ofNodes || !others.isEmpty() ? vnets(others, plan) : new TreeMap<>(),
                   restored));
     }
-    return ofNodes || use.change() || (comparesStarts && !cards.isEmpty())
+    return ofNodes
+            || use.change()
+            || (comparesStarts && !cards.isEmpty())
+            || use.startsWithAddressIn(desired)
         ? observer.withAddresses(read)
         : read;
   }

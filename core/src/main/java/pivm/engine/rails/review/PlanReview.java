@@ -139,9 +139,10 @@ final class PlanReview {
   }
 
   private void askAboutAddresses() {
-    var risks = new AddressRisks(request);
+    List<Step> possible = possibleSteps();
+    var risks = new AddressRisks(request, possible);
     var seen = new HashSet<Integer>();
-    for (Step step : possibleSteps()) {
+    for (Step step : possible) {
       List<DestructiveAction> actions =
           step.onGuest() && !guarded.inserted().containsKey(step.id()) && seen.add(step.vmid())
               ? risks.of(step.vmid())

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.AddressUse;
 import pivm.engine.rails.ProjectedCluster;
@@ -23,7 +22,8 @@ public final class AddressRail implements RailRule {
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {
     AddressUse addresses = before.addresses();
-    if (addresses.goesBack(step.vmid())) {
+    if (addresses.goesBack(step.vmid())
+        || before.request().overrides().undone().contains(step.vmid())) {
       // See AddressRisks.
       return List.of();
     }
@@ -42,7 +42,7 @@ public final class AddressRail implements RailRule {
 
   /**
    * Two declared guests may share an address on purpose if only one runs at a time. The manifest
-   * reader has already warned about the duplicate.
+   * reader has already warned about the duplicate, and {@link AddressRisks} asks if both would run.
    */
   static boolean isIntentional(
       int vmid, int other, AddressUse.Address address, ReviewRequest request) {
@@ -50,8 +50,7 @@ public final class AddressRail implements RailRule {
   }
 
   private static boolean declares(@Nullable DesiredGuest entry, AddressUse.Address address) {
-    return entry != null
-        && AddressUse.of(entry.type(), Setting.values(entry.settings())).containsKey(address);
+    return entry != null && AddressUse.declared(entry).contains(address);
   }
 
   private static Verdict clash(

@@ -6,14 +6,18 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.plan.DestructiveAction;
+import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.AddressUse;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.prediction.PredictedState;
 
 /**
  * The collisions that may be meant, so that a person decides instead of {@link AddressRail} and
@@ -23,9 +27,15 @@ public final class AddressRisks {
   private final ReviewRequest request;
   private final AddressUse use;
   private final ReservedAddresses reserved;
-  private final Map<AddressUse.Address, Integer> ofNewGuests = new HashMap<>();
+  private final Map<AddressUse.Address, List<Integer>> ofNewGuests = new HashMap<>();
+  private final List<Step> possible;
+  private @Nullable Inventory outcome;
 
-  public AddressRisks(ReviewRequest request) {
+  /**
+   * @param possible the steps that aren't blocked
+   */
+  public AddressRisks(ReviewRequest request, List<Step> possible) {
+    this.possible = possible;
     this.request = request;
     use = new AddressUse(request.plan(), request.inventory());
     reserved = new ReservedAddresses(request.inventory());
@@ -71,24 +81,45 @@ public final class AddressRisks {
           .map(AddressUse.Holder::guest)
           .filter(other -> gained.contains(address) || other.running() || use.starts(other.vmid()))
           .forEach(other -> others.add(other.vmid()));
-      if (guest == null) {
-        Optional.ofNullable(ofNewGuests.putIfAbsent(address, vmid)).ifPresent(others::add);
-      }
+      newGuestsWith(address).stream().limit(guest == null ? 1 : 0).forEach(others::add);
       others.stream()
           .filter(
               other -> isByAssistant() || !AddressRail.isIntentional(vmid, other, address, request))
-          .forEach(other ->
-              risks.add(
-                  risk(
-                      "share the "
-                          + address.kind()
-                          + " address "
-                          + address.text()
-                          + " with "
-                          + request.subject(other),
-                      address.text() + " " + other)));
+          .forEach(other -> risks.add(sharing(address, other)));
+    }
+    Set<AddressUse.Address> used = new LinkedHashSet<>(gained);
+    used.addAll(use.started(vmid));
+    for (AddressUse.Address address : used) {
+      Stream.concat(
+              use.others(vmid, address).stream().map(other -> other.guest().vmid()),
+              guest == null ? newGuestsWith(address).stream() : Stream.empty())
+          .filter(other -> AddressRail.isIntentional(vmid, other, address, request))
+          .filter(other -> willRun(vmid) && willRun(other))
+          .forEach(other -> risks.add(sharing(address, other)));
+    }
+    if (guest == null) {
+      claimed.forEach(one -> ofNewGuests.computeIfAbsent(one, _ -> new ArrayList<>()).add(vmid));
     }
     return List.copyOf(risks);
+  }
+
+  private List<Integer> newGuestsWith(AddressUse.Address address) {
+    return ofNewGuests.getOrDefault(address, List.of());
+  }
+
+  private boolean willRun(int vmid) {
+    if (outcome == null) {
+      outcome = PredictedState.after(request.inventory(), possible, request.now());
+    }
+    ObservedGuest guest = outcome.guest(vmid);
+    return guest != null && guest.running();
+  }
+
+  private DestructiveAction sharing(AddressUse.Address address, int other) {
+    return risk(
+        "share the %s address %s with %s"
+            .formatted(address.kind(), address.text(), request.subject(other)),
+        address.text() + " " + other);
   }
 
   /** An assistant may have guessed the address in an entry. */

@@ -124,13 +124,14 @@ public final class Pipeline {
       SortedMap<Integer, Hold> holds,
       SortedSet<Integer> named,
       SortedSet<Integer> reset,
-      List<Answer> declines) {
+      List<Answer> declines,
+      SortedSet<Integer> undone) {
     public ReviewInput(
         List<Answer> given,
         List<Answer> approvals,
         SortedMap<Integer, Hold> holds,
         SortedSet<Integer> named) {
-      this(given, approvals, holds, named, new TreeSet<>(), List.of());
+      this(given, approvals, holds, named, new TreeSet<>(), List.of(), new TreeSet<>());
     }
 
     public static ReviewInput none() {
@@ -147,11 +148,16 @@ public final class Pipeline {
 
     /** Returns a copy that lists the guests to reset to their declared state. */
     public ReviewInput resetting(SortedSet<Integer> guests) {
-      return new ReviewInput(given, approvals, holds, named, guests, declines);
+      return new ReviewInput(given, approvals, holds, named, guests, declines, undone);
     }
 
     public ReviewInput declining(List<Answer> answers) {
-      return new ReviewInput(given, approvals, holds, named, reset, answers);
+      return new ReviewInput(given, approvals, holds, named, reset, answers, undone);
+    }
+
+    /** Returns a copy that lists the guests whose earlier changes are undone. */
+    public ReviewInput undoing(SortedSet<Integer> guests) {
+      return new ReviewInput(given, approvals, holds, named, reset, declines, guests);
     }
   }
 
@@ -406,7 +412,11 @@ public final class Pipeline {
     List<UnreadPart> unread = inventory.unknown();
     inventory =
         new AddressFactsReader(context.proxmox(), inventory)
-            .forPlan(orderedPlan, context.observer(), context.actor() instanceof Actor.Assistant);
+            .forPlan(
+                orderedPlan,
+                desired,
+                context.observer(),
+                context.actor() instanceof Actor.Assistant);
     if (!inventory.unknown().equals(unread)) {
       orderedPlan = orderedPlan.withUnknown(both(orderedPlan.unknown(), inventory.unknown()));
     }
@@ -506,6 +516,7 @@ public final class Pipeline {
         .withNamed(input.named())
         .withReset(input.reset())
         .withDeclines(input.declines())
+        .withUndone(input.undone())
         .withWindow(context.window())
         .withShells(shells(plan))
         .withUses(

@@ -170,6 +170,31 @@ class AddressClashTest {
     assertThat(clashes(planned)).isEmpty();
   }
 
+  private static String twins(String first, String second) {
+    String card = "bridge=vmbr0,ip=10.0.0.6/24";
+    return "[%s, %s]"
+        .formatted(
+            declared(210, card).replace("{", "{\"state\": \"" + first + "\", "),
+            declared(211, card).replace("{", "{\"state\": \"" + second + "\", "));
+  }
+
+  private static List<String> sharing(PlanningResult planned) {
+    return planned.reviewed().verdicts().stream()
+        .map(Verdict::message)
+        .filter(message -> message.contains("share the IP address 10.0.0.6"))
+        .toList();
+  }
+
+  @Test
+  void guestsWithOneAddressNeedAPersonToRunTogether() throws Exception {
+    assertThat(sharing(manager.plan(twins("running", "running")))).hasSize(1);
+    assertThat(sharing(manager.plan(twins("running", "stopped")))).isEmpty();
+    manager.apply(twins("running", "stopped"));
+
+    assertThat(sharing(manager.plan(twins("running", "running")))).hasSize(1);
+    assertThat(sharing(manager.plan(twins("stopped", "running")))).isEmpty();
+  }
+
   @Test
   void aCopyBringsTheAddressOfItsSource() throws Exception {
     String copy =
