@@ -39,13 +39,17 @@ public final class DrainLockRail implements RailRule {
   }
 
   private static boolean begins(Step step, List<Step> steps) {
-    return steps.stream()
-        .filter(one ->
-            one.operation() instanceof MaintenanceOperation
-                || one.operation() instanceof HostOperation)
-        .filter(one -> one.node().equals(step.node()))
-        .findFirst()
-        .filter(first -> first.id().equals(step.id()))
-        .isPresent();
+    // Only a few steps of each node search the plan, however many guests it has.
+    return isOfNode(step)
+        && steps.stream()
+            .filter(one -> isOfNode(one) && one.node().equals(step.node()))
+            .findFirst()
+            .filter(first -> first.id().equals(step.id()))
+            .isPresent();
+  }
+
+  private static boolean isOfNode(Step step) {
+    return step.operation() instanceof MaintenanceOperation
+        || step.operation() instanceof HostOperation;
   }
 }
