@@ -3,12 +3,16 @@ package pivm.engine.rails;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.plan.Step;
@@ -36,7 +40,7 @@ import pivm.proxmox.config.GuestConfig;
  * @param lastDown the guest's downtime when PIVM last restarted it; null if it never did
  * @param duty the guest's role for PIVM and its cluster
  * @param rehearsal the last rehearsal of its backups; null if none is recorded
- * @param jobPlaces the entries of {@code goesToo} that are backup job memberships
+ * @param jobPlaces the backup jobs among {@code goesToo}
  * @param waysBack its snapshots, latest first; empty if only their names were read
  */
 public record Preflight(
@@ -64,7 +68,7 @@ public record Preflight(
     @Nullable Duration lastDown,
     GuestRole duty,
     @Nullable RehearsalResult rehearsal,
-    List<String> jobPlaces,
+    List<GuestAttachment> jobPlaces,
     List<WayBack> waysBack) {
   /**
    * A disk.
@@ -161,7 +165,7 @@ public record Preflight(
     List<String> lost = new ArrayList<>(all);
     for (Step step : steps.stream().filter(one -> one.vmid() == vmid).toList()) {
       if (step.operation() instanceof Operation.Destroy destroy && !destroy.purges()) {
-        lost.removeAll(jobPlaces);
+        jobPlaces.forEach(job -> lost.remove(job.description(vmid)));
       } else if (step.operation() instanceof Operation.Create create && create.overwrites()) {
         lost.clear();
       } else if (step.operation() instanceof Operation.SetPool join && join.pool() != null) {
@@ -174,7 +178,25 @@ public record Preflight(
     if (pool != null) {
       lost.remove(membership(pool));
     }
+    Set<Integer> purged = jobPlaces.isEmpty() ? Set.of() : leavingJobs(steps);
+    for (GuestAttachment job : purged.contains(vmid) ? jobPlaces : List.<GuestAttachment>of()) {
+      Collections.replaceAll(lost, job.description(vmid), job.description(vmid, purged));
+    }
     return with(lastDown, duty, rehearsal, Reading.of(List.copyOf(lost)));
+  }
+
+  /** Returns the guests that the steps take out of their backup jobs for good. */
+  private static Set<Integer> leavingJobs(List<Step> steps) {
+    Set<Integer> leaving = new HashSet<>();
+    for (Step step : steps) {
+      if (step.operation() instanceof Operation.Destroy destroy && destroy.purges()) {
+        leaving.add(step.vmid());
+      } else if (step.operation() instanceof ReattachOperation back
+          && back.step().equals(GuestAttachment.Kind.BACKUP_JOB.step())) {
+        leaving.remove(step.vmid());
+      }
+    }
+    return leaving;
   }
 
   private Preflight with(

@@ -2,6 +2,7 @@ package pivm.engine.model.operation;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -83,6 +84,18 @@ public record GuestAttachment(Kind kind, String id, SortedMap<String, String> fi
 
   /** Returns a phrase such as {@code the replication job 100-0}. */
   public String description(int vmid) {
+    return description(vmid, Set.of());
+  }
+
+  /**
+   * Variant for a guest that is destroyed together with others. Proxmox deletes a backup job with
+   * the last guest that it lists (pve-guest-common, src/PVE/VZDump/Plugin.pm {@code
+   * remove_vmid_from_job}).
+   */
+  public String description(int vmid, Set<Integer> others) {
+    if (kind == Kind.BACKUP_JOB && list(vmid).equals("vmid") && listsOnly(vmid, others)) {
+      return "the backup job " + id + " (no guest is left in it)";
+    }
     return switch (kind) {
       case BACKUP_JOB ->
           (list(vmid).equals("vmid") ? "its membership in" : "its exclusion from")
@@ -99,6 +112,13 @@ public record GuestAttachment(Kind kind, String id, SortedMap<String, String> fi
       case HA_RESOURCE -> "its HA resource";
       case HA_RULE -> "its membership in the HA rule " + id;
     };
+  }
+
+  private boolean listsOnly(int vmid, Set<Integer> others) {
+    return WordList.split(field("vmid")).stream()
+        .allMatch(one ->
+            one.matches("\\d{1,9}")
+                && (Integer.parseInt(one) == vmid || others.contains(Integer.valueOf(one))));
   }
 
   /** Returns the field of a backup job that lists the guest; empty if none does. */

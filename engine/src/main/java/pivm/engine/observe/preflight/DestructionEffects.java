@@ -36,7 +36,7 @@ final class DestructionEffects {
   private final ObservedGuest guest;
   private PreflightReader.@Nullable Reply jobs;
   private final Proxmox proxmox;
-  private List<String> jobPlaces = List.of();
+  private List<GuestAttachment> jobPlaces = List.of();
 
   DestructionEffects(
       Proxmox proxmox, Function<ApiCall, PreflightReader.Reply> ask, ObservedGuest guest) {
@@ -193,10 +193,7 @@ final class DestructionEffects {
     List<String> all = new ArrayList<>();
     found.all().forEach(one -> all.add(one.description(guest.vmid())));
     jobPlaces =
-        found.all().stream()
-            .filter(one -> one.kind() == GuestAttachment.Kind.BACKUP_JOB)
-            .map(one -> one.description(guest.vmid()))
-            .toList();
+        found.all().stream().filter(one -> one.kind() == GuestAttachment.Kind.BACKUP_JOB).toList();
     if (guest.pool() != null) {
       all.add(Preflight.membership(guest.pool()));
     }
@@ -205,7 +202,7 @@ final class DestructionEffects {
   }
 
   /** Returns the guest's backup job memberships, as found by {@link #alsoRemoved}. */
-  List<String> jobPlaces() {
+  List<GuestAttachment> jobPlaces() {
     return jobPlaces;
   }
 
