@@ -91,6 +91,20 @@ class NodeMaintenanceCommandTest {
   }
 
   @Test
+  void aGuestThatWasShutDownCanStayOffAtTheEnd() {
+    pivm.confirmed("node", "maintenance", "pve-1", "--shutdown", "103");
+    simulation.cluster().advance(Duration.ofSeconds(15));
+
+    InProcess.Result back =
+        pivm.confirmed("node", "maintenance", "pve-1", "--end", "--stay", "103");
+
+    assertThat(back.exit()).as(back.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(back.out()).contains("Stay off: vm 103");
+    assertThat(runs(103)).isFalse();
+    assertThat(pivm.run("status").out()).doesNotContain("is out of service");
+  }
+
+  @Test
   void thePlanNamesTheSafetySnapshotsThatAMoveRemoves() throws IOException {
     String[] plan = {"node", "maintenance", "pve-1", "--shutdown", "103", "--dry-run"};
     assertThat(pivm.run(plan).out()).contains("can be empty").doesNotContain("safety snapshots");

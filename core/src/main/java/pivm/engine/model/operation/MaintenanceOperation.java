@@ -181,6 +181,8 @@ public sealed interface MaintenanceOperation extends Work {
    * @param start guests that are started again
    * @param parallel the number of guests that move at the same time
    * @param windowed true if it may only start in the maintenance window
+   * @param stayOff guests that were shut down, and that the user has chosen not to start; null for
+   *     none
    */
   record BringBack(
       String node,
@@ -191,13 +193,28 @@ public sealed interface MaintenanceOperation extends Work {
       boolean ceph,
       int parallel,
       boolean windowed,
-      @Nullable List<LostSnapshot> loses)
+      @Nullable List<LostSnapshot> loses,
+      @Nullable List<Integer> stayOff)
       implements MaintenanceOperation {
     public BringBack {
+      stayOff = stayOff == null || stayOff.isEmpty() ? null : List.copyOf(stayOff);
       loses = LostSnapshot.stored(loses);
       sources = Collections.unmodifiableSortedMap(new TreeMap<>(sources));
       restarts = List.copyOf(restarts);
       start = List.copyOf(start);
+    }
+
+    public BringBack(
+        String node,
+        SortedMap<String, String> sources,
+        List<Integer> restarts,
+        List<Integer> start,
+        boolean ha,
+        boolean ceph,
+        int parallel,
+        boolean windowed,
+        @Nullable List<LostSnapshot> loses) {
+      this(node, sources, restarts, start, ha, ceph, parallel, windowed, loses, null);
     }
 
     @Override

@@ -145,7 +145,9 @@ final class MaintenancePlan {
     interruptions(GuestMove::restarts);
     list("restart when they return", GuestMove::restarts);
     list("start again", move -> move.way() == MoveMethod.SHUT_DOWN);
-    list("stay where they are", move -> move.way() == MoveMethod.STAYS);
+    Predicate<GuestMove> off = move -> ReturningGuests.staysOff(node, move);
+    list("stay where they are", move -> move.way() == MoveMethod.STAYS && !off.test(move));
+    list("stay off", off);
     var sources = new TreeMap<String, String>();
     guests.fates().stream()
         .filter(GuestMove::moves)
@@ -160,7 +162,8 @@ final class MaintenancePlan {
             ceph,
             parallel,
             windowed,
-            kept.lostBy(guests)),
+            kept.lostBy(guests),
+            guests.vmids(off)),
         "out of service",
         "in service");
   }

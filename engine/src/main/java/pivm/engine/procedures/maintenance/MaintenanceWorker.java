@@ -253,6 +253,10 @@ final class MaintenanceWorker implements OperationWorker, NodeDrains.Ends {
     }
     List<Integer> returning = back.sources().keySet().stream().map(Integer::valueOf).toList();
     pools.reclaim(node.name(), returning);
+    List<Integer> stayOff = back.stayOff();
+    if (stayOff != null) {
+      drainLog.remove(DrainRecord.GuestList.STOPPED, stayOff);
+    }
     drains.openReturn(
         node.name(),
         new NodeReturn(

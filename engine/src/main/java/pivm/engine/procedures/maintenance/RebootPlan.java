@@ -152,7 +152,8 @@ final class RebootPlan {
             (emptying != null && emptying.ceph()) || (known != null && known.osds()),
             maintenance.parallel(),
             false,
-            null);
+            null,
+            new Evacuation(node, guests).vmids(move -> ReturningGuests.staysOff(node, move)));
     String id = MaintenanceOperation.stepId(node, true);
     var after = new TreeSet<>(opening == null ? Set.<String>of() : Set.of(opening.id()));
     steps.add(

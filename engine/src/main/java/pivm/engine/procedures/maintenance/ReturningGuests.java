@@ -32,10 +32,21 @@ public record ReturningGuests(
       if (away.contains(vmid) && (!guest.node().equals(node) || guest.migrates())) {
         moves.add(move(guest, drain.movedByHa().contains(vmid) && guest.byHa()));
       } else if (drain.stopped().contains(vmid) && !guest.running()) {
-        moves.add(new GuestMove(guest, MoveMethod.SHUT_DOWN, "", "", 0));
+        MoveMethod way =
+            chosen.running().contains(vmid) && guest.node().equals(node)
+                ? MoveMethod.STAYS
+                : MoveMethod.SHUT_DOWN;
+        moves.add(new GuestMove(guest, way, "", "", 0));
       }
     }
     return moves;
+  }
+
+  /** True for a guest that is on the node, and isn't started again. */
+  static boolean staysOff(String node, GuestMove move) {
+    return move.way() == MoveMethod.STAYS
+        && move.guest().node().equals(node)
+        && !move.guest().running();
   }
 
   private GuestMove move(ObservedGuest guest, boolean byHa) {
