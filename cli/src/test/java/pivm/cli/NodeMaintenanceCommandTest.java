@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
@@ -141,6 +142,32 @@ class NodeMaintenanceCommandTest {
     assertThat(cancelled.toString()).contains("is cancelled");
     assertThat(pivm.run("status").out()).doesNotContain("emptied");
     assertThat(runs(103)).isTrue();
+  }
+
+  @Test
+  void everyPlanThatStopsAGuestSaysOnceThatItWouldNotStartAgain() {
+    assertThat(pivm.run("guest", "shutdown", "103", "--dry-run").out())
+        .doesNotContain("start again");
+    simulation
+        .cluster()
+        .change(all ->
+            Objects.requireNonNull(all.findGuest(103))
+                .config()
+                .put("ide0", "local:iso/gone.iso,media=cdrom"));
+
+    for (String command :
+        List.of(
+            "guest shutdown 103",
+            "guest shutdown 103 --json",
+            "guest stop 103",
+            "cluster shutdown",
+            "node maintenance pve-1 --shutdown 103")) {
+      InProcess.Result plan = pivm.run((command + " --dry-run").split(" "));
+      assertThat(plan.exit()).as(plan.toString()).isNotEqualTo(ExitCode.BLOCKED);
+      assertThat(plan.out().replaceAll("\\s+", " "))
+          .as(plan.toString())
+          .containsOnlyOnce("wouldn't start again: local:iso/gone.iso");
+    }
   }
 
   @Test

@@ -81,6 +81,8 @@ public final class ConsequenceNeeds {
             .filter(step -> step.operation().makesGuest())
             .map(Step::vmid)
             .collect(Collectors.toSet());
+    // Work on a node or the cluster reads these facts itself.
+    Set<Integer> changed = steps.stream().map(Step::vmid).collect(Collectors.toSet());
     List<ObservedGuest> hosted = new ArrayList<>();
     for (ObservedGuest will : affected) {
       ObservedGuest was = before.guest(will.vmid());
@@ -91,6 +93,7 @@ public final class ConsequenceNeeds {
               : HostingChanges.needsDiffer(was, will) || !Objects.equals(was.ha(), will.ha());
       if (all
           || differs
+          || (changed.contains(will.vmid()) && HostingChanges.stops(was, will))
           || (made.contains(will.vmid()) && needsFiles(will))
           || (ha && !Objects.equals(before.cluster().replication(), after.cluster().replication()))
           || (ha && started.contains(will.vmid()))

@@ -186,6 +186,10 @@ public final class Consequences {
     ReplicaChanges.storages(guest);
     HostingChanges.start(guest);
     HostingChanges.nextStart(guest);
+    // Work on a node or the cluster has this warning among its notes.
+    if (own.getOrDefault(vmid, List.of()).stream().anyMatch(Step::onGuest)) {
+      HostingChanges.stopped(guest);
+    }
     HostingChanges.startOrder(guest);
     HostingChanges.leftHa(guest);
     HostingChanges.leftAlone(guest);

@@ -78,6 +78,25 @@ final class HostingChanges {
     }
   }
 
+  /** Warns about a guest that only runs because it was started before something went missing. */
+  static void stopped(GuestComparison guest) {
+    ObservedGuest was = guest.was();
+    if (was == null
+        || !stops(was, guest.will())
+        || guest.found().stream().anyMatch(one -> one.topic() == Topic.START && one.worse())) {
+      return;
+    }
+    StartCheck.Finding obstacle = StartCheck.obstacle(guest.after().inventory(), guest.will());
+    if (obstacle != null) {
+      guest.note(Topic.START, Direction.CHANGED, "wouldn't start again: " + obstacle.reason());
+    }
+  }
+
+  /** True if a running guest is left off. */
+  static boolean stops(@Nullable ObservedGuest was, ObservedGuest will) {
+    return was != null && was.running() && !will.running() && !will.template();
+  }
+
   /** A reason that a guest takes along to another node isn't a new one. */
   private static boolean isSame(
       StartCheck.Finding old, StartCheck.Finding now, ObservedGuest was, ObservedGuest will) {

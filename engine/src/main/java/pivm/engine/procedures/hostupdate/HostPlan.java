@@ -434,7 +434,7 @@ final class HostPlan {
               "reboot: " + manifest.reboot().word() + ", drain: " + manifest.drain().word()));
     }
     Evacuation moves = restarts(node) ? observation.evacuations().get(node) : null;
-    changes.add(
+    Change change =
         new Change(
                 HostOperation.KIND,
                 Subject.of("node", node),
@@ -446,6 +446,12 @@ final class HostPlan {
                 preflight == null ? List.of() : preflight.notes())
             .withFacts(preflight == null ? List.of() : preflight.facts())
             .withFacts(restarts(node) ? stopped(node).facts() : List.of())
-            .withMomentary(moves == null ? null : moves.snapshotWarning(observation.inventory())));
+            .withMomentary(moves == null ? null : moves.snapshotWarning(observation.inventory()));
+    if (restarts(node) && moves == null) {
+      for (String warning : stopped(node).unableToStart(observation.inventory())) {
+        change = change.withMomentary(warning);
+      }
+    }
+    changes.add(change);
   }
 }

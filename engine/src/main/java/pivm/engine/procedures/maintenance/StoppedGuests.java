@@ -100,19 +100,28 @@ public final class StoppedGuests {
         .toList();
   }
 
+  /** Warns about the guests that can't start again where they are. */
+  public List<String> unableToStart(Inventory inventory) {
+    List<String> warnings = new ArrayList<>();
+    for (ObservedGuest guest : stopped) {
+      StartCheck.Finding obstacle = StartCheck.obstacle(inventory, guest);
+      if (obstacle != null) {
+        warnings.add(
+            "warning: "
+                + guest.subject()
+                + " is shut down, and wouldn't start again: "
+                + obstacle.reason());
+      }
+    }
+    return warnings;
+  }
+
   /** Warns about guests that are shut down although others need them, or that can't start again. */
   public static List<String> missed(Evacuation guests, Inventory inventory, StartOrder order) {
     List<Integer> off = guests.vmids(move -> move.way() == Evacuation.MoveMethod.SHUT_DOWN);
     List<String> warnings = new ArrayList<>();
     for (Evacuation.GuestMove move : guests.of(Evacuation.MoveMethod.SHUT_DOWN)) {
-      StartCheck.Finding obstacle = StartCheck.obstacle(inventory, move.guest());
-      if (obstacle != null) {
-        warnings.add(
-            "warning: "
-                + move.guest().subject()
-                + " is shut down, and wouldn't start again: "
-                + obstacle.reason());
-      }
+      warnings.addAll(new StoppedGuests(List.of(move.guest())).unableToStart(inventory));
       List<ObservedGuest> left =
           order.neededBy(move.guest().vmid()).stream()
               .filter(vmid -> !off.contains(vmid))

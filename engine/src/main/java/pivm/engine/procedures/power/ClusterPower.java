@@ -54,7 +54,10 @@ public record ClusterPower(
     List<ObservedGuest> running = PowerPlan.running(inventory);
     var switches = new ClusterSwitches(proxmox);
     boolean audits = inventory.rights().has("/", "Sys.Audit");
-    return plan(inventory, entries, PowerTimes.read(proxmox, running, "shutdown"))
+    // A shutdown on battery power must not wait for a storage that is already off.
+    Inventory hosting =
+        options.unattended() ? inventory : observer.withHosting(inventory, running, List.of());
+    return plan(hosting, entries, PowerTimes.read(proxmox, running, "shutdown"))
         .shutdown(
             options,
             // If the privilege is missing, the permissions rail explains how to grant it.

@@ -31,6 +31,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.procedures.maintenance.NeededGuest;
+import pivm.engine.procedures.maintenance.StoppedGuests;
 import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.procedures.node.CephCluster.Noout;
 import pivm.engine.procedures.power.ClusterSwitches.Arming;
@@ -54,6 +55,7 @@ final class PowerPlan {
   private final String cluster;
   private final List<Step> steps = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private final List<String> momentary = new ArrayList<>();
   private final List<String> facts = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
 
@@ -143,6 +145,7 @@ final class PowerPlan {
     }
     warnOfAutostart(running);
     running.forEach(this::warnOfPending);
+    momentary.addAll(new StoppedGuests(running).unableToStart(inventory));
     Duration before = disarm ? DISARMING : Duration.ZERO;
     notes.add(
         "takes about "
@@ -405,6 +408,9 @@ final class PowerPlan {
     var change =
         new Change(PowerOperation.KIND, subject(), null, action, "asked", List.of(field), notes)
             .withFacts(facts);
+    for (String note : momentary) {
+      change = change.withMomentary(note);
+    }
     return Planner.assemble(
         List.of(change),
         steps,
