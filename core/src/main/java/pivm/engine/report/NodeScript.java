@@ -12,10 +12,12 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanReport.StepLine;
 import pivm.engine.report.plan.PlanReport.StepState;
@@ -33,6 +35,8 @@ public final class NodeScript {
 
   /** A subshell ends at the first failure, without closing the shell that it is pasted into. */
   private static final String BEGIN = "(\nset -euo pipefail\n";
+
+  private static final String LEFT_TO_PIVM = "Let PIVM apply it. It also has to:";
 
   private static final String END = ")\n";
 
@@ -62,6 +66,34 @@ public final class NodeScript {
   public static String of(PlanReport report) {
     var script = new NodeScript(report);
     return script.gaps.isEmpty() ? script.text() : script.incomplete();
+  }
+
+  /**
+   * The commands of some steps, for a page that lists them.
+   *
+   * @param commands one entry for each step that has any
+   * @param warning null if the commands do all that their steps do
+   */
+  public record Listing(List<String> commands, @Nullable String warning) {}
+
+  /** Returns the commands of the chosen steps in the plan's order, including blocked ones. */
+  public static Listing listing(PlanReport report, Predicate<StepLine> which) {
+    var commands = new ScriptCommands(report.steps());
+    List<StepLine> lines = report.scripted().stream().filter(which).toList();
+    List<String> gaps =
+        lines.stream().flatMap(line -> Stream.ofNullable(commands.gap(line))).distinct().toList();
+    return new Listing(
+        lines.stream()
+            .map(line -> String.join("\n", commands.of(line)))
+            .filter(text -> !text.isEmpty())
+            .toList(),
+        gaps.isEmpty()
+            ? null
+            : "These commands are only a part of the plan. "
+                + LEFT_TO_PIVM
+                + " "
+                + String.join("; ", gaps)
+                + ".");
   }
 
   private NodeScript(PlanReport report) {
@@ -132,7 +164,7 @@ public final class NodeScript {
     return Stream.of(
             Stream.of(
                 "These commands are commented out, because they are only a part of the plan.",
-                "Let PIVM apply it. It also has to:"),
+                LEFT_TO_PIVM),
             gaps.stream().map(gap -> "- " + gap),
             text().lines())
         .flatMap(lines -> lines)

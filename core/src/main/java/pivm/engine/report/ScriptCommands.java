@@ -7,17 +7,31 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.DrainOperation.Action;
 import pivm.engine.model.operation.FileSystemGrowth;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.GuestAttachment;
+import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.HostOperation;
+import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.NetworkOperation;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.model.operation.ReattachOperation;
+import pivm.engine.model.operation.RebuildOperation;
 import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.model.operation.ReplicationRun;
+import pivm.engine.model.operation.SetupHandOver;
+import pivm.engine.model.operation.SetupOperation;
+import pivm.engine.model.operation.SetupTakeBack;
+import pivm.engine.model.operation.VolumeDeletion;
 import pivm.engine.report.plan.PlanReport.StepLine;
 import pivm.proxmox.GuestType;
 
@@ -102,7 +116,28 @@ final class ScriptCommands {
       case DrainOperation.OfGuest move
           when move.action() == Action.LEAVE && move.other().isEmpty() ->
           "choose a node for guest " + move.guest();
-      default -> null;
+      case Operation.Call _,
+          CommitOperation _,
+          ContainerImageOperation.PullImage _,
+          DrainOperation _,
+          FirewallOperation _,
+          HealthOperation _,
+          HostOperation _,
+          ImageOperation _,
+          MaintenanceOperation _,
+          NetworkOperation _,
+          ObjectOperation _,
+          PatchOperation _,
+          PowerOperation _,
+          ReattachOperation _,
+          RebuildOperation _,
+          RehearsalOperation.RemoveCopy _,
+          ReplicationRun _,
+          SetupHandOver _,
+          SetupOperation _,
+          SetupTakeBack _,
+          VolumeDeletion _ ->
+          null;
     };
   }
 

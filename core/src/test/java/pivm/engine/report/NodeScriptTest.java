@@ -54,6 +54,8 @@ class NodeScriptTest {
     assertThat(NodeScript.of(plan.report(1)).lines())
         .allMatch(line -> line.startsWith("#"))
         .contains("# - find the partition to grow in guest 109", "# qm start 109");
+    assertThat(NodeScript.listing(plan.report(1), _ -> true).warning())
+        .contains("only a part of the plan", "find the partition to grow in guest 109");
   }
 
   @Test

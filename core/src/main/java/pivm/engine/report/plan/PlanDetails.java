@@ -12,6 +12,7 @@ import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.PreflightText;
 import pivm.engine.report.LineWrapper;
+import pivm.engine.report.NodeScript;
 import pivm.engine.report.OutputMedium;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
@@ -116,9 +117,14 @@ public final class PlanDetails {
       text.append("  ").append(report.grant()).append('\n');
     }
     title("Equivalent commands on " + steps.getFirst().step().node());
-    report.scripted().stream()
-        .filter(line -> ids.contains(line.id()))
-        .forEach(line -> text.append("  ").append(line.command()).append('\n'));
+    NodeScript.Listing listing = NodeScript.listing(report, line -> ids.contains(line.id()));
+    String warning = listing.warning();
+    if (warning != null) {
+      folded("  " + warning, 2);
+    }
+    listing.commands().stream()
+        .flatMap(String::lines)
+        .forEach(command -> text.append("  ").append(command).append('\n'));
   }
 
   private static String sign(Verdict verdict) {

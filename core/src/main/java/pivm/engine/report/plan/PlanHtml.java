@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +15,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Verdict;
+import pivm.engine.report.NodeScript;
 import pivm.engine.report.PrintableText;
 
 /**
@@ -199,10 +199,11 @@ public final class PlanHtml {
 
   private void commands() {
     if (!report.steps().isEmpty()) {
-      var lines = new ArrayList<String>();
-      report.scripted().forEach(step -> lines.add(step.command()));
+      NodeScript.Listing listing = NodeScript.listing(report, _ -> true);
+      List<String> lines = listing.commands();
       html.append("<details class=\"card\">\n");
       element("summary", "", "Equivalent commands (" + lines.size() + ")");
+      paragraph(listing.warning());
       html.append("<pre>")
           .append(PrintableText.html(String.join("\n", lines)))
           .append("</pre>\n</details>\n");
