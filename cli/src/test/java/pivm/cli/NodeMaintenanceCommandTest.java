@@ -119,6 +119,23 @@ class NodeMaintenanceCommandTest {
   }
 
   @Test
+  void theScriptOfARebootSwitchesOnbootAndThatOfAMaintenanceIsLeftToPivm() {
+    simulation
+        .cluster()
+        .change(all -> Objects.requireNonNull(all.findGuest(103)).config().put("onboot", "1"));
+
+    assertThat(pivm.run("node", "reboot", "pve-1", "--shutdown", "103", "--commands").out())
+        .containsSubsequence(
+            "\nqm shutdown 103",
+            "\nqm set 103 --onboot 0",
+            "--command reboot",
+            "\nqm set 103 --onboot 1",
+            "\nqm start 103");
+    assertThat(pivm.run("node", "maintenance", "pve-1", "--shutdown", "103", "--commands").out())
+        .contains("# - record that pve-1 is out of service");
+  }
+
+  @Test
   void aMaintenanceThatWaitsForItsWindowIsShownAndCanBeCancelledFromElsewhere() throws Exception {
     var settings = new HashMap<>(pivm.environment());
     settings.put(

@@ -53,8 +53,34 @@ final class ScriptCommands {
       // HA brings back the guests that it has moved away.
       case DrainOperation.OfGuest move when move.action() == Action.RETURN && leftByHa(move) ->
           List.of();
+      // An update leaves onboot alone, so the node may have started the guest.
+      case DrainOperation.OfGuest part
+          when part.action() == Action.START
+              && part.purpose() != DrainOperation.Purpose.MAINTENANCE ->
+          List.of(
+              "[ \"$(%s status %d)\" = 'status: running' ] || %s"
+                  .formatted(part.type().command(), part.guest(), line.command()));
+      case DrainOperation.OfNode part when part.stage() == DrainOperation.Stage.EMPTIED ->
+          autostart(part.node(), false);
+      case MaintenanceOperation.BringBack back ->
+          Stream.concat(autostart(back.node(), true).stream(), line.command().lines()).toList();
       default -> Stream.concat(line.command().lines(), Stream.ofNullable(waitForHa(line))).toList();
     };
+  }
+
+  private List<String> autostart(String node, boolean on) {
+    return onNode(MaintenanceOperation.Empty.class, node)
+        .map(MaintenanceOperation.Empty::foreseen)
+        .map(foreseen -> foreseen.autostartCommands(on))
+        .orElse(List.of());
+  }
+
+  private <T extends MaintenanceOperation> Optional<T> onNode(Class<T> type, String node) {
+    return byGuest.getOrDefault(0, List.of()).stream()
+        .filter(type::isInstance)
+        .map(type::cast)
+        .filter(one -> one.node().equals(node))
+        .findFirst();
   }
 
   /** For a guest in HA, a command only makes a request, and returns at once. */
@@ -116,6 +142,24 @@ final class ScriptCommands {
       case DrainOperation.OfGuest move
           when move.action() == Action.LEAVE && move.other().isEmpty() ->
           "choose a node for guest " + move.guest();
+      // A reboot needs no record afterwards, so its script can do without one.
+      case MaintenanceOperation.Empty empty
+          when onNode(MaintenanceOperation.BringBack.class, empty.node()).isEmpty() ->
+          "record that " + empty.node() + " is out of service, and what to revert at the end";
+      case MaintenanceOperation.BringBack back
+          when onNode(MaintenanceOperation.Empty.class, back.node()).isEmpty()
+              && onNode(MaintenanceOperation.Reboot.class, back.node()).isEmpty() ->
+          "revert and delete the record of the maintenance of " + back.node();
+      case HostOperation.Upgrade upgrade when upgrade.securityOnly() || !upgrade.hold().isEmpty() ->
+          "choose the packages to upgrade on " + upgrade.node();
+      case HostOperation.Reboot reboot when !reboot.always() ->
+          "find out whether " + reboot.node() + " needs a restart";
+      case PatchOperation.Upgrading upgrade when upgrade.starts() ->
+          "start guest " + upgrade.vmid() + " for its update, and shut it down again";
+      case PatchOperation.Restarting restart ->
+          "find out whether guest " + restart.vmid() + " needs a restart";
+      case PowerOperation.BeginShutdown _ -> "record which guests run, for pivm cluster start";
+      case PowerOperation.EndStart _ -> "close the record of the shutdown";
       case Operation.Call _,
           CommitOperation _,
           ContainerImageOperation.PullImage _,

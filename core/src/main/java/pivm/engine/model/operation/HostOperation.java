@@ -142,6 +142,7 @@ public sealed interface HostOperation extends Work {
     @Override
     public List<String> commands(String where) {
       return List.of(
+          "mkdir -p /var/lib/pivm/archive",
           "tar -C / -czf /var/lib/pivm/archive/etc.tar.gz etc",
           "sqlite3 /var/lib/pve-cluster/config.db '.backup /var/lib/pivm/archive/config.db'");
     }

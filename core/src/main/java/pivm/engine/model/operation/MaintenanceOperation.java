@@ -17,6 +17,7 @@ import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.LostSnapshot;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.GuestType;
 
 /** An operation that takes a node out of service, or brings it back. */
 public sealed interface MaintenanceOperation extends Work {
@@ -124,6 +125,7 @@ public sealed interface MaintenanceOperation extends Work {
    * @param stay guests that keep running on the node
    * @param parallel the number of guests that move at the same time
    * @param windowed true if it may only start in the maintenance window
+   * @param foreseen null if nothing is foreseen
    */
   record Empty(
       String node,
@@ -136,7 +138,8 @@ public sealed interface MaintenanceOperation extends Work {
       @Fingerprint.Omitted boolean ceph,
       @Fingerprint.Omitted int parallel,
       boolean windowed,
-      @Nullable List<LostSnapshot> loses)
+      @Nullable List<LostSnapshot> loses,
+      @Fingerprint.Omitted @Nullable Foreseen foreseen)
       implements MaintenanceOperation {
     public Empty {
       loses = LostSnapshot.stored(loses);
@@ -144,6 +147,23 @@ public sealed interface MaintenanceOperation extends Work {
       restarts = List.copyOf(restarts);
       shutDown = List.copyOf(shutDown);
       stay = List.copyOf(stay);
+    }
+
+    public Empty(
+        String node,
+        String reason,
+        SortedMap<String, String> targets,
+        List<Integer> restarts,
+        List<Integer> shutDown,
+        List<Integer> stay,
+        boolean ha,
+        boolean ceph,
+        int parallel,
+        boolean windowed,
+        @Nullable List<LostSnapshot> loses) {
+      this(
+          node, reason, targets, restarts, shutDown, stay, ha, ceph, parallel, windowed, loses,
+          null);
     }
 
     @Override
@@ -170,7 +190,37 @@ public sealed interface MaintenanceOperation extends Work {
 
     @Override
     public List<String> commands(String where) {
-      return ceph ? List.of("ceph osd set noout") : List.of();
+      List<String> commands = new ArrayList<>();
+      if (ceph) {
+        commands.add("ceph osd set noout");
+      }
+      if (foreseen != null) {
+        foreseen.snapshots().forEach(one -> commands.add(StepCommand.of(one, node)));
+      }
+      return commands;
+    }
+  }
+
+  /**
+   * What a drain is expected to do besides its steps. This is only for the equivalent commands: a
+   * run decides it when it gets there.
+   *
+   * @param snapshots PIVM's own snapshots that are in the way of the moves
+   * @param autostart the guests that get {@code onboot=0} until the node is back in service
+   */
+  record Foreseen(List<Operation.DeleteSnapshot> snapshots, List<Guest> autostart) {
+    public Foreseen {
+      snapshots = List.copyOf(snapshots);
+      autostart = List.copyOf(autostart);
+    }
+
+    /** A guest on the node. */
+    public record Guest(GuestType type, int vmid) {}
+
+    public List<String> autostartCommands(boolean on) {
+      return autostart.stream()
+          .map(one -> one.type().command() + " set " + one.vmid() + " --onboot " + (on ? 1 : 0))
+          .toList();
     }
   }
 

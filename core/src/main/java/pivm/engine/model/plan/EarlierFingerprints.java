@@ -81,7 +81,9 @@ public final class EarlierFingerprints {
       Object member = Fingerprint.read(components[i], known);
       if (i < names.size()) {
         texts.add(names.get(i) + "=" + text(member));
-      } else if (!Fingerprint.isDefault(components[i], member)) {
+      } else if (!Fingerprint.isDefault(components[i], member)
+          // This only describes the commands, and must not change a plan's id.
+          && !(member instanceof MaintenanceOperation.Foreseen)) {
         texts.add(components[i].getName() + "=" + text(member));
       }
     }

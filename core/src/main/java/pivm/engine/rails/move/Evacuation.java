@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.operation.Operation;
 import pivm.proxmox.GuestType;
 
 /**
@@ -97,6 +99,27 @@ public record Evacuation(String node, List<GuestMove> fates) {
     long copied =
         guest.type() == GuestType.QEMU ? disks + guest.usedMemory() : Math.max(0, disks - unused);
     return new GuestMove(guest, method, target, "", copied);
+  }
+
+  /** Returns PIVM's own snapshots that the moves remove, also from guests that HA takes along. */
+  public List<Operation.DeleteSnapshot> removedSnapshots(Inventory inventory) {
+    var checker = new MoveChecker(inventory);
+    var removed = new LinkedHashSet<Operation.DeleteSnapshot>();
+    for (GuestMove move : fates) {
+      if (move.moves()) {
+        Stream.concat(Stream.of(move.guest()), checker.together(move.guest()).stream())
+            .filter(guest -> !guest.node().equals(move.target()))
+            .forEach(guest ->
+                checker
+                    .check(guest, move.target())
+                    .ownSnapshots()
+                    .forEach(name ->
+                        removed.add(
+                            new Operation.DeleteSnapshot(
+                                guest.type(), guest.vmid(), name, false))));
+      }
+    }
+    return List.copyOf(removed);
   }
 
   /**

@@ -12,6 +12,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.MaintenanceOperation.Foreseen;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
@@ -43,6 +45,7 @@ final class MaintenancePlan {
   private final List<MarkedNote> marked = new ArrayList<>();
   private final GuestRelations declared;
   private @Nullable String autostart;
+  private List<Foreseen.Guest> keptFromBooting = List.of();
 
   MaintenancePlan(Inventory inventory, Evacuation guests, GuestRelations declared) {
     this.declared = declared;
@@ -78,6 +81,7 @@ final class MaintenancePlan {
 
   /** Names the guests that {@link NodeDrain#holdAutostart} keeps from starting with the node. */
   void holdsAutostart(List<ObservedGuest> held) {
+    keptFromBooting = held.stream().map(one -> new Foreseen.Guest(one.type(), one.vmid())).toList();
     noteAutostart("these guests get onboot=0 until " + node + " is back in service: ", held);
   }
 
@@ -129,9 +133,17 @@ final class MaintenancePlan {
             ceph,
             parallel,
             windowed,
-            kept.lostBy(guests)),
+            kept.lostBy(guests),
+            foreseen()),
         "in service",
         "out of service");
+  }
+
+  private @Nullable Foreseen foreseen() {
+    List<Operation.DeleteSnapshot> snapshots = guests.removedSnapshots(inventory);
+    return snapshots.isEmpty() && keptFromBooting.isEmpty()
+        ? null
+        : new Foreseen(snapshots, keptFromBooting);
   }
 
   Plan bringBack(boolean ha, boolean ceph, int parallel, boolean windowed, KeptSnapshots kept) {
