@@ -89,7 +89,7 @@ final class Dangling {
                             + Words.split(file.replaceAll(".*/|s?\\.json", "").replace('-', ' '))
                                 .getLast()
                             + "|"
-                            + field.replaceFirst("s$", "")
+                            + field.replaceFirst("s$", "").replace("firewall", "firewall|its rules")
                             + ").*"))
             .forEach(field ->
                 breaches.add(
