@@ -3,13 +3,16 @@ package pivm.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.ExitCode;
 import pivm.simulator.LocalRegistry;
 import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
 
 /** What a node's version of Proxmox VE lacks is refused in the plan. */
@@ -181,5 +184,37 @@ class OlderProxmoxTest extends CollectionsFixture {
     assertThat(pivm("doctor")).contains("Proxmox VE ok 9.0.3 (pve-2) and 9.2.11 (pve-1) at");
     versions(LATEST, "8.4.1");
     assertThat(pivm("doctor")).contains("WRONG 8.4.1 (pve-2)", "version 8 isn't supported");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "9.1.2, 9.1.3, false",
+    "9.1.3, 9.1.2, false",
+    "9.1.3, unknown, false",
+    "9.1.3, 9.1.3, true"
+  })
+  void openConnectionsOnlyMoveBetweenNodesThatDoNotCrashTheVm(
+      String source, String target, boolean along) {
+    versions(source, target.equals("unknown") ? LATEST : target);
+    simulation.cluster().addGuest(Kind.QEMU, 103, "pve-1", "name: app\nmemory: 512\n", true);
+    var sent = new CopyOnWriteArrayList<Boolean>();
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (target.equals("unknown") && request.path().endsWith("/pve-2/version")) {
+            return SimResponse.empty(500, "no version");
+          }
+          if (request.isWrite() && request.path().endsWith("/103/migrate")) {
+            sent.add(request.parameters().containsKey("with-conntrack-state"));
+          }
+          return answer.apply(request);
+        });
+    for (String line : List.of("guest migrate 103 pve-2", "node maintenance pve-1")) {
+      String script = pivm((line + " --commands").split(" "));
+      assertThat(script).contains("qm migrate 103");
+      assertThat(script.contains("with-conntrack-state")).as(script).isEqualTo(along);
+    }
+    done("guest migrate 103 pve-2 --yes");
+    assertThat(sent).containsExactly(along);
   }
 }

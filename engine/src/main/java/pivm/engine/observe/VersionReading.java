@@ -1,6 +1,8 @@
 package pivm.engine.observe;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,18 +23,34 @@ public final class VersionReading {
   }
 
   static Inventory completed(Proxmox proxmox, Inventory inventory) {
-    var versions = new ConcurrentHashMap<>(inventory.hosting().versions());
+    var versions = new HashMap<>(inventory.hosting().versions());
     List<UnreadPart> unread = new CopyOnWriteArrayList<>();
-    var _ =
-        ParallelReads.mapSlow(
+    versions.putAll(
+        of(
+            proxmox,
             inventory.nodes().keySet().stream()
                 .filter(node -> inventory.online(node) && !versions.containsKey(node))
                 .toList(),
+            unread));
+    return inventory.withHosting(inventory.hosting().withVersions(versions, unread));
+  }
+
+  /** Returns the versions of some nodes, without those that can't be read. */
+  public static Map<String, ProxmoxVersion> of(Proxmox proxmox, List<String> nodes) {
+    return of(proxmox, nodes, new CopyOnWriteArrayList<>());
+  }
+
+  private static Map<String, ProxmoxVersion> of(
+      Proxmox proxmox, List<String> nodes, List<UnreadPart> unread) {
+    var versions = new ConcurrentHashMap<String, ProxmoxVersion>();
+    var _ =
+        ParallelReads.mapSlow(
+            nodes,
             node ->
                 Optional.ofNullable(read(proxmox, node, unread))
                     .map(ProxmoxVersion::parse)
                     .map(version -> versions.put(node, version)));
-    return inventory.withHosting(inventory.hosting().withVersions(versions, unread));
+    return versions;
   }
 
   private static @Nullable String read(Proxmox proxmox, String node, List<UnreadPart> unread) {

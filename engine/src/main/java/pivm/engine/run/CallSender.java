@@ -9,11 +9,13 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.RefusalAdvice;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.CallFields;
+import pivm.engine.model.operation.OpenConnections;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.VersionReading;
 import pivm.engine.run.follow.HaWatch;
 import pivm.engine.run.follow.Postcondition;
 import pivm.engine.run.follow.SentCall;
@@ -75,6 +77,11 @@ final class CallSender {
     HaBeforeCall ha;
     try {
       call = calls.of(operation, node, digest);
+      if (operation instanceof Operation.Migrate move && OpenConnections.concern(move)) {
+        var versions =
+            VersionReading.of(context.connection().proxmox(), List.of(node, move.target()));
+        call = OpenConnections.along(call, move, node, versions);
+      }
       ha = HaBeforeCall.read(operation, call, context.connection().proxmox());
       call = ha.withCurrentMembers(call, operation);
     } catch (ProxmoxException.Unreachable lost) {

@@ -10,6 +10,7 @@ import pivm.engine.model.operation.WorkDescription.Trait;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.schema.ProxmoxVersion;
 
 /**
  * A part of emptying a node or of bringing its guests back. The step that opens this work carries
@@ -141,19 +142,22 @@ public sealed interface DrainOperation extends Work {
 
     @Override
     public List<String> commands(String where) {
+      return List.of(command(Map.of()));
+    }
+
+    String command(Map<String, ProxmoxVersion> versions) {
       String elsewhere = other.isEmpty() ? "NODE" : other;
       boolean running = restarts || type == GuestType.QEMU;
       return switch (action) {
         case LEAVE ->
-            List.of(StepCommand.of(new Operation.Migrate(type, guest, elsewhere, running), node));
+            StepCommand.of(new Operation.Migrate(type, guest, elsewhere, running), node, versions);
         case LEAVE_BY_HA ->
-            List.of(
-                "while [ -e /etc/pve/nodes/%s/%s/%d.conf ]; do sleep 5; done"
-                    .formatted(node, type == GuestType.QEMU ? "qemu-server" : "lxc", guest));
-        case SHUT_DOWN -> List.of(type.command() + " shutdown " + guest);
+            "while [ -e /etc/pve/nodes/%s/%s/%d.conf ]; do sleep 5; done"
+                .formatted(node, type == GuestType.QEMU ? "qemu-server" : "lxc", guest);
+        case SHUT_DOWN -> type.command() + " shutdown " + guest;
         case RETURN ->
-            List.of(StepCommand.of(new Operation.Migrate(type, guest, node, running), elsewhere));
-        case START -> List.of(type.command() + " start " + guest);
+            StepCommand.of(new Operation.Migrate(type, guest, node, running), elsewhere, versions);
+        case START -> type.command() + " start " + guest;
       };
     }
   }

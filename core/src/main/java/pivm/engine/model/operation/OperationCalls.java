@@ -161,9 +161,7 @@ public final class OperationCalls {
       return call;
     }
     return migrate.type() == GuestType.QEMU
-        ? call.with("online", true)
-            .with("with-local-disks", true)
-            .with("with-conntrack-state", true)
+        ? call.with("online", true).with("with-local-disks", true)
         : call.with("restart", true);
   }
 

@@ -1,10 +1,12 @@
 package pivm.engine.model.operation;
 
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.proxmox.command.NodeCommand;
+import pivm.proxmox.schema.ProxmoxVersion;
 
 /**
  * Converts a step to the equivalent shell commands. These commands are only displayed, never run,
@@ -26,8 +28,14 @@ public final class StepCommand {
    * @param node the guest's node
    */
   public static String of(Operation operation, String node) {
+    return of(operation, node, Map.of());
+  }
+
+  /** Also has the options that depend on the nodes' versions. */
+  public static String of(Operation operation, String node, Map<String, ProxmoxVersion> versions) {
     return switch (operation) {
-      case Operation.Call call -> ofCall(call, node);
+      case Operation.Call call -> ofCall(call, node, versions);
+      case DrainOperation.OfGuest part -> part.command(versions);
       case Work work -> String.join("\n", work.commands(node));
     };
   }
@@ -37,10 +45,13 @@ public final class StepCommand {
     return NAMED.of(call, node, null).parameters().keySet();
   }
 
-  private static String ofCall(Operation.Call call, String node) {
+  private static String ofCall(
+      Operation.Call call, String node, Map<String, ProxmoxVersion> versions) {
     Operation.Call named =
         call instanceof Operation.SetDiskOptions options ? options.shown() : call;
-    String command = NodeCommand.of(NAMED.of(named, node, null)).printable();
+    String command =
+        NodeCommand.of(OpenConnections.along(NAMED.of(named, node, null), named, node, versions))
+            .printable();
     return MARKED.matcher(command).replaceAll("\"\\$$1\"");
   }
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,6 +29,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.rails.review.ReviewedPlan;
+import pivm.proxmox.schema.ProxmoxVersion;
 
 /**
  * A plan that has been through all checks. Every output format is generated from it.
@@ -89,10 +91,12 @@ public record PlanReport(
    * A step, together with its equivalent shell command.
    *
    * @param byHa true if HA manages the step's guest before the run
+   * @param versions those of the nodes, as far as they were read
    */
-  public record StepLine(Step step, StepState state, boolean byHa) {
+  public record StepLine(
+      Step step, StepState state, boolean byHa, Map<String, ProxmoxVersion> versions) {
     public StepLine(Step step, StepState state) {
-      this(step, state, false);
+      this(step, state, false, Map.of());
     }
 
     public String id() {
@@ -104,7 +108,7 @@ public record PlanReport(
     }
 
     public String command() {
-      return StepCommand.of(step.operation(), step.node());
+      return StepCommand.of(step.operation(), step.node(), versions);
     }
   }
 
@@ -137,7 +141,12 @@ public record PlanReport(
     List<Change> changes = reviewed.plan().changes();
     List<StepLine> steps =
         reviewed.plan().steps().stream()
-            .map(step -> new StepLine(step, status(step, reviewed), isByHa(step, inventory)))
+            .map(step ->
+                new StepLine(
+                    step,
+                    status(step, reviewed),
+                    isByHa(step, inventory),
+                    inventory.hosting().versions()))
             .toList();
     List<UnreadPart> unknown = oneEach(reviewed.plan().unknown());
     var summary =

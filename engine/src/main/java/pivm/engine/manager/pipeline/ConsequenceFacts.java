@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.SortedSet;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.OpenConnections;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.AccessReader;
 import pivm.engine.observe.NodeDefaultsReading;
@@ -41,7 +42,8 @@ final class ConsequenceFacts {
       use(NodeDefaultsReading.completed(context.proxmox(), inventory, nodes, false));
       inventory = observer.details(inventory, needs.backups());
     }
-    if (VersionRail.concerns(steps, inventory)) {
+    if (VersionRail.concerns(steps, inventory)
+        || steps.stream().map(Step::operation).anyMatch(OpenConnections::concern)) {
       inventory = VersionReading.completed(context.proxmox(), context.observer(), inventory);
     }
     List<ObservedGuest> hosted = needs.hosted();
