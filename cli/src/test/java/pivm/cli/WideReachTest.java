@@ -218,4 +218,24 @@ class WideReachTest extends CollectionsFixture {
       assertThat(pivm("validate")).contains("a date such as");
     }
   }
+
+  @Test
+  void copiedRoutingOnlyBlocksWhileProxmoxWouldDropSomeOfIt() throws IOException {
+    String map = "route-map out permit 10\n set metric 5\nexit\n";
+    frr().file(map + "ip route 10.7.0.0/24 10.9.0.2\n");
+    frr().local(frr().file());
+    declare("sdn-controllers", CONTROLLER);
+    assertThat(pivm("plan")).contains("first copy it", "top-level ip route");
+    frr().file(map);
+    applied(here().confirmed("apply", "--yes"));
+    assertThat(frr().file()).contains("route-map out permit 1\n").doesNotContain("ip route");
+  }
+
+  @Test
+  void oneNodesLocalFileEndangersTheRoutingOfAll() throws IOException {
+    frr().file("ip route 10.7.0.0/24 10.9.0.2\n");
+    simulation.cluster().change(cluster -> cluster.node("pve-1").network().frr().local(MESH));
+    declare("sdn-zones", "{'id': 'one', 'type': 'simple'}");
+    assertThat(pivm("apply", "--yes")).contains("deletes 1 line from /etc/frr/frr.conf on pve-2");
+  }
 }

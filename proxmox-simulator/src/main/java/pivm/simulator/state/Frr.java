@@ -1,5 +1,6 @@
 package pivm.simulator.state;
 
+import java.util.HashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,14 +35,36 @@ public final class Frr {
   }
 
   public @Nullable String diff() {
-    return UnifiedDiff.of("--- /etc/frr/frr.conf\n+++ /run/pve/frr.conf\n", file, HEAD + local);
+    return UnifiedDiff.of("--- /etc/frr/frr.conf\n+++ /run/pve/frr.conf\n", file, generated());
   }
 
   /** Overwrites the file. A failure only shows in the log. */
   public void regenerate(Consumer<String> log) {
-    file = HEAD + local;
+    file = generated();
     if (broken) {
       log.accept("restarting frr failed: command 'systemctl restart frr' failed: exit code 1");
     }
+  }
+
+  /**
+   * Proxmox drops routes and next-hop tracking outside of blocks, and numbers each route map's
+   * entries from 1 (pve-network, {@code append_local_config} in SDN/Frr.pm).
+   */
+  private String generated() {
+    var text = new StringBuilder(HEAD);
+    var entries = new HashMap<String, Integer>();
+    boolean inBlock = false;
+    for (String line : local.lines().toList()) {
+      inBlock =
+          line.matches("(router|vrf|interface|route-map) .+")
+              || (inBlock && !line.startsWith("exit"));
+      if (line.matches("route-map \\S+ (permit|deny) \\d+")) {
+        int number = entries.merge(line.split(" ", -1)[1], 1, Integer::sum);
+        text.append(line.replaceFirst("\\d+$", number + "\n"));
+      } else if (inBlock || !line.matches("ip(v6)? (route|nht) .+")) {
+        text.append(line).append('\n');
+      }
+    }
+    return text.toString();
   }
 }

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.datacenter.sdn;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,6 +33,9 @@ public final class FrrFile {
   private static final Pattern PLAIN =
       Pattern.compile(
           "|[!#].*|end|exit.*|line vty|(frr|hostname|log|service|no ip(v6)? forwarding)( .*)?");
+
+  /** Proxmox renumbers a route map's entries ({@code append_local_config} in SDN/Frr.pm). */
+  private static final Pattern NUMBERED = Pattern.compile("^(route-map .+ (?:permit|deny)) \\d+$");
 
   private FrrFile() {}
 
@@ -67,8 +71,19 @@ public final class FrrFile {
             .filter(node ->
                 inventory.online(node) && inventory.rights().has("/nodes/" + node, "Sys.Audit"))
             .toList();
+    var diffs = new HashMap<String, String>();
     for (String node : nodes) {
       String diff = dryRun(node, facts.reader()::call);
+      if (diff != null) {
+        diffs.put(node, diff);
+      }
+    }
+    // Added lines come from frr.conf.local. If the node that receives the call has that file, all
+    // nodes regenerate theirs (running_config_has_frr in SDN.pm).
+    boolean regenerates =
+        generated || diffs.values().stream().anyMatch(diff -> !lines(diff, '+').isEmpty());
+    for (String node : nodes) {
+      String diff = diffs.get(node);
       if (diff == null) {
         if (first) {
           review
@@ -79,19 +94,19 @@ public final class FrrFile {
         continue;
       }
       Set<String> lost = lines(diff, '-');
-      Set<String> added = lines(diff, '+');
-      lost.removeAll(added);
+      lost.removeAll(lines(diff, '+'));
       if (!lost.isEmpty() && first) {
         review.block(
             "Proxmox would overwrite the hand-written routing in "
                 + FILE
                 + " on "
                 + node
-                + "; first move it to "
+                + "; first copy it to "
                 + FILE
-                + ".local on each node, which Proxmox includes");
+                + ".local on each node. Proxmox drops some lines from that file, such as a top-level"
+                + " ip route or ip nht; if this stays blocked, set those up elsewhere and remove them");
         return;
-      } else if (!lost.isEmpty() && (generated || !added.isEmpty())) {
+      } else if (!lost.isEmpty() && regenerates) {
         // The lines aren't quoted, because they may hold passwords.
         review
             .risks()
@@ -112,6 +127,7 @@ public final class FrrFile {
         .filter(
             line -> line.indexOf(sign) == 0 && !line.startsWith("--- ") && !line.startsWith("+++ "))
         .map(line -> line.substring(1).strip())
+        .map(line -> NUMBERED.matcher(line).replaceFirst("$1"))
         .filter(line -> !PLAIN.matcher(line).matches())
         .collect(Collectors.toCollection(HashSet::new));
   }
