@@ -144,7 +144,7 @@ class OlderProxmoxTest extends CollectionsFixture {
 
   @Test
   void aVolumeChainDoesNotGrowBeyondASnapshotThatCouldNotBeDeleted() {
-    versions("9.1.1", "9.1.1");
+    versions("9.2.3", "9.2.3");
     simulation
         .cluster()
         .change(cluster ->
@@ -158,7 +158,7 @@ class OlderProxmoxTest extends CollectionsFixture {
     vm("scsi0: san:vm-103-disk-0.qcow2,size=4G\n");
     done("import");
     done("guest resize 103 scsi0 +1G");
-    blocked("apply", "after the disk has grown needs Proxmox VE 9.2.3");
+    blocked("apply", "after the disk has grown needs Proxmox VE 9.2.4");
   }
 
   @ParameterizedTest

@@ -34,10 +34,10 @@ public final class VersionRail implements RailRule {
   private static final ProxmoxVersion PURGES_RULES = new ProxmoxVersion(9, 0, 12);
 
   /**
-   * With pve-storage 9.1.6. Before, the snapshot may be too small to be merged, and can't be
-   * deleted.
+   * With pve-storage 9.1.6 and qemu-server 9.1.17. Before, the snapshot may be too small to be
+   * merged, and can't be deleted.
    */
-  private static final ProxmoxVersion GROWS_CHAINS = new ProxmoxVersion(9, 2, 3);
+  private static final ProxmoxVersion GROWS_CHAINS = new ProxmoxVersion(9, 2, 4);
 
   /**
    * @param node null for the cluster's configuration, which every node reads and rewrites
