@@ -217,4 +217,19 @@ class OlderProxmoxTest extends CollectionsFixture {
     done("guest migrate 103 pve-2 --yes");
     assertThat(sent).containsExactly(along);
   }
+
+  @ParameterizedTest
+  @CsvSource({"9.0.10, false", "9.0.11, true"})
+  void aDeclaredManagementSetReplacesTheLocalNetworkInEarlyNftables(String version, boolean open) {
+    versions(version, LATEST);
+    simulation
+        .cluster()
+        .loadFirewall(
+            "firewall/cluster.fw",
+            "[OPTIONS]\nenable: 1\n[ALIASES]\nlocal_network 10.1.0.0/16\n[IPSET management]\n10.2.0.5\n");
+    simulation.cluster().loadFirewall("nodes/pve-1/host.fw", "[OPTIONS]\nnftables: 1\n");
+    assertThat(pivm("reach", "10.2.0.5", "pve-1", "8006")).contains("management");
+    String local = pivm("reach", "10.1.0.5", "pve-1", "8006");
+    assertThat(local.contains("management")).as(local).isEqualTo(open);
+  }
 }

@@ -33,7 +33,7 @@ public final class AddressNames {
   private final @Nullable AddressNames cluster;
   private final @Nullable Map<String, List<String>> sdn;
   private final NumberSet localNetwork;
-  private final boolean nftables;
+  private final FirewallBackend backend;
   private final Map<String, NumberSet> sets = new HashMap<>();
 
   /**
@@ -65,29 +65,29 @@ public final class AddressNames {
    */
   public AddressNames(
       FirewallConfig config, @Nullable Map<String, List<String>> sdn, NumberSet subnet) {
-    this(config, sdn, subnet, false);
+    this(config, sdn, subnet, FirewallBackend.IPTABLES);
   }
 
-  /**
-   * @param nftables true for a node that uses that backend
-   */
   public AddressNames(
       FirewallConfig config,
       @Nullable Map<String, List<String>> sdn,
       NumberSet subnet,
-      boolean nftables) {
-    this.nftables = nftables;
+      FirewallBackend backend) {
+    this.backend = backend;
     own = config;
     cluster = null;
     this.sdn = sdn;
-    localNetwork = config.aliases().containsKey(LOCAL_NETWORK) ? member(LOCAL_NETWORK) : subnet;
+    localNetwork =
+        backend != FirewallBackend.EARLY_NFTABLES && config.aliases().containsKey(LOCAL_NETWORK)
+            ? member(LOCAL_NETWORK)
+            : subnet;
   }
 
   private AddressNames(FirewallConfig guest, AddressNames cluster) {
     own = guest;
     this.cluster = cluster;
     sdn = cluster.sdn;
-    nftables = cluster.nftables;
+    backend = cluster.backend;
     localNetwork = NumberSet.NONE;
   }
 
@@ -173,6 +173,7 @@ public final class AddressNames {
   private NumberSet members(String name) {
     FirewallConfig.IpSet set = own.ipsets().get(name);
     var nomatch = new HashMap<NumberSet, Boolean>();
+    boolean nftables = backend != FirewallBackend.IPTABLES;
     var written = new HashSet<String>();
     BinaryOperator<Boolean> twice = (first, second) -> second || (nftables && first);
     for (FirewallConfig.Entry entry :
@@ -184,13 +185,14 @@ public final class AddressNames {
         nomatch.merge(member(entry.cidr()), entry.nomatch(), twice);
       }
     }
-    if (name.equals(MANAGEMENT)) {
+    if (name.equals(MANAGEMENT) && (set == null || backend != FirewallBackend.EARLY_NFTABLES)) {
       nomatch.merge(localNetwork, false, twice);
     }
     return layered(nomatch);
   }
 
   private NumberSet layered(Map<NumberSet, Boolean> nomatch) {
+    boolean nftables = backend != FirewallBackend.IPTABLES;
     var bySize = new TreeMap<BigInteger, List<NumberSet>>();
     nomatch
         .keySet()

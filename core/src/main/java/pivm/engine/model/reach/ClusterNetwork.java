@@ -10,6 +10,7 @@ import java.util.SequencedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.Addresses;
+import pivm.engine.model.firewall.FirewallBackend;
 import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
@@ -33,7 +34,7 @@ public final class ClusterNetwork {
   private final SourceNat nat;
   private final NumberSet taken;
   private final List<NumberSet> free;
-  private final Map<Map.Entry<NumberSet, Boolean>, RuleLists> lists = new HashMap<>();
+  private final Map<Map.Entry<NumberSet, FirewallBackend>, RuleLists> lists = new HashMap<>();
   private final Map<String, NodeChains> nodes = new HashMap<>();
   private final Map<String, String> failures = new HashMap<>();
   private final Map<End, List<Chain>> chains = new HashMap<>();
@@ -187,18 +188,23 @@ public final class ClusterNetwork {
         name,
         _ -> {
           Host host = Host.of(name, state.nodes().get(name));
-          return new NodeChains(
-              state, host, lists(NodeChains.subnet(state, host), state.usesNftables(name)));
+          return new NodeChains(state, host, lists(NodeChains.subnet(state, host), backend(name)));
         });
   }
 
-  private RuleLists lists(NumberSet subnet, boolean nftables) {
+  private FirewallBackend backend(String node) {
+    return state.usesNftables(node)
+        ? FirewallBackend.nftables(inventory.hosting().versions().get(node))
+        : FirewallBackend.IPTABLES;
+  }
+
+  private RuleLists lists(NumberSet subnet, FirewallBackend backend) {
     return lists.computeIfAbsent(
-        Map.entry(subnet, nftables),
+        Map.entry(subnet, backend),
         _ -> {
-          var own = new RuleLists(state, subnet, nftables);
+          var own = new RuleLists(state, subnet, backend);
           if (earlier != null) {
-            own.shareWith(earlier.lists(subnet, nftables));
+            own.shareWith(earlier.lists(subnet, backend));
           }
           return own;
         });

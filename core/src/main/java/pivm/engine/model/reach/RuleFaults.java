@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.AddressNames;
+import pivm.engine.model.firewall.FirewallBackend;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallScope;
@@ -101,7 +102,7 @@ final class RuleFaults {
       return false;
     }
     FirewallConfig config = state.config(scope);
-    boolean needsScopes = version.isBefore(new ProxmoxVersion(9, 0, 11));
+    boolean needsScopes = FirewallBackend.nftables(version) == FirewallBackend.EARLY_NFTABLES;
     return of(scope).stream().anyMatch(fault -> !fault.why().equals(DORMANT))
         || Stream.concat(
                 config.rules().stream(),

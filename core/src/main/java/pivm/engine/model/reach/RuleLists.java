@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.AddressNames;
 import pivm.engine.model.firewall.Addresses;
+import pivm.engine.model.firewall.FirewallBackend;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallRule;
 import pivm.engine.model.firewall.FirewallRule.Field;
@@ -37,13 +38,13 @@ public final class RuleLists {
    * @param subnet the node's own network
    */
   public RuleLists(FirewallState state, NumberSet subnet) {
-    this(state, subnet, false);
+    this(state, subnet, FirewallBackend.IPTABLES);
   }
 
-  RuleLists(FirewallState state, NumberSet subnet, boolean nftables) {
+  RuleLists(FirewallState state, NumberSet subnet, FirewallBackend backend) {
     this.state = state;
-    this.nftables = nftables;
-    names = new AddressNames(state.cluster(), state.sdn().sets(), subnet, nftables);
+    nftables = backend != FirewallBackend.IPTABLES;
+    names = new AddressNames(state.cluster(), state.sdn().sets(), subnet, backend);
   }
 
   /**
