@@ -108,4 +108,14 @@ class StartObstaclesTest {
       }
     }
   }
+
+  @Test
+  void aSnippetWorksWithoutItsContentType() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder, "Datastore.Allocate")) {
+      scene.set(101, "hookscript", "local:snippets/hook.sh");
+      assertThat(scene.run("guest reboot 101")).contains("hook.sh (hookscript) is missing");
+      scene.api("PUT", "/storage/local", "content=iso,vztmpl,backup");
+      assertThat(scene.run("guest reboot 101")).doesNotContain("is missing", "blocked");
+    }
+  }
 }

@@ -182,12 +182,14 @@ final class HostingReading {
   }
 
   /**
-   * Without Datastore.Allocate, Proxmox silently leaves snippets out of a listing (pve-storage,
-   * src/PVE/Storage.pm {@code check_volume_access}).
+   * Without Datastore.Allocate or their content type, Proxmox silently leaves snippets out of a
+   * listing, although a start finds them (pve-storage, src/PVE/Storage.pm {@code
+   * check_volume_access} and {@code volume_list}).
    */
   private boolean mayList(Storage storage, StartNeeds.Item item) {
     return item.sort() == StartNeeds.Kind.ISO
-        || inventory.rights().has("/storage/" + storage.id(), "Datastore.Allocate");
+        || (storage.content().contains(item.content())
+            && inventory.rights().has("/storage/" + storage.id(), "Datastore.Allocate"));
   }
 
   private Map<Listing, Set<String>> list(List<Listing> alike) {
