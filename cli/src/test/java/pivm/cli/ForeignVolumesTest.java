@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -163,5 +165,23 @@ class ForeignVolumesTest {
         .contains("made by another tool")
         .doesNotContain("orphaned");
     assertThat(scene.run("volume delete " + VOLUME)).contains("may still need it");
+  }
+
+  @Test
+  void aVmIsNotDestroyedIfItsVolumeCouldNotBeAttachedAgain() throws IOException {
+    declare("");
+    scene
+        .simulation
+        .cluster()
+        .change(cluster -> {
+          var privileges =
+              new TreeSet<>(Objects.requireNonNull(cluster.access().roles().get("PIVM")));
+          privileges.remove("Datastore.Audit");
+          cluster.access().roles().put("PIVM", privileges);
+        });
+    assertThat(scene.run("guest recreate 200"))
+        .contains("Datastore.Audit on /storage/local-lvm")
+        .contains(VOLUME + " again needs")
+        .doesNotContain("--confirm");
   }
 }

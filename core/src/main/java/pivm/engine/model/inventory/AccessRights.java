@@ -54,6 +54,18 @@ public record AccessRights(
   }
 
   /**
+   * True if Proxmox lists a VMID's volumes, and attaches them to another guest (pve-storage,
+   * src/PVE/Storage.pm {@code check_volume_access}).
+   *
+   * @param owner 0 for volumes without one
+   */
+  public boolean reachesDisks(String storage, int owner) {
+    String path = "/storage/" + storage;
+    return has(path, "Datastore.Allocate")
+        || (owner != 0 && has(path, "Datastore.Audit") && has("/vms/" + owner, "VM.Config.Disk"));
+  }
+
+  /**
    * True if Proxmox lists a guest's backup (pve-storage, src/PVE/Storage.pm {@code
    * check_volume_access}).
    */

@@ -8,7 +8,6 @@ import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
@@ -154,7 +153,7 @@ public final class ExistenceRail implements RailRule {
         continue;
       }
       SortedMap<String, Storage.Volume> volumes = volumes(storage, node);
-      if (volumes == null || !seesForeign(before, storage, step.vmid())) {
+      if (volumes == null || !before.inventory().rights().reachesDisks(storage.id(), step.vmid())) {
         unchecked.add(storage.id());
       } else {
         checked++;
@@ -197,18 +196,6 @@ public final class ExistenceRail implements RailRule {
 
   private static boolean holdsGuests(Storage storage) {
     return storage.content().contains("images") || storage.content().contains("rootdir");
-  }
-
-  /**
-   * Proxmox only lists a guest's volume to users who may allocate space on the storage, or who may
-   * read the storage and change the disks of the guest with that VMID (check_volume_access in
-   * pve-storage, src/PVE/Storage.pm).
-   */
-  private static boolean seesForeign(ProjectedCluster before, Storage storage, int vmid) {
-    AccessRights rights = before.inventory().rights();
-    String path = "/storage/" + storage.id();
-    return rights.has(path, "Datastore.Allocate")
-        || (rights.has(path, "Datastore.Audit") && rights.has("/vms/" + vmid, "VM.Config.Disk"));
   }
 
   private static @Nullable SortedMap<String, Storage.Volume> volumes(Storage storage, String node) {

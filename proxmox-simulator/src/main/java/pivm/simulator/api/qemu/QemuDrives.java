@@ -120,6 +120,14 @@ final class QemuDrives {
             "/storage/" + id, "Datastore.Allocate", "Datastore.AllocateSpace", "Datastore.Audit")) {
       throw ApiError.denied("/storage/" + id + ", Datastore.Audit");
     }
+    // pve-storage, check_volume_access in src/PVE/Storage.pm
+    String owner = drive.volume().replaceFirst(".*[:/](?:vm|base)-(\\d+)-[^/]*$", "$1");
+    if (owner.matches("\\d+")
+        && !owner.equals(call.get("vmid"))
+        && !call.permissions().may("/storage/" + id, "Datastore.Allocate")) {
+      call.permissions().check("/storage/" + id, "Datastore.Audit");
+      call.permissions().check("/vms/" + owner, "VM.Config.Disk");
+    }
   }
 
   /**

@@ -74,7 +74,8 @@ final class ContentApi {
     return switch (volume.content()) {
       case "images", "rootdir" ->
           call.permissions().may("/storage/" + volumeStorage(volume), "Datastore.Allocate")
-              || call.permissions().may("/vms/" + volume.owner(), "VM.Config.Disk")
+              || (call.permissions().may("/storage/" + volumeStorage(volume), "Datastore.Audit")
+                  && call.permissions().may("/vms/" + volume.owner(), "VM.Config.Disk"))
               || call.isRoot();
       case "backup" ->
           call.permissions().may("/storage/" + volumeStorage(volume), "Datastore.Allocate")

@@ -88,14 +88,13 @@ record ForeignVolumes(DesiredGuest entry, SortedMap<String, GuestDisk> disks) {
     for (GuestDisk disk : disks.values()) {
       int owner = new VolumeName(disk.volume(), "").diskOwner();
       String storage = "/storage/" + disk.storage();
-      if (!rights.has(storage, "Datastore.Allocate")
-          && (owner == 0 || !rights.has("/vms/" + owner, "VM.Config.Disk"))) {
+      if (!rights.reachesDisks(disk.storage(), owner)) {
         return "attaching %s again needs %s"
             .formatted(
                 disk.volume(),
                 owner == 0
                     ? "Datastore.Allocate on " + storage
-                    : "VM.Config.Disk on /vms/" + owner);
+                    : "VM.Config.Disk on /vms/" + owner + " and Datastore.Audit on " + storage);
       }
     }
     return null;
