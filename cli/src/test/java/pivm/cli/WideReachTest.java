@@ -238,4 +238,16 @@ class WideReachTest extends CollectionsFixture {
     declare("sdn-zones", "{'id': 'one', 'type': 'simple'}");
     assertThat(pivm("apply", "--yes")).contains("deletes 1 line from /etc/frr/frr.conf on pve-2");
   }
+
+  @Test
+  void aBackupServersUserMayTakeOverFromItsToken() throws IOException {
+    String pbs =
+        "{'id': 'pbs', 'type': 'pbs', 'server': '10.0.0.6', 'datastore': 'd', 'password': {'secret': 'env:NAS'}, 'username': '%s'}";
+    declare("storages", pbs.formatted("backup@pbs!pve"));
+    applied(here().run("apply", "--yes"));
+    declare("storages", pbs.formatted("other@pbs"));
+    assertThat(pivm("plan")).contains("belong to backup@pbs!pve");
+    declare("storages", pbs.formatted("backup@pbs"));
+    assertThat(pivm("plan")).doesNotContain("belong to", "Change Owner");
+  }
 }

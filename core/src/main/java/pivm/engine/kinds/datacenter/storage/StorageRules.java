@@ -174,10 +174,16 @@ final class StorageRules implements CollectionRules {
 
   /**
    * A backup server only lets the owner of a guest's backups add to them, and a user's token is
-   * another owner (proxmox-backup, src/api2/backup/mod.rs).
+   * another owner. A user may add to those of its tokens (proxmox-backup, {@code
+   * check_backup_owner}).
    */
   private static boolean changesOwner(ObjectDifference change) {
-    return "pbs".equals(change.before().get("type")) && change.changes("username");
+    return "pbs".equals(change.before().get("type"))
+        && change.changes("username")
+        && !change
+            .before()
+            .getOrDefault("username", "")
+            .startsWith(change.after().getOrDefault("username", "root@pam") + "!");
   }
 
   /**
