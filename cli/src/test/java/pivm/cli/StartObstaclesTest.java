@@ -118,4 +118,16 @@ class StartObstaclesTest {
       assertThat(scene.run("guest reboot 101")).doesNotContain("is missing", "blocked");
     }
   }
+
+  @ParameterizedTest
+  @CsvSource({"subvol-101-disk-1.subvol, false", "vm-101-disk-1.raw, true"})
+  void onlyAContainersImagesNeedTheirContentTypeToStart(String volume, boolean blocked)
+      throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.api("PUT", "/storage/local", "content=iso,vztmpl,backup");
+      scene.set(101, "mp0", "local:101/" + volume + ",mp=/srv,size=1G");
+      String plan = scene.run("guest reboot 101");
+      assertThat(plan.contains("content type rootdir")).as(plan).isEqualTo(blocked);
+    }
+  }
 }

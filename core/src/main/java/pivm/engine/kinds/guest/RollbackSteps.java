@@ -172,8 +172,7 @@ final class RollbackSteps {
     StartCheck startable =
         way == null
             ? null
-            : StartCheck.arriving(
-                inventory, guest, WayBack.needs(way.snapshot(), guest), guest.node());
+            : StartCheck.staying(inventory, guest, WayBack.needs(way.snapshot(), guest));
     if (guest.running() && startable != null && startable.answer() == StartCheck.Answer.NO) {
       startable
           .with(StartCheck.Answer.NO)

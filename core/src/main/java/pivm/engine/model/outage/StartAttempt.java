@@ -159,7 +159,10 @@ final class StartAttempt {
     if (storage == null) {
       return;
     }
-    if (!storage.content().isEmpty() && !storage.content().contains(content)) {
+    // A start only checks the content type for images (pve-container, __mountpoint_mount in
+    // LXC.pm).
+    boolean checked = disksArrive || !item.subvolume();
+    if (checked && !storage.content().isEmpty() && !storage.content().contains(content)) {
       fails(
           Cause.STORAGE,
           item.key(),

@@ -65,6 +65,11 @@ public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
     return new StartAttempt(inventory, guest, node, true).check(needs);
   }
 
+  /** Checks a guest that gets other needs, while it and its disks stay where they are. */
+  public static StartCheck staying(Inventory inventory, ObservedGuest guest, StartNeeds needs) {
+    return new StartAttempt(inventory, guest, guest.node(), false).check(needs);
+  }
+
   /**
    * Returns why a guest certainly can't start where it is; null if no reason is known. HA tries the
    * other nodes too, and a start activates a storage that is merely inactive.

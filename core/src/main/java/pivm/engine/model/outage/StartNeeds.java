@@ -37,6 +37,8 @@ public record StartNeeds(
 
   private static final Pattern RAW_MOUNT = Pattern.compile("(?m)^lxc\\.mount\\.entry: *(/\\S+)");
 
+  private static final Pattern SUBVOLUME = Pattern.compile("[:/]subvol-|\\.subvol$");
+
   /** The kinds of things. */
   public enum Kind {
     /** A storage that holds a replicated volume. */
@@ -57,8 +59,13 @@ public record StartNeeds(
   /**
    * @param key the key in the configuration
    * @param name the storage, volume ID, bridge, mapping ({@code pci/gpu}) or device
+   * @param subvolume true for a container's volume that is a folder, not an image
    */
-  public record Item(Kind sort, String key, String name) {
+  public record Item(Kind sort, String key, String name, boolean subvolume) {
+    public Item(Kind sort, String key, String name) {
+      this(sort, key, name, false);
+    }
+
     /** Returns the storage of a disk or ISO image. */
     public String storage() {
       return name.split(":", 2)[0];
@@ -189,7 +196,11 @@ public record StartNeeds(
           : new Item(Kind.HOST_DEVICE, key, setting.volume());
     }
     boolean left = Boolean.FALSE.equals(BooleanText.parse(setting.options().get("replicate")));
-    return new Item(left ? Kind.UNREPLICATED_DISK : Kind.DISK, key, storage);
+    return new Item(
+        left ? Kind.UNREPLICATED_DISK : Kind.DISK,
+        key,
+        storage,
+        type == GuestType.LXC && SUBVOLUME.matcher(setting.volume()).find());
   }
 
   /** A VM still starts if an unmapped USB device is missing, so such a device isn't required. */
