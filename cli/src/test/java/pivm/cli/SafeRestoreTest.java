@@ -270,6 +270,7 @@ class SafeRestoreTest {
     try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
       scene.set(100, "net7", "virtio=BC:24:11:00:00:07,bridge=vmbr9");
       backUp(scene, 100, "usb-disk");
+      scene.set(100, "net7", "virtio=BC:24:11:00:00:07,bridge=vmbr0");
       assertThat(scene.run("guest restore 100 --start"))
           .contains("pve-1 has no bridge vmbr9", "leave out --start", "Nothing was changed")
           .doesNotContain("--confirm");

@@ -26,7 +26,6 @@ class StartObstaclesTest {
           100 | ide2       | local:iso/gone.iso,media=cdrom | gone.iso in its drive is missing
           100 | hostpci0   | mapping=gpu                    | pci/gpu doesn't exist
           101 | hookscript | local:snippets/gone.sh         | gone.sh (hookscript) is missing
-          101 | net1       | name=eth1,bridge=vmbr9         | has no bridge vmbr9
           101 | lock       | snapshot                       | pct unlock 101
           """)
   void thePlanAndTheGuestsSummaryNameTheObstacle(int vmid, String key, String value, String reason)
@@ -106,6 +105,35 @@ class StartObstaclesTest {
             .contains("qm unlock 100", "Nothing was changed")
             .doesNotContain("--confirm");
       }
+    }
+  }
+
+  @Test
+  void aGuestOnABridgeThatProxmoxDoesNotListStillStarts() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.simulation.cluster().change(all -> all.node("pve-1").temporaryBridges().add("vmbr9"));
+      scene.set(100, "net1", "virtio=BC:24:11:00:00:09,bridge=vmbr9");
+      assertThat(scene.run("guest show 100")).doesNotContain("has no bridge");
+      assertThat(scene.run("guest reboot 100")).doesNotContain("has no bridge", "blocked");
+      scene.api("POST", "/nodes/pve-1/qemu/100/status/stop");
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+      assertThat(scene.run("guest start 100 --yes"))
+          .contains("may not start: pve-1 has no bridge vmbr9")
+          .endsWith("exit DONE");
+      assertThat(scene.<Boolean>guest(100, Guest::isRunning)).isTrue();
+    }
+  }
+
+  @Test
+  void aGuestIsNotStartedOnAMissingBridgeThatThePlanGivesIt() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.api("POST", "/nodes/pve-1/qemu/100/status/stop");
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+      scene.run("import 100");
+      scene.run("guest set 100 net0.bridge=vmbr9 state=running");
+      assertThat(scene.run("apply --yes"))
+          .contains("has no bridge vmbr9", "blocked")
+          .doesNotContain("may not start");
     }
   }
 

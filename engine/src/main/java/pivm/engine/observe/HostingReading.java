@@ -77,6 +77,7 @@ final class HostingReading {
                 ? known.machines()
                 : new MachineReading(proxmox, unread).completed(known.machines(), guests, nodes),
             known.versions(),
+            known.unlistedBridges(),
             unread.stream().distinct().toList());
     return new InventoryDetails(proxmox, with(facts, features).withCluster(cluster))
         .withHardware(nodes);
@@ -93,6 +94,7 @@ final class HostingReading {
             mappings(needs.items()),
             known.machines(),
             known.versions(),
+            known.unlistedBridges(),
             unread.stream().distinct().toList());
     return new InventoryDetails(proxmox, with(facts, needs.features())).withHardware(nodes);
   }

@@ -21,10 +21,12 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.load.Shortage;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
@@ -101,9 +103,27 @@ final class InventoryDetails {
         inventory.rights(),
         unknown.stream().distinct().toList(),
         inventory.uses(),
-        inventory.hosting(),
+        inventory.hosting().withUnlistedBridges(unlistedBridges()),
         inventory.objects(),
         inventory.access());
+  }
+
+  private Map<String, Set<String>> unlistedBridges() {
+    Map<String, Set<String>> unlisted = new HashMap<>();
+    for (ObservedGuest guest : guests.values()) {
+      Node node = nodes.get(guest.node());
+      Set<String> listed = node == null ? null : node.bridges();
+      GuestConfig config = guest.config();
+      if (listed != null && config != null && guest.running()) {
+        for (NetworkCard card : NetworkCard.of(config.type(), config.values())) {
+          String bridge = card.bridge();
+          if (bridge != null && !listed.contains(bridge)) {
+            unlisted.computeIfAbsent(guest.node(), _ -> new TreeSet<>()).add(bridge);
+          }
+        }
+      }
+    }
+    return unlisted;
   }
 
   private List<Integer> withSnapshots(Collection<Integer> vmids) {

@@ -34,7 +34,11 @@ public record StartObstacles(Proxmox proxmox, Observer observer) {
         StartCheck.obstacle(observer.withHosting(inventory, List.of(guest), List.of()), guest);
     if (obstacle != null) {
       lines.add(
-          (guest.running() ? "It wouldn't start again: " : "It can't start: ")
+          (guest.running()
+                  ? "It wouldn't start again: "
+                  : StartCheck.isWorthTrying(obstacle, guest, guest)
+                      ? "It may not start: "
+                      : "It can't start: ")
               + obstacle.reason()
               + "; "
               + obstacle.remedy()

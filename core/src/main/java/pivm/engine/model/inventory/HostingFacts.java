@@ -20,6 +20,8 @@ import pivm.proxmox.schema.ProxmoxVersion;
  * @param mappings mapped devices and directories by kind and name ({@code pci/gpu}); missing if not
  *     read, or hidden from the user
  * @param versions by node; missing if not read
+ * @param unlistedBridges by node, the bridges that its running guests were seen to use although
+ *     Proxmox doesn't list them, such as those in /etc/network/interfaces.d
  * @param unread the facts that Proxmox refused to give
  */
 public record HostingFacts(
@@ -29,6 +31,7 @@ public record HostingFacts(
     Map<String, Mapping> mappings,
     Machines machines,
     Map<String, ProxmoxVersion> versions,
+    Map<String, Set<String>> unlistedBridges,
     List<UnreadPart> unread) {
 
   public static final HostingFacts UNREAD =
@@ -39,6 +42,7 @@ public record HostingFacts(
           Map.of(),
           new Machines(Map.of(), Map.of()),
           Map.of(),
+          Map.of(),
           List.of());
 
   public HostingFacts {
@@ -46,6 +50,7 @@ public record HostingFacts(
     mappings = Map.copyOf(mappings);
 
     versions = Map.copyOf(versions);
+    unlistedBridges = Map.copyOf(unlistedBridges);
     unread = List.copyOf(unread);
   }
 
@@ -78,18 +83,20 @@ public record HostingFacts(
   public HostingFacts withMapping(String name, Mapping mapping) {
     var all = new HashMap<>(mappings);
     all.put(name, mapping);
-    return new HostingFacts(votes, ha, files, all, machines, versions, unread);
+    return new HostingFacts(votes, ha, files, all, machines, versions, unlistedBridges, unread);
   }
 
   public HostingFacts withHa(HaManager other) {
-    return new HostingFacts(votes, other, files, mappings, machines, versions, unread);
+    return new HostingFacts(
+        votes, other, files, mappings, machines, versions, unlistedBridges, unread);
   }
 
   /** Forgets the files on a storage, because they are about to change. */
   public HostingFacts withoutFiles(String storage) {
     var others = new HashMap<>(files);
     others.keySet().removeIf(listing -> listing.storage().equals(storage));
-    return new HostingFacts(votes, ha, others, mappings, machines, versions, unread);
+    return new HostingFacts(
+        votes, ha, others, mappings, machines, versions, unlistedBridges, unread);
   }
 
   public HostingFacts withVersions(Map<String, ProxmoxVersion> read, List<UnreadPart> refused) {
@@ -100,11 +107,16 @@ public record HostingFacts(
         mappings,
         machines,
         read,
+        unlistedBridges,
         Stream.concat(unread.stream(), refused.stream()).distinct().toList());
   }
 
+  public HostingFacts withUnlistedBridges(Map<String, Set<String>> seen) {
+    return new HostingFacts(votes, ha, files, mappings, machines, versions, seen, unread);
+  }
+
   public HostingFacts withVotes(ClusterVotes read) {
-    return new HostingFacts(read, ha, files, mappings, machines, versions, unread);
+    return new HostingFacts(read, ha, files, mappings, machines, versions, unlistedBridges, unread);
   }
 
   /**

@@ -234,7 +234,18 @@ final class StartAttempt {
     if (bridges != null && bridges.contains(item.name())) {
       return;
     }
-    if (bridges != null && wouldShow(item.name())) {
+    if (inventory.hosting().unlistedBridges().getOrDefault(node, Set.of()).contains(item.name())) {
+      findings.add(
+          new Finding(
+              Answer.UNKNOWN,
+              Cause.BRIDGE,
+              item.key(),
+              node
+                  + " doesn't list the bridge "
+                  + item.name()
+                  + ", although a running guest uses it",
+              "check that it exists there"));
+    } else if (bridges != null && wouldShow(item.name())) {
       fails(
           Cause.BRIDGE,
           item.key(),

@@ -3,6 +3,7 @@ package pivm.engine.model.outage;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -75,7 +76,16 @@ public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
    * other nodes too, and a start activates a storage that is merely inactive.
    */
   public static @Nullable Finding obstacle(Inventory inventory, ObservedGuest guest) {
-    List<Finding> against = on(inventory, guest, guest.node()).with(Answer.NO);
+    return obstacle(inventory, guest, _ -> false);
+  }
+
+  /** Variant that passes over some findings. */
+  public static @Nullable Finding obstacle(
+      Inventory inventory, ObservedGuest guest, Predicate<Finding> excused) {
+    List<Finding> against =
+        on(inventory, guest, guest.node()).with(Answer.NO).stream()
+            .filter(excused.negate())
+            .toList();
     if (against.isEmpty()
         || (guest.byHa()
             && inventory.nodes().keySet().stream()
@@ -87,6 +97,27 @@ public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
         .filter(one -> guest.running() || !one.remedy().equals(StartAttempt.ACTIVATE))
         .findFirst()
         .orElse(null);
+  }
+
+  /**
+   * True if a finding is about a bridge that a stopped guest already has on this node. Proxmox
+   * doesn't list the bridges in /etc/network/interfaces.d, and nothing is lost by trying to start
+   * the guest.
+   */
+  public static boolean isWorthTrying(
+      Finding finding, @Nullable ObservedGuest was, ObservedGuest will) {
+    return finding.cause() == Cause.BRIDGE
+        && was != null
+        && !was.running()
+        && was.node().equals(will.node())
+        && needs(was, finding.key()).equals(needs(will, finding.key()));
+  }
+
+  private static List<StartNeeds.Item> needs(ObservedGuest guest, String key) {
+    GuestConfig config = guest.config();
+    return config == null
+        ? List.of()
+        : StartNeeds.of(config).items().stream().filter(one -> one.key().equals(key)).toList();
   }
 
   public Answer answer() {

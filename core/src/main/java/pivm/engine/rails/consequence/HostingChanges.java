@@ -53,6 +53,15 @@ final class HostingChanges {
     if (obstacle != null) {
       guest.note(Topic.START, Direction.CHANGED, "can't start yet: " + obstacle.reason());
     }
+    if (was != null && !was.running() && will.running()) {
+      StartCheck.Finding doubt = StartCheck.obstacle(guest.after().inventory(), will);
+      if (doubt != null && StartCheck.isWorthTrying(doubt, was, will)) {
+        guest.note(
+            Topic.START,
+            Direction.CHANGED,
+            "may not start: " + doubt.reason() + ", unless it is in /etc/network/interfaces.d");
+      }
+    }
     if (was == null || will.template() || (!needsDiffer(was, will) && guest.sameHosting())) {
       return;
     }

@@ -64,9 +64,14 @@ public final class StartRail implements RailRule {
     if (guest == null || StartCheck.obstacle(before.inventory(), guest) == null) {
       return List.of();
     }
-    // The plan itself may provide the bridge or the file.
-    StartCheck.Finding obstacle = StartCheck.obstacle(before.outcome(), guest);
     ObservedGuest now = before.inventory().guest(step.vmid());
+    boolean kept =
+        before.plan().steps().stream()
+            .noneMatch(one -> one.vmid() == step.vmid() && one.operation().makesGuest());
+    // The plan itself may provide the bridge or the file.
+    StartCheck.Finding obstacle =
+        StartCheck.obstacle(
+            before.outcome(), guest, one -> kept && StartCheck.isWorthTrying(one, now, guest));
     // The storages of new disks are checked when their guest is planned.
     if (obstacle == null
         || (now == null
