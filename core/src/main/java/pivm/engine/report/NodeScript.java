@@ -40,7 +40,7 @@ public final class NodeScript {
 
   private static final String END = ")\n";
 
-  private final Map<String, StepLine> steps = new HashMap<>();
+  private final Map<String, StepLine> steps = new LinkedHashMap<>();
 
   /** The other steps add no commands, but others may wait for them. */
   private final Set<String> scripted;

@@ -37,19 +37,19 @@ import pivm.proxmox.GuestType;
 
 /** What a step contributes to a script, where that depends on the other steps of its plan. */
 final class ScriptCommands {
-  private final Map<Integer, List<Operation>> byGuest;
+  private final Map<Integer, List<StepLine>> byGuest;
 
+  /**
+   * @param lines in the plan's order
+   */
   ScriptCommands(Collection<StepLine> lines) {
     byGuest =
-        lines.stream()
-            .map(line -> line.step().operation())
-            .collect(Collectors.groupingBy(Operation::guest));
+        lines.stream().collect(Collectors.groupingBy(line -> line.step().operation().guest()));
   }
 
   List<String> of(StepLine line) {
     return switch (line.step().operation()) {
-      case ReattachOperation back ->
-          back.commands(line.step().node(), byGuest.getOrDefault(back.vmid(), List.of()));
+      case ReattachOperation back -> back.commands(line.step().node(), operations(back.vmid()));
       // HA brings back the guests that it has moved away.
       case DrainOperation.OfGuest move when move.action() == Action.RETURN && leftByHa(move) ->
           List.of();
@@ -86,7 +86,7 @@ final class ScriptCommands {
   /** For a guest in HA, a command only makes a request, and returns at once. */
   private @Nullable String waitForHa(StepLine line) {
     Operation operation = line.step().operation();
-    if (!line.byHa() && !isPutInHa(operation.guest())) {
+    if (!isInHa(line)) {
       return null;
     }
     return switch (operation) {
@@ -185,12 +185,30 @@ final class ScriptCommands {
     };
   }
 
-  private boolean isPutInHa(int vmid) {
+  /** True if HA manages the guest once this step's command has run. Later steps don't count. */
+  private boolean isInHa(StepLine line) {
+    boolean managed = line.byHa();
+    Operation own = line.step().operation();
+    for (StepLine earlier : byGuest.getOrDefault(own.guest(), List.of())) {
+      managed =
+          switch (earlier.step().operation()) {
+            case Operation.SetHa _ -> true;
+            case Operation.RemoveHa _ -> false;
+            case ReattachOperation back ->
+                managed || back.step().equals(GuestAttachment.Kind.HA_RESOURCE.step());
+            default -> managed;
+          };
+      if (earlier.id().equals(line.id())) {
+        break;
+      }
+    }
+    return managed;
+  }
+
+  private List<Operation> operations(int vmid) {
     return byGuest.getOrDefault(vmid, List.of()).stream()
-        .anyMatch(one ->
-            one instanceof Operation.SetHa
-                || (one instanceof ReattachOperation back
-                    && back.step().equals(GuestAttachment.Kind.HA_RESOURCE.step())));
+        .map(line -> line.step().operation())
+        .toList();
   }
 
   private String source(DrainOperation.OfGuest back) {
@@ -202,7 +220,7 @@ final class ScriptCommands {
   }
 
   private Optional<DrainOperation.OfGuest> departure(DrainOperation.OfGuest back, Action action) {
-    for (Operation one : byGuest.getOrDefault(back.guest(), List.of())) {
+    for (Operation one : operations(back.guest())) {
       if (one instanceof DrainOperation.OfGuest away
           && away.action() == action
           && away.node().equals(back.node())) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.Operation;
@@ -66,16 +67,37 @@ class NodeScriptTest {
             GuestAttachment.Kind.HA_RULE,
             "pin",
             new TreeMap<>(Map.of("type", "node-affinity", "resources", "vm:109")));
-    plan.step("vm 9", "pve-1", StepState.RUNS, new Operation.Shutdown(GuestType.QEMU, 109, 60));
     plan.step(
         "vm 9",
         "pve-1",
         StepState.RUNS,
         new ReattachOperation.Reattach(GuestType.QEMU, 109, List.of(rule)));
+    plan.step("vm 9", "pve-1", StepState.RUNS, new Operation.Shutdown(GuestType.QEMU, 109, 60));
 
     assertThat(NodeScript.of(plan.report(1)))
         .containsSubsequence(
-            "qm shutdown 109", "until [ \"$(qm status 109)\"", "pvesh create /cluster/ha/rules ");
+            "pvesh create /cluster/ha/rules ", "qm shutdown 109", "until [ \"$(qm status 109)\"");
+  }
+
+  @Test
+  void aMoveOnlyWaitsForHaWhileHaManagesTheGuest() {
+    var move = new Operation.Migrate(GuestType.QEMU, 109, "pve-2", true);
+    var join =
+        new Operation.SetHa(
+            GuestType.QEMU,
+            109,
+            new HighAvailability("started", null, null, null, List.of()),
+            false);
+    var leave = new Operation.RemoveHa(GuestType.QEMU, 109);
+    assertThat(script(join, move)).contains("until ha-manager status");
+    assertThat(script(move, join)).contains("qm migrate").doesNotContain("until");
+    assertThat(script(join, leave, move)).contains("qm migrate").doesNotContain("until");
+  }
+
+  private static String script(Operation... operations) {
+    var plan = new Plans();
+    Stream.of(operations).forEach(one -> plan.step("vm 9", "pve-1", StepState.RUNS, one));
+    return NodeScript.of(plan.report(1));
   }
 
   @Test
