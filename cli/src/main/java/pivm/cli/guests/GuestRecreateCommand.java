@@ -31,7 +31,7 @@ public final class GuestRecreateCommand implements Command {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       ExitCode exit = new ApplyFlow(call, manager, new Request.Recreate(vmid)).apply();
       if (exit == ExitCode.DONE) {
-        KeptBackups.print(call, manager.connection().observer(), vmid);
+        KeptBackups.print(call, manager.connection().observer(), vmid, true);
       }
       return exit;
     }

@@ -82,7 +82,8 @@ public final class GuestRestoreCommand implements Command {
                 + copy
                 + "; to remove the copy: pivm undo.");
       } else if (exit == ExitCode.DONE) {
-        KeptBackups.print(call, manager.connection().observer(), vmid);
+        boolean replaced = flow.outcome().prepared().planned().inventory().guest(vmid) != null;
+        KeptBackups.print(call, manager.connection().observer(), vmid, replaced);
         boolean declared = manager.declared().guests().guest(vmid) != null;
         call.printProgress(
             "Guest "

@@ -5,6 +5,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.DisplayUnits;
+import pivm.engine.kinds.guest.restore.CopyOnly;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -23,12 +24,19 @@ final class KeptBackups {
 
   private KeptBackups() {}
 
-  static void print(CommandCall call, Observer observer, int vmid) {
+  /**
+   * @param replaced false if there was no guest to go back to
+   */
+  static void print(CommandCall call, Observer observer, int vmid, boolean replaced) {
     try {
-      Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
+      Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>(List.of(vmid))));
       ObservedGuest guest = seen.guest(vmid);
       if (guest != null) {
-        print(call, guest, LastBackup.findAll(vmid, observer.details(seen, backups(guest, seen))));
+        print(
+            call,
+            guest,
+            LastBackup.findAll(vmid, observer.details(seen, backups(guest, seen))),
+            replaced);
       }
     } catch (ProxmoxException silent) {
       call.printProgress("Its backups can't be listed: " + silent.getMessage());
@@ -47,7 +55,8 @@ final class KeptBackups {
     return PlanningNeeds.listed(volumes);
   }
 
-  private static void print(CommandCall call, ObservedGuest guest, List<Storage.Volume> backups) {
+  private static void print(
+      CommandCall call, ObservedGuest guest, List<Storage.Volume> backups, boolean replaced) {
     if (backups.isEmpty()) {
       return;
     }
@@ -56,8 +65,13 @@ final class KeptBackups {
     for (Storage.Volume backup : backups) {
       call.printProgress("  " + backup.id() + ", " + DisplayUnits.size(backup.size()));
     }
-    call.printProgress(
-        "To revert: pivm guest restore " + guest.vmid() + " --backup " + backups.getLast().id());
+    if (replaced) {
+      String last = backups.getLast().id();
+      call.printProgress(
+          CopyOnly.disks(guest).isEmpty()
+              ? "To revert: pivm guest restore " + guest.vmid() + " --backup " + last
+              : "To revert: " + CopyOnly.advice(guest, last));
+    }
     String oldest = backups.getFirst().id();
     call.printProgress(
         "To delete "

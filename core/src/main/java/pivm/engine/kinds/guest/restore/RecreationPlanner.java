@@ -490,6 +490,13 @@ public final class RecreationPlanner {
     List<String> notes = new ArrayList<>();
     dataDisks.forEach(
         (key, disk) -> notes.add(key + " (" + disk.volume() + ") is kept with its data"));
+    List<String> excluded =
+        old == null
+            ? List.of()
+            : CopyOnly.disks(old).stream().filter(dataDisks::containsKey).toList();
+    if (!excluded.isEmpty()) {
+      notes.add(CopyOnly.reason(excluded));
+    }
     notes.addAll(LostSettings.unusedDisks(fields));
     notes.addAll(furtherNotes);
 

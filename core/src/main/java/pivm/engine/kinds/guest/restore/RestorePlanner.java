@@ -443,11 +443,7 @@ public record RestorePlanner(
       // Its backup would pass for the latest one.
       return null;
     }
-    List<String> left =
-        GuestDisk.of(old).stream()
-            .filter(disk -> disk.belongsTo(vmid) && !disk.inBackup())
-            .map(GuestDisk::key)
-            .toList();
+    List<String> left = CopyOnly.disks(old);
     if (!left.isEmpty()) {
       return String.join(", ", left)
           + " is excluded from backups, so its data would be lost; set backup=1 on it, or move it"
