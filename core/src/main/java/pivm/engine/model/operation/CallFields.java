@@ -103,6 +103,13 @@ public final class CallFields {
     configure
         .revert()
         .forEach(key -> add(key, next(key), config == null ? null : config.value(key)));
+    String boot = BootDevices.KEY;
+    if (config != null && fields.stream().noneMatch(field -> field.path().equals(boot))) {
+      String order = BootDevices.adjusted(config.value(boot), configure.set(), configure.delete());
+      if (order != null) {
+        add(boot, next(boot), order);
+      }
+    }
   }
 
   /** Starting or stopping a guest that HA manages changes its HA state. */

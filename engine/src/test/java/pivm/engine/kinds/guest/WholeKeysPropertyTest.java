@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.kinds.guest.adopt.GuestImport.Form;
-import pivm.engine.kinds.guest.compare.BootOrder;
 import pivm.engine.kinds.guest.compare.OmittedParts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -18,6 +17,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.plan.DeclaredBefore;
@@ -113,7 +113,7 @@ final class WholeKeysPropertyTest {
     ObservedGuest guest = guest(before, found);
     GuestConfig config = Objects.requireNonNull(guest.config());
     if (("1".equals(config.value("protection")) && part.key().holdsVolume())
-        || !config.values().keySet().containsAll(BootOrder.devices(config.value("boot")))) {
+        || !config.values().keySet().containsAll(BootDevices.of(config.value("boot")))) {
       return false;
     }
     String text = Objects.requireNonNull(config.value(part.name()));

@@ -235,9 +235,8 @@ final class QemuCreation {
     for (String bus : List.of("ide", "scsi", "virtio", "sata")) {
       for (int i = 0; i < 31; i++) {
         var value = config.get(bus + i);
-        if (value != null
-            && Drive.parse(value).isCdrom() == cdrom
-            && !Drive.parse(value).isCloudInit()) {
+        // A cloud-init drive counts as a CD-ROM drive (qemu-server, resolve_first_disk).
+        if (value != null && Drive.parse(value).isCdrom() == cdrom) {
           order.add(bus + i);
           return;
         }

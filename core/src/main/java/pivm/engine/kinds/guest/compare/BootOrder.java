@@ -1,49 +1,86 @@
 package pivm.engine.kinds.guest.compare;
 
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Handles Proxmox's automatic changes to a VM's boot order: a removed device is dropped from the
- * order, and a new CD-ROM drive is appended (qemu-server, src/PVE/API2/Qemu.pm {@code
- * update_vm_api}). If the same call also sets a new order, the result is unpredictable.
+ * Handles Proxmox's automatic changes to a VM's boot order; see {@link BootDevices}. If the same
+ * call also sets a new order, the result is unpredictable.
  */
 public final class BootOrder {
-  private static final String KEY = "boot";
+  private static final String KEY = BootDevices.KEY;
 
   /** The placeholder for a predicted boot order whose devices are not known. */
   public static final String UNKNOWN = "order=";
 
   private final DesiredGuest desired;
   private final @Nullable String present;
-  private final List<String> devices;
+  private final GuestConfig config;
 
   public BootOrder(DesiredGuest desired, GuestConfig config) {
     this.desired = desired;
+    this.config = config;
     this.present = config.value(KEY);
-    this.devices = devices(present);
   }
 
-  /** The devices in a boot order; empty for the older format. */
-  public static List<String> devices(@Nullable String boot) {
-    return boot == null || !boot.startsWith("order=")
-        ? List.of()
-        : Arrays.stream(boot.substring("order=".length()).split("[;,]"))
-            .filter(device -> !device.isEmpty())
-            .toList();
+  /**
+   * Returns the declared order without the devices that the entry takes away, since Proxmox can't
+   * keep those in it; null if the entry declares none.
+   */
+  @Nullable Setting declared() {
+    return without(this::dropsOut);
+  }
+
+  /** Like {@link #declared}, but only without the devices that are already gone. */
+  @Nullable Setting declaredSoFar() {
+    return without(device -> config.next(device) == null && dropsOut(device));
+  }
+
+  private @Nullable Setting without(Predicate<String> gone) {
+    Setting written = desired.settings().get(KEY);
+    if (!(written instanceof Setting.Value(String text))) {
+      return written;
+    }
+    List<String> all = BootDevices.of(text);
+    List<String> left = all.stream().filter(gone.negate()).toList();
+    if (left.equals(all)) {
+      return written;
+    }
+    return left.isEmpty() ? new Setting.Unset() : Setting.of(BootDevices.order(left));
+  }
+
+  /** An entry that adds a device to the order and also removes it contradicts itself. */
+  private boolean dropsOut(String device) {
+    Setting setting = desired.settings().get(device);
+    boolean listed = BootDevices.of(present).contains(device);
+    if (setting != null) {
+      return setting instanceof Setting.Unset && (listed || config.next(device) == null);
+    }
+    if (config.next(device) != null) {
+      return listed
+          && (CloudInitDrive.unwanted(desired, config).contains(device)
+              || (removesOthers(device) && !DiskSetting.isDisk(desired.type(), device)));
+    }
+    // Once the cloud-init drive is gone, nothing tells which slot it had.
+    return removesOthers(device)
+        || (desired.surplusDrive() == DesiredGuest.SurplusDrive.REMOVE
+            && DiskSetting.isDisk(desired.type(), device));
+  }
+
+  private boolean removesOthers(String device) {
+    return desired.others() == DesiredGuest.Others.REMOVE && !desired.ignored().contains(device);
   }
 
   /**
@@ -59,9 +96,10 @@ public final class BootOrder {
       StepChain chain) {
     var first = new TreeMap<>(set);
     var firstDelete = new TreeSet<>(delete);
-    Setting declared = desired.settings().get(KEY);
+    Setting declared = declared();
     boolean again =
-        declared != null && (adjustedOrder(set, delete) != null || mayChange(set, delete));
+        declared != null
+            && (BootDevices.adjusted(present, set, delete) != null || mayChange(set, delete));
     if (again) {
       first.remove(KEY);
       firstDelete.remove(KEY);
@@ -92,27 +130,10 @@ public final class BootOrder {
    * won't.
    */
   public @Nullable String note(Map<String, Setting> set, Set<String> delete) {
-    String becomes = adjustedOrder(set, delete);
+    String becomes = BootDevices.adjusted(present, set, delete);
     return becomes == null || desired.settings().containsKey(KEY)
         ? null
         : "Proxmox changes its boot order from '" + present + "' to '" + becomes + "'";
-  }
-
-  /** The boot order after Proxmox has adjusted it; null if unchanged. */
-  private @Nullable String adjustedOrder(Map<String, Setting> set, Set<String> delete) {
-    if (devices.isEmpty()) {
-      return null;
-    }
-    List<String> after = new ArrayList<>(devices);
-    after.removeAll(delete);
-    set.forEach((key, setting) -> {
-      if (setting instanceof Setting.Value(String text)
-          && !after.contains(key)
-          && isMedium(key, text)) {
-        after.add(key);
-      }
-    });
-    return after.equals(devices) ? null : "order=" + String.join(";", after);
   }
 
   /**
@@ -123,15 +144,6 @@ public final class BootOrder {
     return UNKNOWN.equals(present)
         && (!delete.isEmpty()
             || set.entrySet().stream()
-                .anyMatch(one ->
-                    one.getValue() instanceof Setting.Value(String text)
-                        && isMedium(one.getKey(), text)));
-  }
-
-  private static boolean isMedium(String key, String text) {
-    return DiskSetting.isDisk(GuestType.QEMU, key)
-        && DiskSetting.parse(GuestType.QEMU, key, text)
-            instanceof DiskSetting.CdRom(DiskSetting.CdRom.Medium medium, var _)
-        && !(medium instanceof DiskSetting.CdRom.CloudInit);
+                .anyMatch(one -> BootDevices.isMedium(one.getKey(), one.getValue())));
   }
 }

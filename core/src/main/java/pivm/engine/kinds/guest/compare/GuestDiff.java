@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.model.plan.FieldChange;
@@ -59,7 +61,8 @@ public final class GuestDiff {
     List<KeyDifference> found = new ArrayList<>();
     name(found);
     for (Map.Entry<String, Setting> entry : desired.settings().entrySet()) {
-      compare(entry.getKey(), entry.getValue(), found);
+      Setting order = entry.getKey().equals(BootDevices.KEY) ? bootOrder() : null;
+      compare(entry.getKey(), order == null ? entry.getValue() : order, found);
     }
     others(found);
     cloudInitDrive(found);
@@ -210,20 +213,28 @@ public final class GuestDiff {
     }
   }
 
+  private @Nullable Setting bootOrder() {
+    return new BootOrder(desired, config).declared();
+  }
+
   /** Proxmox rejects a new boot order that lists devices that don't exist. */
   private void bootDevices(List<KeyDifference> found) {
     boolean sent =
         found.stream()
             .anyMatch(difference ->
                 difference instanceof KeyDifference.Set set && set.key().equals("boot"));
-    if (!sent || !(desired.settings().get("boot") instanceof Setting.Value(String order))) {
+    if (!sent || !(bootOrder() instanceof Setting.Value(String order))) {
       return;
     }
-    for (String device : BootOrder.devices(order)) {
+    for (String device : BootDevices.of(order)) {
       Setting declared = desired.settings().get(device);
       boolean exists =
           declared instanceof Setting.Value
-              || (declared == null && config.next(device) != null)
+              || (declared == null
+                  && config.next(device) != null
+                  && found.stream()
+                      .noneMatch(
+                          one -> one instanceof KeyDifference.Delete && one.key().equals(device)))
               || found.stream()
                   .anyMatch(difference ->
                       difference instanceof KeyDifference.Set set && set.key().equals(device));

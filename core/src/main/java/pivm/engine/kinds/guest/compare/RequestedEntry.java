@@ -18,6 +18,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredGuest.Power;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
@@ -79,6 +80,14 @@ public final class RequestedEntry {
     var settings = new TreeMap<String, Setting>();
     full.settings()
         .forEach((name, setting) -> settings.compute(name, (_, _) -> setting(name, setting)));
+    // The order follows the removals that are requested, and those of earlier requests.
+    Setting order = new BootOrder(full, config).declaredSoFar();
+    if (settings.containsKey(BootDevices.KEY)
+        || (order instanceof Setting.Value(String text)
+            && text.equals(config.value(BootDevices.KEY))
+            && text.equals(config.next(BootDevices.KEY)))) {
+      settings.compute(BootDevices.KEY, (_, _) -> order);
+    }
     var ignored = new TreeSet<>(full.ignored());
     ignored.addAll(full.settings().keySet());
     if (!requested.has(GuestValues.OTHERS)) {

@@ -15,6 +15,7 @@ import pivm.engine.model.manifest.DesiredGuest.Others;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.rails.prediction.CloneConfigForecast;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
@@ -193,7 +194,7 @@ final class UndeclaredKeys {
    * True if the VM boots from this disk. If no boot order is set, the VM boots from the first disk.
    */
   private boolean isBootDisk(String disk) {
-    List<String> order = BootOrder.devices(config.next("boot"));
+    List<String> order = BootDevices.of(config.next("boot"));
     return order.isEmpty()
         ? Set.of("scsi0", "virtio0", "sata0", "ide0").contains(disk)
             || disk.equals(config.next("bootdisk"))
