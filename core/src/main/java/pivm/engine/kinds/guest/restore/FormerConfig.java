@@ -8,10 +8,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.GuestType;
@@ -40,14 +44,25 @@ final class FormerConfig {
   private final String subject;
   private final int vmid;
   private final boolean declared;
+  private final Predicate<String> isGone;
+  private final Supplier<String> restore;
   private final SortedMap<String, String> values;
   private final SortedMap<String, String> attached = new TreeMap<>();
   private final List<UndoRemainder> remains = new ArrayList<>();
 
   /**
    * @param declared true if a manifest declares the guest
+   * @param isGone tells whether a volume is known to be missing
+   * @param restore says how to get lost data back
    */
-  FormerConfig(ObservedGuest now, GuestConfig config, boolean declared) {
+  FormerConfig(
+      ObservedGuest now,
+      GuestConfig config,
+      boolean declared,
+      Predicate<String> isGone,
+      Supplier<String> restore) {
+    this.isGone = isGone;
+    this.restore = restore;
     this.type = now.type();
     this.vmid = now.vmid();
     this.subject = now.subject();
@@ -78,6 +93,15 @@ final class FormerConfig {
       storage(path.substring(0, dot), field);
     } else {
       key(path, field.from(), field.to());
+    }
+  }
+
+  /** Proxmox refuses a boot order with a device that didn't come back. */
+  void dropMissingBootDevices() {
+    List<String> all = BootDevices.of(values.get(BootDevices.KEY));
+    List<String> left = all.stream().filter(values::containsKey).toList();
+    if (!left.equals(all)) {
+      values.compute(BootDevices.KEY, (_, _) -> left.isEmpty() ? null : BootDevices.order(left));
     }
   }
 
@@ -194,6 +218,10 @@ final class FormerConfig {
       return;
     }
     DiskSetting disk = read(name, before);
+    if (lacksMedium(name, disk)) {
+      values.put(name, "none,media=cdrom");
+      return;
+    }
     if (disk != null && disk.makesVolume()) {
       // This value is the request for a new volume. In a guest's config, the name of the created
       // volume would appear instead.
@@ -215,12 +243,22 @@ final class FormerConfig {
     }
   }
 
+  /** True if the drive had an image that has been deleted, which is then reported. */
+  private boolean lacksMedium(String name, @Nullable DiskSetting before) {
+    boolean gone =
+        before != null
+            && BootDevices.isMedium(name, Setting.of(before.text()))
+            && isGone.test(before.volume());
+    if (before != null && gone) {
+      remains.add(
+          new UndoRemainder(
+              subject, name + " doesn't get " + before.volume() + " back: that file is gone", ""));
+    }
+    return gone;
+  }
+
   private void reportDeletedVolume(String disk) {
-    remains.add(
-        new UndoRemainder(
-            subject,
-            disk + ": its volume was deleted",
-            "to restore the whole guest from a backup: pivm guest restore " + vmid));
+    remains.add(new UndoRemainder(subject, disk + ": its volume was deleted", restore.get()));
   }
 
   /** Restores each part separately, so that later changes to other parts are kept. */
@@ -231,7 +269,15 @@ final class FormerConfig {
     var parts = new TreeSet<>(was.keySet());
     parts.addAll(then.keySet());
     if (key.holdsVolume()) {
+      DiskSetting former = read(name, before);
       parts.removeAll(Set.of("file", "volume", "size"));
+      if (former instanceof DiskSetting.CdRom
+          && read(name, after) instanceof DiskSetting.CdRom inserted
+          && !former.volume().equals(inserted.volume())
+          && !lacksMedium(name, former)) {
+        parts.add("file");
+        now = Objects.equals(then.get("file"), now.get("file")) ? now.with("size", null) : now;
+      }
     }
     for (String part : parts) {
       String from = was.get(part);

@@ -10,11 +10,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.schema.SchemaFields;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.UndoRemainder;
@@ -38,15 +41,25 @@ record FormerGuest(
 
   /**
    * @param declared true if a manifest declares the guest
+   * @param isGone tells whether a volume is known to be missing
+   * @param restore says how to get lost data back
    */
   static FormerGuest of(
-      ObservedGuest now, GuestConfig config, GuestRunChanges done, boolean declared) {
-    var former = new FormerConfig(now, config, declared);
-    var place = new Place(now);
+      ObservedGuest now,
+      GuestConfig config,
+      GuestRunChanges done,
+      boolean declared,
+      Predicate<String> isGone,
+      Supplier<String> restore) {
+    var former = new FormerConfig(now, config, declared, isGone, restore);
+    var place = new Place(now, restore);
     for (FieldChange field : done.fields().values()) {
       if (!place.putBack(field)) {
         former.putBack(field);
       }
+    }
+    if (done.fields().containsKey(BootDevices.KEY)) {
+      former.dropMissingBootDevices();
     }
     place.ha(done.fields());
     var remains = new ArrayList<>(former.remains());
@@ -107,12 +120,14 @@ record FormerGuest(
   private static final class Place {
     private final ObservedGuest now;
     private final List<UndoRemainder> remains = new ArrayList<>();
+    private final Supplier<String> restore;
     private String node;
     private PowerState power;
     private @Nullable String pool;
     private @Nullable HaResource ha;
 
-    Place(ObservedGuest now) {
+    Place(ObservedGuest now, Supplier<String> restore) {
+      this.restore = restore;
       this.now = now;
       this.node = now.node();
       this.power = now.power();
@@ -124,14 +139,13 @@ record FormerGuest(
      * @return false if the field is a config key
      */
     boolean putBack(FieldChange field) {
-      String restore = "to restore it from a backup: pivm guest restore " + now.vmid();
       switch (field.path()) {
         case "node" -> node = isRestorable(field, node) ? known(field) : node;
         case "pool" -> pool = isRestorable(field, pool) ? field.from() : pool;
         case "power" -> power(field);
-        case "template" -> stays("it stays a template", restore);
+        case "template" -> stays("it stays a template", restore.get());
         case "snapshot" ->
-            stays("the data it lost when it was rolled back to " + field.to(), restore);
+            stays("the data it lost when it was rolled back to " + field.to(), restore.get());
         default -> {
           return field.path().startsWith(HA);
         }

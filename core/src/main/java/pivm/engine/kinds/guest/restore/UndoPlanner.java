@@ -274,6 +274,13 @@ public final class UndoPlanner {
     obstacles.add(new Obstacle(subject, why));
   }
 
+  private boolean isGone(String volume, ObservedGuest guest) {
+    Storage storage = inventory.storages().get(volume.split(":", 2)[0]);
+    return storage != null
+        && storage.listedOn(guest.node()) != null
+        && storage.volume(volume, guest.node()) == null;
+  }
+
   private String restore(GuestRunChanges done) {
     int vmid = done.vmid();
     Storage.Volume newest =
@@ -287,8 +294,12 @@ public final class UndoPlanner {
         new RestorePlanner(vmid, RestoreOptions.LATEST.from(newest.id()))
             .plan(declared, inventory, options, reader);
     String command = "pivm guest restore " + vmid + " --backup " + newest.id();
-    return restore.obstacles().isEmpty()
-        ? command
+    if (restore.obstacles().isEmpty()) {
+      return command;
+    }
+    ObservedGuest now = inventory.guest(vmid);
+    return now != null && !CopyOnly.disks(now).isEmpty()
+        ? CopyOnly.advice(now, newest.id())
         : command + " would be refused: " + restore.obstacles().getFirst().message();
   }
 
@@ -343,12 +354,16 @@ public final class UndoPlanner {
       return;
     }
     DesiredGuest entry = declared.guest(now.vmid());
-    FormerGuest was = FormerGuest.of(now, config, done, entry != null);
+    FormerGuest was =
+        FormerGuest.of(
+            now, config, done, entry != null, volume -> isGone(volume, now), () -> restore(done));
     remains.addAll(was.remains());
     furtherHa.put(now.vmid(), FormerGuest.furtherHa(done));
     var former = FullEntry.of(was.guest(), inventory);
     if (entry != null && entry.power() != DesiredGuest.Power.ABSENT) {
-      var left = FormerGuest.of(was.guest(), was.config(), done.reversed(), true).guest();
+      var left =
+          FormerGuest.of(was.guest(), was.config(), done.reversed(), true, _ -> false, () -> "")
+              .guest();
       edits.addAll(FormerEntry.edits(entry, FullEntry.of(left, inventory), former));
     }
     FullEntry present = FullEntry.of(now, inventory);
