@@ -24,6 +24,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.proxmox.GuestType;
@@ -251,6 +252,11 @@ public record RunChanges(
       if (changed == null) {
         undescribed.add(step);
         return;
+      }
+      if (call instanceof Operation.Start && fields.containsKey("snapshot")) {
+        // A rollback stops the guest without a step, and only one that ran is started afterwards.
+        fields.putIfAbsent(
+            "power", new FieldChange("power", "running", "stopped", ChangeEffect.NONE, ""));
       }
       merge(changed);
     }
