@@ -173,7 +173,11 @@ public final class RunProgress {
     boolean single = counted().size() == 1;
     items.stream()
         .filter(item -> !item.isNeedless())
-        .forEach(item -> lines.addAll(item.lines(single && item.done() && !item.isPart())));
+        .forEach(item ->
+            lines.addAll(
+                item.lines(
+                    single && item.done() && !item.isPart(),
+                    items.stream().anyMatch(other -> other.gaveDisksTo(item)))));
     waiting.forEach(one -> lines.add(RunSummary.Line.good(one.name(), one.reason())));
     blocked.forEach(one ->
         lines.add(RunSummary.Line.bad(one.name(), "blocked", PrintableText.line(one.reason()))));

@@ -62,6 +62,13 @@ final class TrackedObject {
         || item.steps().stream().anyMatch(step -> step.operation().address().equals(id.address()));
   }
 
+  boolean gaveDisksTo(TrackedObject other) {
+    return done.stream()
+        .anyMatch(operation ->
+            operation instanceof Operation.HandOver handOver
+                && other.item.steps().stream().anyMatch(step -> step.vmid() == handOver.to()));
+  }
+
   String noun() {
     return item.noun();
   }
@@ -156,12 +163,13 @@ final class TrackedObject {
    *
    * @param isOnlyObject true if it is the only object, so that the answer already contains its name
    *     and result
+   * @param gotDisksBack true if another guest has handed disks over to it
    */
-  List<RunSummary.Line> lines(boolean isOnlyObject) {
+  List<RunSummary.Line> lines(boolean isOnlyObject, boolean gotDisksBack) {
     List<RunSummary.Line> lines = new ArrayList<>();
     if (done()) {
       List<String> facts = new ArrayList<>(ResultText.facts(done, wasDown, backup));
-      if (ResultText.isNotable(done) && !isOnlyObject) {
+      if ((gotDisksBack || ResultText.isNotable(done)) && !isOnlyObject) {
         facts.addFirst(ResultText.word(done));
       }
       // For a rehearsal, the findings are the most important part of the result.

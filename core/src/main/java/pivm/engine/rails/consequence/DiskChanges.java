@@ -3,6 +3,7 @@ package pivm.engine.rails.consequence;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -32,12 +33,20 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
     if (config == null || (was != null && old == null) || (old != null && sameDisks(old, config))) {
       return;
     }
-    var changes = new DiskChanges(guest, old == null ? List.of() : disks(old), disks(config));
+    var changes = new DiskChanges(guest, old == null ? kept(guest) : disks(old), disks(config));
     changes.after.forEach(changes::backedUp);
     changes.after.forEach(changes::replicated);
     if (old != null) {
       changes.leftBehind(old, config);
     }
+  }
+
+  /** Returns the disks that an interrupted re-creation has left with their keeper. */
+  private static List<GuestDisk> kept(GuestComparison guest) {
+    ObservedGuest keeper = DiskKeeper.of(guest.will().vmid(), guest.before().inventory());
+    return keeper == null
+        ? List.of()
+        : GuestDisk.of(keeper).stream().filter(disk -> !disk.key().equals("rootfs")).toList();
   }
 
   private static boolean sameDisks(GuestConfig one, GuestConfig other) {
