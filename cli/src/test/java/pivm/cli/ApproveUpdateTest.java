@@ -99,6 +99,14 @@ class ApproveUpdateTest {
   }
 
   @Test
+  void anUndoListsTheRebootOfAnUpdate() throws IOException {
+    write("other.json", "{\"drain\": \"none\", \"reboot\": \"always\"}");
+    refusedThenAgreedThenDone("update", "hosts", "pve-3", "--updates", "other.json");
+    InProcess.Result undo = by("human").run("undo", "--dry-run");
+    assertThat(undo.out() + undo.err()).contains("stay updated", "it was rebooted");
+  }
+
+  @Test
   void aPersonAgreesToThePatchingOfContainers() {
     String shown = by("assistant:test").run("update", "containers", "100", "--dry-run").out();
     var plan = Pattern.compile("Plan ([0-9a-f]{12})").matcher(shown);

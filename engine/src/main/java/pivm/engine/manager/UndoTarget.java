@@ -23,6 +23,7 @@ import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.HealthOperation;
+import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
@@ -290,7 +291,17 @@ public final class UndoTarget {
   /** Returns what stays of the actions that {@link RunChanges} doesn't count as changes. */
   List<UndoRemainder> actions(Request.Undo request, RunChanges changes, Inventory inventory) {
     List<UndoRemainder> remains = new ArrayList<>();
-    for (Run.StepRecord step : history.run(request.run()).map(Run::steps).orElse(List.of())) {
+    Run run = history.run(request.run()).orElse(null);
+    if (run == null) {
+      return remains;
+    }
+    for (Run.StepRecord step : run.steps()) {
+      if (request.guests().isEmpty()
+          && !step.intents().isEmpty()
+          && step.intents().getLast().operation() instanceof HostOperation.Reboot reboot
+          && hasMark(run, step)) {
+        remains.add(new UndoRemainder(reboot.subject(), "it was rebooted", ""));
+      }
       ObservedGuest guest = inventory.guest(step.vmid());
       if (guest == null
           || step.intents().isEmpty()
@@ -311,6 +322,12 @@ public final class UndoTarget {
       }
     }
     return remains;
+  }
+
+  /** An update only reboots a node that needs it, and sets a mark right before. */
+  private static boolean hasMark(Run run, Run.StepRecord step) {
+    return run.records().stream()
+        .anyMatch(one -> one instanceof JournalRecord.Mark mark && mark.step().equals(step.step()));
   }
 
   /** Returns null unless the operation is about a snapshot or backup that a user asked for. */
