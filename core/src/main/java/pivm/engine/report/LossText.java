@@ -170,14 +170,14 @@ public final class LossText {
   }
 
   /**
-   * Adds a full stop, and capitalizes the first word unless it is a name such as {@code pve-1} or
-   * {@code mp0}.
+   * Adds a full stop, and capitalizes the first word unless it is a name such as {@code pve-1},
+   * {@code mp0} or a volume's id.
    */
   public static String sentence(String words) {
     if (words.isEmpty()) {
       return words;
     }
-    return (words.matches("(?s)[a-z-]*\\d.*|pve-.*|(?:lxc|vm) \\d.*")
+    return (words.matches("(?s)[a-z-]*\\d.*|pve-.*|[\\w.-]+:\\S.*|(?:lxc|vm) \\d.*")
             ? words
             : Character.toUpperCase(words.charAt(0)) + words.substring(1))
         + (words.endsWith("?") ? "" : ".");
