@@ -20,6 +20,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
@@ -88,10 +89,19 @@ public final class GuestValues {
     change.fields().stream()
         .filter(field -> field.effect() != ChangeEffect.REPORTED)
         .forEach(field -> keys.add(field(FieldSelection.key(field.path()))));
+    if (change.fields().stream().anyMatch(GuestValues::changesCloudInitDrive)) {
+      keys.add(CLOUD_INIT);
+    }
     if (!requested.isAll()) {
       keys.addAll(Set.of(RESTART, OTHERS, CLOUD_INIT));
     }
     return requested.within(keys);
+  }
+
+  private static boolean changesCloudInitDrive(FieldChange field) {
+    return field.effect() != ChangeEffect.REPORTED
+        && (CloudInitDrive.is(field.path(), field.from())
+            || CloudInitDrive.is(field.path(), field.to()));
   }
 
   /** True if a planned change sets one of the requested fields. */
