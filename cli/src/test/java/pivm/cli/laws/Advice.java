@@ -59,6 +59,7 @@ final class Advice {
   /** True if the text says what to do next, rather than offering a choice. */
   private static boolean isOnlyAdvice(Run run, String command) {
     return run.text().contains("to go back: pivm " + command)
+        || run.text().contains("To revert: pivm " + command)
         || run.text().contains("finish it: pivm " + command);
   }
 

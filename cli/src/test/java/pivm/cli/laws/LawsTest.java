@@ -78,7 +78,10 @@ class LawsTest {
     search.take(
         walks(Tables.ALL.forRealCluster(), seed),
         1,
-        () -> search.tally.steps() >= Integer.getInteger("pivm.laws.real"));
+        // Without the second condition, a cluster that can't be used would be tried for ever.
+        () ->
+            search.tally.steps() >= Integer.getInteger("pivm.laws.real")
+                || search.tally.of(Search.BROKEN) >= 20);
     report("a real cluster", seed, search);
     holds(search, seed);
   }

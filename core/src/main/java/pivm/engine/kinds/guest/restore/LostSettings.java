@@ -95,14 +95,15 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
         : List.of("it loses " + SpelledNumbers.list(unused) + ", which no backup contains");
   }
 
-  /** Describes the declared values that differ from the old guest's. */
+  /** Describes the declared values that differ from the old guest's current or pending ones. */
   private List<String> changedBy(DesiredGuest entry) {
     List<String> changed = new ArrayList<>();
     GuestConfig config = old.config();
     if (config == null) {
       return changed;
     }
-    Map<String, String> before = ImageMark.without(config).nextValues();
+    Map<String, String> now = ImageMark.without(config).values();
+    Map<String, String> pending = ImageMark.without(config).nextValues();
     ImageMark.without(next)
         .nextValues()
         .forEach((name, value) -> {
@@ -110,7 +111,9 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
           if (key != null
               && entry.settings().get(name) instanceof Setting.Value
               && !name.equals("cipassword")) {
-            changed.addAll(changed(key, name, before.get(name), value));
+            List<String> differences = changed(key, name, now.get(name), value);
+            changed.addAll(
+                differences.isEmpty() ? changed(key, name, pending.get(name), value) : differences);
           }
         });
     return changed;
