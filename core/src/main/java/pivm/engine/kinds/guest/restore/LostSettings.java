@@ -123,6 +123,9 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     if (key.holdsVolume()) {
       String from = was == null ? null : volume(name, was);
       String to = volume(name, value);
+      if (was == null && to == null) {
+        return List.of(name);
+      }
       return to == null || to.equals(from)
           ? List.of()
           : List.of(name + " " + Objects.requireNonNullElse(from, "none") + " → " + to);
