@@ -157,6 +157,31 @@ public final class FreeMemory {
   }
 
   /**
+   * Returns the memory that running guests gain when they restart, because of pending changes. It
+   * counts as theirs, so that a drain doesn't leave them or their neighbours off.
+   */
+  static long pendingGrowth(NodeMemory.Known memory, WorkContext context) {
+    var running = new TreeSet<>(memory.running().keySet());
+    if (running.isEmpty()) {
+      return 0;
+    }
+    Inventory seen = context.observer().observe(ObservationRequest.of(running));
+    long growth = 0;
+    for (Map.Entry<Integer, Long> one : memory.running().entrySet()) {
+      ObservedGuest guest = seen.guest(one.getKey());
+      Long next = guest == null ? null : GuestMemory.next(guest);
+      growth += next == null ? 0 : Math.max(0, next - one.getValue());
+    }
+    return growth;
+  }
+
+  /** True if the node is known to have less memory than before its drain. */
+  boolean hasShrunk(String node, DrainRecord record, WorkContext context) {
+    NodeMemory.Known memory = of(node, context);
+    return memory != null && memory.isSmallerThan(record.memory());
+  }
+
+  /**
    * True if, with all recorded guests back, the node would have no more memory allocated than
    * before. In that case the guests are moved back even if the node was above the memory rail's
    * limit.

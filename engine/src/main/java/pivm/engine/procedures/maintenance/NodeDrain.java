@@ -92,7 +92,8 @@ public final class NodeDrain {
     NodeMemory.Known memory =
         drainLog.read().memory() > 0 ? null : settings.room().of(node.name(), node.context());
     if (memory != null) {
-      drainLog.change(drain -> drain.withMemory(memory.total(), memory.committed()));
+      long allocated = memory.committed() + FreeMemory.pendingGrowth(memory, node.context());
+      drainLog.change(drain -> drain.withMemory(memory.total(), allocated));
     }
   }
 
