@@ -37,8 +37,7 @@ final class HaContradiction {
     String start = "it is a template, which Proxmox can't start; declare \"ha\": null";
     String problem =
         switch (desired.power()) {
-          case RUNNING ->
-              stops(state) ? contradiction(desired, ha, state, "HA would stop it") : null;
+          case RUNNING -> ha.stops() ? contradiction(desired, ha, state, "HA would stop it") : null;
           case STOPPED ->
               state.equals("started")
                   ? contradiction(desired, ha, state, "HA would start it")
@@ -69,10 +68,6 @@ final class HaContradiction {
   /** The default state of a new HA resource is "started". */
   private static String state(HighAvailability ha) {
     return Objects.requireNonNullElse(ha.state(), "started");
-  }
-
-  private static boolean stops(String state) {
-    return state.equals("stopped") || state.equals("disabled");
   }
 
   private static String source(HighAvailability ha, String state) {

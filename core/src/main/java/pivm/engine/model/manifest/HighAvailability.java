@@ -36,6 +36,11 @@ public record HighAvailability(
     this(state, failback, maxRestart, maxRelocate, rules, null);
   }
 
+  /** True if HA is to keep the guest stopped. */
+  public boolean stops() {
+    return "stopped".equals(state) || "disabled".equals(state);
+  }
+
   /** The holds and approvals of earlier releases hash this text. */
   @Override
   public String toString() {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.KeyDifference;
 import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -16,6 +17,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredGuest.Power;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.SetupTakeBack;
@@ -48,6 +50,9 @@ public final class GuestChangePlanner {
   private final ImageChange image;
   private boolean running;
 
+  /** True if the guest is shut down at once, because HA would stop it anyway. */
+  private boolean stopsBeforeHa;
+
   public GuestChangePlanner(
       DesiredGuest desired,
       ObservedGuest observed,
@@ -78,9 +83,11 @@ public final class GuestChangePlanner {
     if (conflict != null) {
       return GuestPlan.obstacle(desired.asSubject(), conflict);
     }
-    List<KeyDifference> differences =
-        new GuestDiff(desired, config, inventory, options.before(), running && !stops())
-            .differences();
+    List<KeyDifference> differences = differences();
+    if (isStoppedByHa() && !stops() && (updatesImage() || needsStop(differences))) {
+      stopsBeforeHa = true;
+      differences = differences();
+    }
     for (KeyDifference difference : differences) {
       if (difference instanceof KeyDifference.Impossible(String _, String message)) {
         obstacles.add(new Obstacle(desired.asSubject(), message));
@@ -105,21 +112,60 @@ public final class GuestChangePlanner {
         new PlacementPlanner(desired, observed, running, inventory, chain, fields, obstacles);
     placing.move(isAsked());
     handOverSetup();
-    placing.keep();
+    // HA would start the guest while it is being changed, and leave the changes pending.
+    boolean haLast = isStartedByHa() && (!rest.isEmpty() || updatesImage());
+    if (!haLast) {
+      placing.keep();
+    }
     if (updatesImage()) {
       image.pull(chain);
       boolean restarts = configure(rest);
       image.replace(chain, running, runs(restarts), fields, this::note);
+      if (haLast) {
+        placing.keep();
+      }
       power(differences, restarts && !running);
       setUp();
     } else {
       boolean restarts = configure(rest);
+      if (haLast) {
+        placing.keep();
+      }
       power(differences, restarts);
       setUp();
       image.pull(chain);
       image.replace(chain, runs(restarts), runs(restarts), fields, this::note);
     }
     return result(differences);
+  }
+
+  private List<KeyDifference> differences() {
+    return new GuestDiff(desired, config, inventory, options.before(), running && !stops())
+        .differences();
+  }
+
+  private boolean isStoppedByHa() {
+    HighAvailability ha = desired.ha();
+    return running && powerKnown() && ha != null && ha.stops();
+  }
+
+  /** True if the plan tells HA to start a guest that is off. */
+  private boolean isStartedByHa() {
+    HighAvailability wanted = desired.ha();
+    HaResource present = observed.ha();
+    if (running || wanted == null) {
+      return false;
+    }
+    return present == null
+        ? wanted.state() == null || "started".equals(wanted.state())
+        : "started".equals(wanted.state()) && !"started".equals(present.state());
+  }
+
+  /** True if the differences would restart the guest, or newly wait for a restart. */
+  private boolean needsStop(List<KeyDifference> differences) {
+    return differences.stream()
+        .anyMatch(one ->
+            waits(one) && (!(one instanceof KeyDifference.Waiting) || mayRestart(differences)));
   }
 
   /** True if the restart for a new image also serves the other changes. */
@@ -160,7 +206,7 @@ public final class GuestChangePlanner {
   private boolean stops() {
     return running
         && powerKnown()
-        && (desired.power() == Power.STOPPED || desired.power() == Power.TEMPLATE);
+        && (stopsBeforeHa || desired.power() == Power.STOPPED || desired.power() == Power.TEMPLATE);
   }
 
   private void shutDownFirst() {
@@ -342,7 +388,10 @@ public final class GuestChangePlanner {
    */
   private void announceRollback() {
     GuestHealth health = desired.health();
-    if (health != null && observed.running() && desired.power() != Power.STOPPED) {
+    if (health != null
+        && observed.running()
+        && desired.power() != Power.STOPPED
+        && !stopsBeforeHa) {
       note(MarkedNote.of(health.promise(), MarkedNote.Mark.PROMINENT));
     }
   }
