@@ -114,7 +114,14 @@ class StartObstaclesTest {
       scene.simulation.cluster().change(all -> all.node("pve-1").temporaryBridges().add("vmbr9"));
       scene.set(100, "net1", "virtio=BC:24:11:00:00:09,bridge=vmbr9");
       assertThat(scene.run("guest show 100")).doesNotContain("has no bridge");
-      assertThat(scene.run("guest reboot 100")).doesNotContain("has no bridge", "blocked");
+      scene.run("snapshot 100 mine --yes");
+      for (String restart : List.of("guest reboot 100", "rollback 100 --to mine")) {
+        assertThat(scene.run(restart))
+            .contains("may not start again: pve-1 has no bridge vmbr9, unless it is in")
+            .doesNotContain("blocked");
+      }
+      scene.run("guest backup 100 --yes");
+      assertThat(scene.run("guest restore 100")).contains("may not start again");
       scene.api("POST", "/nodes/pve-1/qemu/100/status/stop");
       scene.simulation.cluster().advance(Duration.ofMinutes(1));
       assertThat(scene.run("guest start 100 --yes"))

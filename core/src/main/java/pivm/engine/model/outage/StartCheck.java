@@ -3,6 +3,7 @@ package pivm.engine.model.outage;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
@@ -111,6 +112,23 @@ public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
         && !was.running()
         && was.node().equals(will.node())
         && needs(was, finding.key()).equals(needs(will, finding.key()));
+  }
+
+  /**
+   * Returns a bridge of a guest that Proxmox doesn't list, and that only running guests vouch for;
+   * null if there is none. It may have been deleted since they started.
+   */
+  public static @Nullable String unlistedBridge(Inventory inventory, ObservedGuest guest) {
+    Set<String> unlisted = inventory.hosting().unlistedBridges().get(guest.node());
+    return unlisted == null
+        ? null
+        : on(inventory, guest, guest.node()).with(Answer.UNKNOWN).stream()
+            .filter(one -> one.cause() == Cause.BRIDGE)
+            .flatMap(one -> needs(guest, one.key()).stream())
+            .map(StartNeeds.Item::name)
+            .filter(unlisted::contains)
+            .findFirst()
+            .orElse(null);
   }
 
   private static List<StartNeeds.Item> needs(ObservedGuest guest, String key) {

@@ -179,6 +179,7 @@ public final class Consequences {
       if (was != null && !was.node().equals(will.node())) {
         HostingChanges.movedByHa(guest);
       }
+      HostingChanges.interrupted(guest);
       return guest.found();
     }
     DiskChanges.compare(guest);
@@ -189,6 +190,9 @@ public final class Consequences {
     // Work on a node or the cluster has this warning among its notes.
     if (own.getOrDefault(vmid, List.of()).stream().anyMatch(Step::onGuest)) {
       HostingChanges.stopped(guest);
+    }
+    if (own.getOrDefault(vmid, List.of()).stream().anyMatch(Consequences::interrupts)) {
+      HostingChanges.interrupted(guest);
     }
     HostingChanges.startOrder(guest);
     HostingChanges.leftHa(guest);
@@ -204,6 +208,12 @@ public final class Consequences {
     }
     WayBackChanges.compare(guest);
     return guest.found();
+  }
+
+  private static boolean interrupts(Step step) {
+    return step.boots()
+        || step.operation().stopsGuest()
+        || step.operation() instanceof Operation.Rollback;
   }
 
   private static boolean starts(Step step, @Nullable ObservedGuest was) {

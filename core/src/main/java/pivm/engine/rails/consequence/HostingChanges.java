@@ -21,6 +21,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /** Compares whether a guest can start on its node, and whether it comes back if that node fails. */
 final class HostingChanges {
+  private static final String UNLESS_UNLISTED = ", unless it is in /etc/network/interfaces.d";
+
   private HostingChanges() {}
 
   /** True if a guest moves, or needs something else from its node. */
@@ -57,9 +59,7 @@ final class HostingChanges {
       StartCheck.Finding doubt = StartCheck.obstacle(guest.after().inventory(), will);
       if (doubt != null && StartCheck.isWorthTrying(doubt, was, will)) {
         guest.note(
-            Topic.START,
-            Direction.CHANGED,
-            "may not start: " + doubt.reason() + ", unless it is in /etc/network/interfaces.d");
+            Topic.START, Direction.CHANGED, "may not start: " + doubt.reason() + UNLESS_UNLISTED);
       }
     }
     if (was == null || will.template() || (!needsDiffer(was, will) && guest.sameHosting())) {
@@ -98,6 +98,27 @@ final class HostingChanges {
     StartCheck.Finding obstacle = StartCheck.obstacle(guest.after().inventory(), guest.will());
     if (obstacle != null) {
       guest.note(Topic.START, Direction.CHANGED, "wouldn't start again: " + obstacle.reason());
+    }
+  }
+
+  /** Warns about a running guest that the plan stops or restarts, if its bridge may be gone. */
+  static void interrupted(GuestComparison guest) {
+    ObservedGuest was = guest.was();
+    ObservedGuest will = guest.will();
+    if (was == null
+        || !was.running()
+        || will.template()
+        || guest.found().stream().anyMatch(one -> one.topic() == Topic.START)) {
+      return;
+    }
+    // A backup's configuration isn't predicted. It most likely has the same bridges.
+    ObservedGuest next = will.config() == null && was.node().equals(will.node()) ? was : will;
+    String bridge = StartCheck.unlistedBridge(guest.after().inventory(), next);
+    if (bridge != null) {
+      guest.note(
+          Topic.START,
+          Direction.CHANGED,
+          "may not start again: " + will.node() + " has no bridge " + bridge + UNLESS_UNLISTED);
     }
   }
 
