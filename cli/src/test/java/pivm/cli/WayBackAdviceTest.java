@@ -61,6 +61,18 @@ class WayBackAdviceTest extends UndoFixture {
   }
 
   @Test
+  void theHistoryOfABackupWithoutADiskAdvisesACopy() {
+    done("guest", "set", "100", "mp1=local-lvm:1,mp=/data", "restart=allowed");
+    done("apply", "--yes");
+    String run =
+        words(done("guest", "backup", "100", "--yes", "--json"))
+            .replaceFirst(".*\"run\":\"([^\"]+)\".*", "$1");
+
+    assertThat(words(done("history", run)))
+        .containsPattern("backups exclude mp1.*pivm guest restore 100 --backup \\S+ --as next");
+  }
+
+  @Test
   void undoingARollbackLeavesTheGuestRunning() {
     done("guest", "start", "102", "--yes");
     done("snapshot", "102", "mine", "--yes");

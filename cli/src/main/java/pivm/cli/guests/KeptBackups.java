@@ -66,11 +66,7 @@ final class KeptBackups {
       call.printProgress("  " + backup.id() + ", " + DisplayUnits.size(backup.size()));
     }
     if (replaced) {
-      String last = backups.getLast().id();
-      call.printProgress(
-          CopyOnly.disks(guest).isEmpty()
-              ? "To revert: pivm guest restore " + guest.vmid() + " --backup " + last
-              : "To revert: " + CopyOnly.advice(guest, last));
+      call.printProgress("To revert: " + CopyOnly.advice(guest, backups.getLast().id()));
     }
     String oldest = backups.getFirst().id();
     call.printProgress(

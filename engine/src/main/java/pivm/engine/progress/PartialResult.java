@@ -12,6 +12,7 @@ import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.run.progress.CreatedBackup;
 import pivm.engine.run.progress.StepResult;
 
 /**
@@ -23,7 +24,7 @@ import pivm.engine.run.progress.StepResult;
  * @param backup the backup that the run has made; null for none
  */
 record PartialResult(
-    String name, List<Operation> done, boolean destroying, @Nullable String backup) {
+    String name, List<Operation> done, boolean destroying, @Nullable CreatedBackup backup) {
 
   /** False for operations that only save or test something. */
   static boolean changes(Operation operation) {
@@ -58,8 +59,9 @@ record PartialResult(
         && results.stream().anyMatch(one -> one.status() == StepStatus.CANCELLED)) {
       lines.add(RunSummary.Line.bad(name, "to go on", "pivm resume"));
     }
-    if (backup != null) {
-      lines.add(RunSummary.Line.bad(name, "safety backup", backup));
+    String volume = backup == null ? null : backup.named();
+    if (volume != null) {
+      lines.add(RunSummary.Line.bad(name, "safety backup", volume));
     }
     String back =
         results.stream().anyMatch(result -> result.status() == StepStatus.UNSETTLED)
@@ -134,10 +136,7 @@ record PartialResult(
               .anyMatch(line -> line.contains("Cannot mknod"));
       return backup == null
           ? ""
-          : "pivm guest restore "
-              + vmid
-              + " --backup "
-              + backup
+          : backup.advice(CreatedBackup.leavesNoGuest(done))
               + (devices ? " --ignore-unpack-errors" : "");
     }
     // Undo can't bring back a snapshot, a backup or the data of a rollback.

@@ -39,11 +39,12 @@ final class TrackedObject {
   private final SequencedMap<String, Running> running = new LinkedHashMap<>();
   private final List<StepResult> results = new ArrayList<>();
   private final List<Operation> done = new ArrayList<>();
+  private final Map<String, CreatedBackup> backups = new HashMap<>();
   private boolean begun;
   private boolean destroying;
   private @Nullable Instant down;
   private @Nullable Duration wasDown;
-  private @Nullable String backup;
+  private @Nullable CreatedBackup backup;
 
   /**
    * @param lastDown downtime of its last restart; null if unknown
@@ -98,9 +99,11 @@ final class TrackedObject {
       far(log.step(), far);
     }
     Step step = steps.get(log.step());
-    String written = step == null ? null : CreatedBackup.volume(step.operation(), log.line());
-    if (written != null) {
-      backup = written;
+    if (step != null && step.operation() instanceof Operation.Backup) {
+      CreatedBackup read =
+          backups.computeIfAbsent(step.id(), _ -> new CreatedBackup(step.operation()));
+      read.read(log.line());
+      backup = read.named() == null ? backup : read;
     }
   }
 
@@ -168,7 +171,8 @@ final class TrackedObject {
   List<RunSummary.Line> lines(boolean isOnlyObject, boolean gotDisksBack) {
     List<RunSummary.Line> lines = new ArrayList<>();
     if (done()) {
-      List<String> facts = new ArrayList<>(ResultText.facts(done, wasDown, backup));
+      List<String> facts =
+          new ArrayList<>(ResultText.facts(done, wasDown, backup == null ? null : backup.named()));
       if ((gotDisksBack || ResultText.isNotable(done)) && !isOnlyObject) {
         facts.addFirst(ResultText.word(done));
       }

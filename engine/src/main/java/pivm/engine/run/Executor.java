@@ -89,7 +89,7 @@ public final class Executor {
     Execution(ReviewedPlan plan, RunContext context, RunEventListener listener) {
       this.plan = plan;
       this.context = context;
-      this.recorder = new RunRecorder(context.journal(), listener, context.time());
+      this.recorder = new RunRecorder(context.journal(), listener, context.time(), plan.runnable());
       RunParts parts = RunParts.of(context, new RunWaits(context.time(), context.stop()));
       this.steps = new StepRunner(context, parts, new BasisTracker(plan.plan().basis()), recorder);
       this.schedule =

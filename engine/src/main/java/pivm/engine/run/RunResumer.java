@@ -132,7 +132,7 @@ public final class RunResumer {
           journal.write(one);
           records.add(one);
         };
-    var recorder = new RunRecorder(both, RunEventListener.none(), time);
+    var recorder = new RunRecorder(both, RunEventListener.none(), time, List.of());
     var context =
         new RunContext(
             run.id(),
@@ -344,16 +344,13 @@ public final class RunResumer {
       Upid[] upid = {known};
       var flight =
           new SentCall(intent.step(), call, intent.node(), intent.digest(), intent.at(), known);
-      String[] backup = {null};
+      var created = new CreatedBackup(call);
       CallSettlement asked =
           parts
               .settler()
               .settle(
                   flight,
-                  line -> {
-                    String named = CreatedBackup.remark(call, line);
-                    backup[0] = named == null ? backup[0] : named;
-                  },
+                  created::read,
                   found -> {
                     upid[0] = found;
                     recorder.write(
@@ -363,9 +360,10 @@ public final class RunResumer {
       CallSettlement settlement = acted(asked, found);
       recorder.settled(intent.step(), settlement);
       List<String> remarks = leftovers(asked, found);
-      if (backup[0] != null && settlement instanceof CallSettlement.Done) {
-        remarks = List.of(backup[0]);
-        recorder.remark(intent.step(), backup[0]);
+      String backup = created.remark(false);
+      if (backup != null && settlement instanceof CallSettlement.Done) {
+        remarks = List.of(backup);
+        recorder.remark(intent.step(), backup);
       }
       record(settlement, Duration.between(began, recorder.now()));
       return new Finding(

@@ -28,9 +28,15 @@ public final class RunRecorder {
   private final RunEventListener listener;
   private final TimeSource time;
   private final Map<String, String> waits = new ConcurrentHashMap<>();
-  private final Map<String, String> backups = new ConcurrentHashMap<>();
+  private final Map<String, CreatedBackup> backups = new ConcurrentHashMap<>();
+  private final List<Step> steps;
 
-  public RunRecorder(Journal journal, RunEventListener listener, TimeSource time) {
+  /**
+   * @param steps the steps that are to run
+   */
+  public RunRecorder(
+      Journal journal, RunEventListener listener, TimeSource time, List<Step> steps) {
+    this.steps = List.copyOf(steps);
     this.journal = journal;
     this.listener = listener;
     this.time = time;
@@ -83,9 +89,8 @@ public final class RunRecorder {
   }
 
   public void log(Step step, String line) {
-    String backup = CreatedBackup.remark(step.operation(), line);
-    if (backup != null) {
-      backups.put(step.id(), backup);
+    if (step.operation() instanceof Operation.Backup) {
+      backups.computeIfAbsent(step.id(), _ -> new CreatedBackup(step.operation())).read(line);
     }
     log(step.id(), line);
   }
@@ -116,7 +121,8 @@ public final class RunRecorder {
    * @param settled false to record no outcome, so that the next run determines it
    */
   public void ended(StepResult result, boolean settled) {
-    String backup = backups.remove(result.step());
+    CreatedBackup created = backups.remove(result.step());
+    String backup = created == null ? null : created.remark(removes(created.vmid()));
     if (backup != null && result.done()) {
       remark(result.step(), backup);
     }
@@ -124,6 +130,11 @@ public final class RunRecorder {
       outcome(result);
     }
     publish(new RunEvent.StepEnded(now(), result));
+  }
+
+  private boolean removes(int vmid) {
+    return CreatedBackup.leavesNoGuest(
+        steps.stream().filter(step -> step.vmid() == vmid).map(Step::operation).toList());
   }
 
   public void skipped(StepResult result) {

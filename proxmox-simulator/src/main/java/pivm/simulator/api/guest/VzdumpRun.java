@@ -10,6 +10,8 @@ import java.util.TreeSet;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Pace;
 import pivm.simulator.api.call.Permissions;
+import pivm.simulator.config.Drive;
+import pivm.simulator.config.Keys;
 import pivm.simulator.config.Sizes;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Backups;
@@ -152,6 +154,19 @@ final class VzdumpRun {
     }
   }
 
+  /** See {@code prepare} in PVE/VZDump/QemuServer.pm and PVE/VZDump/LXC.pm. */
+  private void logExclusion(String key, Drive drive) {
+    if (!key.startsWith("mp")) {
+      if ("0".equals(drive.option("backup"))) {
+        task.log("INFO: exclude disk '%s' '%s' (backup=no)".formatted(key, drive.volume()));
+      }
+    } else if (drive.storage() != null && !"1".equals(drive.option("backup"))) {
+      task.log(
+          "INFO: excluding volume mount point %s ('%s') from backup (disabled)"
+              .formatted(key, drive.option("mp")));
+    }
+  }
+
   private void dump(int vmid) {
     var guest = cluster.findGuest(vmid);
     if (guest == null || !guest.node().equals(task.node())) {
@@ -167,6 +182,14 @@ final class VzdumpRun {
     task.log("INFO: Starting Backup of VM " + vmid + " (" + guest.kind().word() + ")");
     task.log("INFO: status = " + (guest.isRunning() ? "running" : "stopped"));
     guest.checkLock();
+    guest
+        .config()
+        .values()
+        .forEach((key, value) -> {
+          if (Keys.isDrive(guest.kind(), key)) {
+            logExclusion(key, Drive.parse(value));
+          }
+        });
     task.log("INFO: backup mode: " + mode);
     guest.config().put("lock", "backup");
     holdsLock = true;

@@ -27,9 +27,18 @@ public final class CopyOnly {
         + ", so the previous guest can only come back as a copy, without that data";
   }
 
-  /** Returns the reason, and the command that restores a copy. */
+  /** Variant for a guest that exists. */
   public static String advice(ObservedGuest guest, String backup) {
-    return reason(disks(guest))
-        + ": pivm guest restore %d --backup %s --as next".formatted(guest.vmid(), backup);
+    return advice(guest.vmid(), disks(guest), backup);
+  }
+
+  /**
+   * Returns the command that restores a backup, after the reason if that has to be a copy.
+   *
+   * @param disks the excluded disks of the guest that exists; empty if it has none, or is gone
+   */
+  public static String advice(int vmid, List<String> disks, String backup) {
+    String command = "pivm guest restore " + vmid + " --backup " + backup;
+    return disks.isEmpty() ? command : reason(disks) + ": " + command + " --as next";
   }
 }
