@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +88,21 @@ class SimulatedRootTest {
     assertThat(pivm(simulation).run("apply", "--yes").toString())
         .contains("Verified")
         .doesNotContain("already failing");
+  }
+
+  @Test
+  void theUndoOfAnUpdateOnlyAdvisesABackupThatExists() {
+    done(pivm(simulation), "update", "containers", "104", "--yes");
+    simulation
+        .cluster()
+        .change(state -> {
+          var config = Objects.requireNonNull(state.findGuest(104)).config();
+          List.copyOf(config.snapshotNames()).forEach(config::removeSnapshot);
+        });
+
+    assertThat(pivm(simulation).run("undo", "--dry-run").toString().replaceAll("\\s+", " "))
+        .contains("no snapshot of this run was found, and no backup")
+        .doesNotContain("guest restore");
   }
 
   @Test

@@ -208,14 +208,17 @@ record RecoveryRequests(
                     .toList()));
   }
 
-  private Inventory withSnapshots(Inventory inventory, RunChanges changes) {
+  private Inventory withWaysBack(Inventory inventory, RunChanges changes) {
     var updated = new TreeSet<Integer>();
     changes.works().stream()
         .filter(PatchOperation.Upgrading.class::isInstance)
         .forEach(work -> updated.add(work.vmid()));
     return updated.isEmpty()
         ? inventory
-        : parts.context().observer().details(inventory, PlanningNeeds.snapshotsOf(updated));
+        : parts
+            .context()
+            .observer()
+            .details(inventory, PlanningNeeds.forReview(updated, inventory));
   }
 
   PreparedPlan undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
@@ -288,7 +291,7 @@ record RecoveryRequests(
     remains.addAll(objects.get().remains());
     remains.addAll(target.actions(request, changes, planned.inventory()));
     remains.addAll(
-        UndoTarget.remains(changes, request.run(), withSnapshots(planned.inventory(), changes)));
+        UndoTarget.remains(changes, request.run(), withWaysBack(planned.inventory(), changes)));
     return new PreparedPlan(
         request,
         planned,

@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.kinds.guest.restore.CopyOnly;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
@@ -32,8 +34,11 @@ import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.BackupPurpose;
+import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.rails.backup.WayBack;
+import pivm.engine.rails.restore.UsableBackups;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
@@ -346,6 +351,19 @@ public final class UndoTarget {
     };
   }
 
+  private static String backupAdvice(int vmid, Inventory inventory) {
+    ObservedGuest guest = inventory.guest(vmid);
+    Storage.Volume newest =
+        guest == null
+            ? null
+            : UsableBackups.newest(
+                KnownBackups.of(vmid, inventory)
+                    .filter(volume -> BackupName.mayHold(guest.type(), volume.id())));
+    return guest == null || newest == null
+        ? ", and no backup"
+        : "; to restore its newest backup: " + CopyOnly.advice(guest, newest.id());
+  }
+
   /** Names the snapshot from before the update, which later changes may have made an older one. */
   private static UndoRemainder withWayBack(
       UndoRemainder update, int vmid, String run, Inventory inventory) {
@@ -353,8 +371,7 @@ public final class UndoTarget {
     if (ways == null) {
       return update;
     }
-    String how =
-        "no snapshot of this run was found; to restore a backup: pivm guest restore " + vmid;
+    String how = "no snapshot of this run was found" + backupAdvice(vmid, inventory);
     for (WayBack way : ways) {
       String name = way.snapshot().name();
       var label = OwnSnapshot.Label.of(way.snapshot().description());
