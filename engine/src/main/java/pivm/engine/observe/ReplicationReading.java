@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Cluster;
@@ -26,7 +28,7 @@ final class ReplicationReading {
    * Adds the status to the replication jobs of the given guests, with one call for each of their
    * nodes. Guests without a job cause no call.
    *
-   * @param withSnapshots the guests whose last rollback is read too
+   * @param withSnapshots the guests whose last rollback and replicated volumes are read too
    */
   static Cluster withStatus(
       Proxmox proxmox,
@@ -103,13 +105,29 @@ final class ReplicationReading {
         ClusterAnswers.tolerate(
             proxmox, last, "rollbacks of " + guest.subject(), unknown, Json::objects);
     Long ended = tasks == null || tasks.isEmpty() ? null : tasks.getFirst().integer("endtime");
-    return ended == null || ended <= status.lastSync().getEpochSecond()
-        ? job
-        : job.withStatus(
-            new ReplicationJob.Status(
-                status.lastSync(),
-                status.failures(),
-                status.error(),
-                Instant.ofEpochSecond(ended)));
+    return job.withStatus(
+        new ReplicationJob.Status(
+            status.lastSync(),
+            status.failures(),
+            status.error(),
+            ended == null || ended <= status.lastSync().getEpochSecond()
+                ? null
+                : Instant.ofEpochSecond(ended),
+            volumes(proxmox, job, guest, unknown)));
+  }
+
+  /** Only a run's log names its volumes (pve-guest-common, src/PVE/Replication.pm). */
+  private static @Nullable Set<String> volumes(
+      Proxmox proxmox, ReplicationJob job, ObservedGuest guest, List<UnreadPart> unknown) {
+    ApiCall log = ApiCall.get("/nodes/" + guest.node() + "/replication/" + job.id() + "/log");
+    List<Json.Obj> lines =
+        ClusterAnswers.tolerate(
+            proxmox, log, "the log of replication job " + job.id(), unknown, Json::objects);
+    return Objects.requireNonNullElse(lines, List.<Json.Obj>of()).stream()
+        .map(line -> line.text("t", "").split(": volumes => ", 2))
+        .filter(parts -> parts.length == 2)
+        .map(parts -> Set.copyOf(List.of(parts[1].strip().split(","))))
+        .findFirst()
+        .orElse(null);
   }
 }

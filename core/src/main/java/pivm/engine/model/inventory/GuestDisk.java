@@ -160,4 +160,12 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
     String file = volume().substring(volume().lastIndexOf('/') + 1);
     return file.substring(file.lastIndexOf(':') + 1);
   }
+
+  /** True if its guest's replication jobs, if there are any, send this disk from that storage. */
+  public boolean isReplicableOn(@Nullable Storage storage) {
+    return storage != null
+        && storage.type().equals("zfspool")
+        && setting != null
+        && !Boolean.FALSE.equals(BooleanText.parse(setting.options().get("replicate")));
+  }
 }

@@ -2,6 +2,7 @@ package pivm.engine.model.inventory;
 
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.config.BooleanText;
@@ -31,14 +32,16 @@ public record ReplicationJob(
    * @param error the reason why the last run failed; null if it didn't
    * @param lastRollback the end of the guest's last rollback; null if none is known since the last
    *     successful run
+   * @param volumes the volumes of the last run; null if they aren't known
    */
   public record Status(
       @Nullable Instant lastSync,
       int failures,
       @Nullable String error,
-      @Nullable Instant lastRollback) {
+      @Nullable Instant lastRollback,
+      @Nullable Set<String> volumes) {
     public Status(@Nullable Instant lastSync, int failures, @Nullable String error) {
-      this(lastSync, failures, error, null);
+      this(lastSync, failures, error, null, null);
     }
   }
 

@@ -3,6 +3,7 @@ package pivm.engine.rails.backup;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
@@ -23,7 +24,7 @@ final class SnapshotReplication {
   static @Nullable String awaited(ObservedGuest guest, Inventory inventory) {
     for (ReplicationJob job : inventory.cluster().replicationOf(guest.vmid())) {
       ReplicationJob.Status status = job.status();
-      if (status != null && isBehind(status, guest)) {
+      if (status != null && (isBehind(status, guest) || lacksVolume(status, guest, inventory))) {
         return job.id();
       }
     }
@@ -34,6 +35,19 @@ final class SnapshotReplication {
     Instant synced = status.lastSync();
 
     return synced == null || status.lastRollback() != null || gainedVolumeAfter(synced, guest);
+  }
+
+  private static boolean lacksVolume(
+      ReplicationJob.Status status, ObservedGuest guest, Inventory inventory) {
+    Set<String> sent = status.volumes();
+    return sent != null
+        && GuestDisk.of(guest).stream()
+            .anyMatch(disk -> isReplicated(disk, inventory) && !sent.contains(disk.volume()));
+  }
+
+  private static boolean isReplicated(GuestDisk disk, Inventory inventory) {
+    String storage = disk.storage();
+    return storage != null && disk.isReplicableOn(inventory.storage(storage));
   }
 
   private static boolean gainedVolumeAfter(Instant synced, ObservedGuest guest) {

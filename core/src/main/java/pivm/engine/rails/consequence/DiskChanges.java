@@ -9,14 +9,12 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
 import pivm.engine.rails.consequence.Consequence.Topic;
 import pivm.engine.rails.move.UnreplicableDisks;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -145,12 +143,7 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
   }
 
   private static boolean isReplicated(GuestDisk disk, Inventory state) {
-    Storage storage = storage(disk, state);
-    DiskSetting setting = disk.setting();
-    return storage != null
-        && storage.type().equals("zfspool")
-        && setting != null
-        && BooleanText.isOn(setting.options().getOrDefault("replicate", "1"));
+    return disk.isReplicableOn(storage(disk, state));
   }
 
   private static @Nullable Storage storage(GuestDisk disk, Inventory state) {

@@ -10,7 +10,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
@@ -35,11 +34,7 @@ public record MovedData(ObservedGuest guest, String target, Inventory inventory)
 
   /** True if a replication job sends this disk to the target. */
   boolean isReplicated(GuestDisk disk, Storage storage) {
-    DiskSetting setting = disk.setting();
-    return job() != null
-        && storage.type().equals("zfspool")
-        && setting != null
-        && !Boolean.FALSE.equals(BooleanText.parse(setting.options().get("replicate")));
+    return job() != null && disk.isReplicableOn(storage);
   }
 
   /** Returns the size of the disks that the target doesn't hold yet, in bytes by storage. */
