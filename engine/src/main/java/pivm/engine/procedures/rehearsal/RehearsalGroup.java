@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +23,13 @@ import pivm.engine.model.operation.RehearsalOperation;
  * other guests are rehearsed in turn.
  *
  * @param needed the dependencies, in the order in which they start
+ * @param copies gives a guest's copy
  * @param trial changes to try on the group's only guest; null if there are none
  */
 record RehearsalGroup(
     List<ObservedGuest> needed,
     List<ObservedGuest> guests,
-    @Nullable String storage,
+    Function<ObservedGuest, GuestCopy> copies,
     RehearsalOperation.@Nullable Trial trial) {
 
   /**
@@ -44,7 +46,7 @@ record RehearsalGroup(
       List<ObservedGuest> guests,
       StartOrder order,
       Inventory seen,
-      @Nullable String storage,
+      Function<ObservedGuest, GuestCopy> copies,
       Map<Integer, RehearsalOperation.Trial> trials) {
     var covered = new HashSet<Integer>();
     guests.forEach(guest -> covered.addAll(order.needs(guest.vmid())));
@@ -56,7 +58,7 @@ record RehearsalGroup(
                 .flatMap(Collection::stream)
                 .map(vmid -> Objects.requireNonNull(seen.guest(vmid)))
                 .toList();
-        groups.add(new RehearsalGroup(needed, List.of(guest), storage, trials.get(guest.vmid())));
+        groups.add(new RehearsalGroup(needed, List.of(guest), copies, trials.get(guest.vmid())));
       }
     }
     return groups;
@@ -70,19 +72,15 @@ record RehearsalGroup(
             || !needed.equals(other.needed)
         ? null
         : new RehearsalGroup(
-            needed, Stream.concat(guests.stream(), other.guests.stream()).toList(), storage, null);
+            needed, Stream.concat(guests.stream(), other.guests.stream()).toList(), copies, null);
   }
 
   List<ObservedGuest> all() {
     return Stream.concat(needed.stream(), guests.stream()).toList();
   }
 
-  /**
-   * Assumes that the backup contains the guest's current configuration. The run repeats the checks
-   * with the configuration that is actually in the backup.
-   */
   GuestCopy copy(ObservedGuest guest) {
-    return new GuestCopy(EmptyMounts.shrink(Objects.requireNonNull(guest.config())), storage);
+    return copies.apply(guest);
   }
 
   /** Returns the copies' peak memory usage, in bytes. */

@@ -3,6 +3,7 @@ package pivm.engine.procedures.rehearsal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,6 +58,7 @@ public final class RehearsalPlanner {
   private final SortedMap<Integer, Obstacle> left = new TreeMap<>();
   private final List<String> remarks = new ArrayList<>();
   private final List<Placement> placed = new ArrayList<>();
+  private final Map<Integer, @Nullable GuestConfig> savedConfigs = new HashMap<>();
   private int nextCopy;
 
   /**
@@ -100,7 +102,7 @@ public final class RehearsalPlanner {
         }
       }
     }
-    RehearsalGroup.of(guests, order, seen, settings.storage(), trials).forEach(this::place);
+    RehearsalGroup.of(guests, order, seen, this::copy, trials).forEach(this::place);
     SortedSet<String> first = new TreeSet<>(steps.stream().map(Step::id).toList());
     placed.forEach(one -> add(one, first));
     List<Obstacle> obstacles = new ArrayList<>();
@@ -191,11 +193,7 @@ public final class RehearsalPlanner {
   private @Nullable String placementProblem(int vmid) {
     RehearsalGroup group =
         RehearsalGroup.of(
-                List.of(Objects.requireNonNull(seen.guest(vmid))),
-                order,
-                seen,
-                settings.storage(),
-                trials)
+                List.of(Objects.requireNonNull(seen.guest(vmid))), order, seen, this::copy, trials)
             .getFirst();
     List<String> nodes = nodes(group);
     if (nodes.isEmpty()) {
@@ -232,13 +230,26 @@ public final class RehearsalPlanner {
       return obstacle(vmid, "its configuration can't be read");
     }
     // If the backup can't be read, the rehearsal goes ahead and records that as a failure.
-    GuestConfig saved =
-        seen.rights().everything()
-            ? null
-            : reader.in(found.volume().id(), guest.type(), found.node());
+    GuestConfig saved = seen.rights().everything() ? null : saved(guest);
     String problem =
         saved == null ? null : new GuestCopy(saved, settings.storage()).notPermitted(seen.rights());
     return problem == null ? null : obstacle(vmid, problem);
+  }
+
+  /** A copy gets the disks and memory in the backup, which the guest may no longer have. */
+  private GuestCopy copy(ObservedGuest guest) {
+    GuestConfig config =
+        Objects.requireNonNullElse(saved(guest), Objects.requireNonNull(guest.config()));
+    return new GuestCopy(EmptyMounts.shrink(config), settings.storage());
+  }
+
+  /** Returns the configuration in a guest's latest backup; null if it can't be read. */
+  private @Nullable GuestConfig saved(ObservedGuest guest) {
+    if (!savedConfigs.containsKey(guest.vmid())) {
+      FoundBackup found = Objects.requireNonNull(backup(guest));
+      savedConfigs.put(guest.vmid(), reader.in(found.volume().id(), guest.type(), found.node()));
+    }
+    return savedConfigs.get(guest.vmid());
   }
 
   /** Returns the storages that could hold a guest's backups, but whose content is unknown. */
