@@ -108,9 +108,11 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
         .nextValues()
         .forEach((name, value) -> {
           GuestKey key = GuestKeys.of(old.type()).find(name);
-          if (key != null
-              && entry.settings().get(name) instanceof Setting.Value
-              && !name.equals("cipassword")) {
+          boolean declared =
+              name.equals("name") || name.equals("hostname")
+                  ? entry.hostname() != null
+                  : entry.settings().get(name) instanceof Setting.Value;
+          if (key != null && declared && !name.equals("cipassword")) {
             List<String> differences = changed(key, name, now.get(name), value);
             changed.addAll(
                 differences.isEmpty() ? changed(key, name, pending.get(name), value) : differences);
