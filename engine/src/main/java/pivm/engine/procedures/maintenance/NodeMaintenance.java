@@ -21,6 +21,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.MoveReading;
+import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.procedures.node.CephDaemons;
@@ -220,14 +221,10 @@ public record NodeMaintenance(
     left.stream()
         .filter(guest -> guest.config() == null)
         .forEach(guest -> unread.add(guest.vmid()));
-    Inventory read =
-        unread.isEmpty()
-            ? inventory
-            : observer.details(
-                inventory,
-                new PlanningNeeds(unread, new TreeSet<>(), new TreeMap<>(), new TreeSet<>()));
+    Inventory read = unread.isEmpty() ? inventory : observer.observe(ObservationRequest.of(unread));
     return left.stream()
-        .flatMap(guest -> Stream.ofNullable(read.guest(guest.vmid())))
+        .flatMap(
+            guest -> Stream.ofNullable(guest.config() == null ? read.guest(guest.vmid()) : guest))
         .filter(guest -> !guest.byHa() && GuestMoves.startsAtBoot(guest))
         .toList();
   }
