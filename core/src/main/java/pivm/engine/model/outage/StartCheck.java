@@ -21,6 +21,9 @@ import pivm.proxmox.config.GuestConfig;
  */
 public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
 
+  /** Follows the statement that a node has no such bridge. */
+  public static final String UNLESS_UNLISTED = ", unless it is in /etc/network/interfaces.d";
+
   public StartCheck {
     findings =
         findings.stream()

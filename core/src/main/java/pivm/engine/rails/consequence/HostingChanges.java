@@ -21,8 +21,6 @@ import pivm.proxmox.config.GuestConfig;
 
 /** Compares whether a guest can start on its node, and whether it comes back if that node fails. */
 final class HostingChanges {
-  private static final String UNLESS_UNLISTED = ", unless it is in /etc/network/interfaces.d";
-
   private HostingChanges() {}
 
   /** True if a guest moves, or needs something else from its node. */
@@ -59,7 +57,9 @@ final class HostingChanges {
       StartCheck.Finding doubt = StartCheck.obstacle(guest.after().inventory(), will);
       if (doubt != null && StartCheck.isWorthTrying(doubt, was, will)) {
         guest.note(
-            Topic.START, Direction.CHANGED, "may not start: " + doubt.reason() + UNLESS_UNLISTED);
+            Topic.START,
+            Direction.CHANGED,
+            "may not start: " + doubt.reason() + StartCheck.UNLESS_UNLISTED);
       }
     }
     if (was == null || will.template() || (!needsDiffer(was, will) && guest.sameHosting())) {
@@ -118,7 +118,11 @@ final class HostingChanges {
       guest.note(
           Topic.START,
           Direction.CHANGED,
-          "may not start again: " + will.node() + " has no bridge " + bridge + UNLESS_UNLISTED);
+          "may not start again: "
+              + will.node()
+              + " has no bridge "
+              + bridge
+              + StartCheck.UNLESS_UNLISTED);
     }
   }
 

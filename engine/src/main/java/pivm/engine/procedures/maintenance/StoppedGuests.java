@@ -111,6 +111,18 @@ public final class StoppedGuests {
                 + guest.subject()
                 + " is shut down, and wouldn't start again: "
                 + obstacle.reason());
+        continue;
+      }
+      String bridge = StartCheck.unlistedBridge(inventory, guest);
+      if (bridge != null) {
+        warnings.add(
+            "warning: "
+                + guest.subject()
+                + " is shut down, and may not start again: "
+                + guest.node()
+                + " has no bridge "
+                + bridge
+                + StartCheck.UNLESS_UNLISTED);
       }
     }
     return warnings;
