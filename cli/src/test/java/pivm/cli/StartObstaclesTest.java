@@ -145,6 +145,39 @@ class StartObstaclesTest {
   }
 
   @Test
+  void aRunningVmIsNotConnectedToAMissingBridge() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.run("import 100");
+      scene.run("guest set 100 net0.bridge=vmbr9");
+      assertThat(scene.run("apply --yes"))
+          .contains("connect its net0: pve-1 has no bridge vmbr9", "blocked")
+          .doesNotContain("--confirm");
+    }
+  }
+
+  @Test
+  void maintenanceWarnsOfAGuestOnAnUnlistedBridge() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.set(100, "net1", "virtio=BC:24:11:00:00:09,bridge=vmbr9");
+      assertThat(scene.run("node reboot pve-1").replaceAll("\\s+", " "))
+          .contains("is shut down, and may not start again: pve-1 has no bridge vmbr9");
+    }
+  }
+
+  @Test
+  void aStartEndsWithTheReasonWhenHaGivesUp() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.api("POST", "/nodes/pve-1/qemu/100/status/stop");
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+      scene.set(100, "net1", "virtio=BC:24:11:00:00:09,bridge=vmbr9");
+      scene.api("POST", "/cluster/ha/resources", "sid=vm:100", "state=stopped");
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+      assertThat(scene.run("guest start 100 --yes"))
+          .contains("HA reports an error for vm:100: bridge 'vmbr9' does not exist");
+    }
+  }
+
+  @Test
   void aSnippetWorksWithoutItsContentType() throws IOException {
     try (var scene = new RestoreScene(Shape.SINGLE, folder, "Datastore.Allocate")) {
       scene.set(101, "hookscript", "local:snippets/hook.sh");

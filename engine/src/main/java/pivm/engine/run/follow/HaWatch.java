@@ -128,11 +128,26 @@ public final class HaWatch {
   private @Nullable String failure(
       SentCall flight, @Nullable ObservedGuest guest, Consumer<String> log) {
     if (inError(service(flight))) {
-      return "HA reports an error for " + service(flight) + "; see: ha-manager status";
+      return "HA reports an error for "
+          + service(flight)
+          + (flight.operation() instanceof Operation.Start ? startError(flight, log) : "")
+          + "; see: ha-manager status";
     }
     return flight.operation() instanceof Operation.Migrate
         ? failedMigration(flight, guest, log)
         : null;
+  }
+
+  /** A failed start alone isn't final, since HA tries again, also on another node. */
+  private String startError(SentCall flight, Consumer<String> log) {
+    List<String> types =
+        TaskTypes.of(flight.operation()).stream()
+            .filter(type -> !TaskTypes.onlyAsksHa(type))
+            .toList();
+    List<Upid> begun =
+        tasks.begun(flight.node(), TaskTypes.id(flight.operation()), types, flight.sent());
+    TaskEnd end = begun.isEmpty() ? null : tasks.follow(begun.getLast(), log);
+    return end == null || end.ok() ? "" : ": " + end.exitStatus();
   }
 
   private boolean inError(String service) {

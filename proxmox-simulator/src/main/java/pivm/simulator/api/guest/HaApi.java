@@ -307,6 +307,18 @@ public final class HaApi {
             });
   }
 
+  /**
+   * HA gives up on a guest that doesn't start (pve-ha-manager, src/PVE/HA/Manager.pm). Its further
+   * attempts aren't simulated.
+   */
+  private static void started(Cluster cluster, HaResource resource, Guest guest) {
+    if (guest.isRunning()) {
+      followRules(cluster, List.of(resource.sid()));
+    } else if (resource.crmState().equals("started")) {
+      resource.crmState("error");
+    }
+  }
+
   /** Schedules a guest's change to the requested state for the HA manager's next cycle. */
   static void act(Cluster cluster, HaResource resource, Duration delay) {
     act(cluster, resource, delay, Duration.ofSeconds(60));
@@ -331,8 +343,12 @@ public final class HaApi {
               resource.crmState(resource.requestedState());
               boolean on = resource.requestedState().equals("started");
               if (on && !guest.isRunning() && !guest.isTemplate()) {
-                Power.startTask(cluster, guest, "root@pam")
-                    .afterwards(() -> followRules(cluster, List.of(resource.sid())));
+                var start = Power.startTask(cluster, guest, "root@pam");
+                if (start.isRunning()) {
+                  start.afterwards(() -> started(cluster, resource, guest));
+                } else {
+                  started(cluster, resource, guest);
+                }
               } else if (on) {
                 followRules(cluster, List.of(resource.sid()));
               } else if (resource.requestedState().equals("stopped") && guest.isRunning()) {
