@@ -300,6 +300,9 @@ public record UnfinishedRuns(Store store) {
     if (request instanceof Request.Reconcile all
         && all.fields() != null
         && !begun.objects().isEmpty()) {
+      if (hasDoneAll(begun)) {
+        return null;
+      }
       RequestedFields fields = all.fields().withoutGuests().and(all.fields().ofGuests(left));
       return fields.isEmpty() ? null : OrderRequests.only(all, fields);
     }
@@ -312,6 +315,16 @@ public record UnfinishedRuns(Store store) {
     return left.isEmpty()
         ? null
         : Objects.requireNonNullElse(OrderRequests.only(request, left), request);
+  }
+
+  /** A run whose plan was blocked in part hasn't succeeded, even if it did all that it could. */
+  private boolean hasDoneAll(Begun begun) {
+    Run run = run(begun);
+    JournalRecord.RunStarted start = run == null ? null : run.started();
+    return run != null
+        && start != null
+        && !start.steps().isEmpty()
+        && undone(run).noneMatch(step -> begun.objects().contains(step.address()));
   }
 
   /** Another volume may have got the name since. */
