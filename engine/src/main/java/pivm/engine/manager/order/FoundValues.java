@@ -1,19 +1,23 @@
 package pivm.engine.manager.order;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.Step;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -31,8 +35,35 @@ public record FoundValues(SortedSet<String> hashes) {
         hashes.add(key(change, field));
         hashes.addAll(values(planned, change, field));
       }
+      hashes.addAll(bootOrders(planned, change));
     }
     return new FoundValues(hashes);
+  }
+
+  /** The boot order that Proxmox makes of the run's own call isn't somebody else's change. */
+  private static List<String> bootOrders(PlanningResult planned, Change change) {
+    Integer vmid = change.vmid();
+    ObservedGuest guest = vmid == null ? null : planned.inventory().guest(vmid);
+    GuestConfig config = guest == null ? null : guest.config();
+    String present = config == null ? null : config.value(BootDevices.KEY);
+    if (present == null) {
+      return List.of();
+    }
+    List<String> hashes = new ArrayList<>();
+    for (Step step : planned.plan().steps()) {
+      String adjusted =
+          step.operation() instanceof Operation.Configure call && Objects.equals(vmid, call.vmid())
+              ? BootDevices.adjusted(present, call.set(), call.delete())
+              : null;
+      if (adjusted != null) {
+        hashes.add(about(change).add(BootDevices.KEY).hex(4));
+        hashes.add(pending(change, BootDevices.KEY, adjusted));
+        for (String order : List.of(present, adjusted)) {
+          hashes.add(value(change, "boot.order", String.join(";", BootDevices.of(order))));
+        }
+      }
+    }
+    return hashes;
   }
 
   /** Returns the fields of a later plan's change that no longer have the value that was found. */
@@ -67,7 +98,7 @@ public record FoundValues(SortedSet<String> hashes) {
 
   /** A field shows its present value, but setting it also replaces a pending one. */
   private static List<String> values(PlanningResult planned, Change change, FieldChange field) {
-    String present = about(change).add(field.path()).add(Objects.toString(field.from(), "")).hex(4);
+    String present = value(change, field.path(), field.from());
     String key = FieldSelection.key(field.path());
     Integer vmid = change.vmid();
     ObservedGuest guest = vmid == null ? null : planned.inventory().guest(vmid);
@@ -81,9 +112,15 @@ public record FoundValues(SortedSet<String> hashes) {
                     && (call.set().containsKey(key) || call.delete().contains(key)))) {
       return List.of(present);
     }
-    return List.of(
-        present,
-        about(change).add("pending " + key).add(Objects.toString(config.next(key), "")).hex(4));
+    return List.of(present, pending(change, key, config.next(key)));
+  }
+
+  private static String value(Change change, String path, @Nullable String value) {
+    return about(change).add(path).add(Objects.toString(value, "")).hex(4);
+  }
+
+  private static String pending(Change change, String key, @Nullable String value) {
+    return value(change, "pending " + key, value);
   }
 
   private static TextDigest about(Change change) {

@@ -27,7 +27,9 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.ContainerUpdates;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldSelection;
@@ -97,7 +99,7 @@ public final class OrderRequests {
       if (address.isGuest() && objects.contains(address)) {
         guests.merge(
             address.id(),
-            GuestValues.open(asked.ofGuest(address.vmid()), change),
+            GuestValues.open(asked.ofGuest(address.vmid()), change).and(bootOrder(plan, address)),
             FieldSelection::and);
       } else if (ClusterCollections.ofEntry(change.kind().entry()) != null
           && objects.contains(address)) {
@@ -117,6 +119,17 @@ public final class OrderRequests {
       }
     }
     return only(request, fields.and(RequestedFields.of(ObjectKind.GUESTS, guests)));
+  }
+
+  /** A plan may set a boot order that doesn't differ yet, because an earlier step changes it. */
+  private static FieldSelection bootOrder(Plan plan, Address guest) {
+    boolean sets =
+        plan.steps().stream()
+            .anyMatch(step ->
+                step.vmid() == guest.vmid()
+                    && step.operation() instanceof Operation.Configure configure
+                    && configure.set().keySet().equals(Set.of(BootDevices.KEY)));
+    return sets ? FieldSelection.of(List.of(BootDevices.KEY)) : FieldSelection.NONE;
   }
 
   static Request.Reconcile only(Request.Reconcile request, RequestedFields fields) {
