@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Plan;
 import pivm.proxmox.GuestType;
 
@@ -75,6 +76,21 @@ class SideEffectsTest {
 
     assertThat(stepIds(plan)).containsExactly("310/configure");
     assertThat(plan.changes().getFirst().notes().getFirst()).contains("order=scsi0;ide2");
+    assertThat(plan.changes().getFirst().notesWith(MarkedNote.Mark.PROMINENT)).hasSize(1);
+  }
+
+  @Test
+  void aPendingBootOrderSurvivesANewCdRom() {
+    Plan plan =
+        PlanningWorld.standard()
+            .runningVm(310, VM + "boot> order=scsi1\n")
+            .plan(
+                """
+                [{"type": "vm", "vmid": 310, "hostname": "worker-01", "restart": "allowed", "options": {"ide2": "none,media=cdrom"}}]
+                """);
+
+    assertThat(configure(plan, "310/boot-order").set())
+        .containsEntry("boot", Setting.of("order=scsi1"));
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.BootOrder;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
@@ -17,6 +18,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.schema.ApplyRule;
@@ -29,7 +31,7 @@ final class ConfigSteps {
   private final GuestConfig config;
   private final Inventory inventory;
   private final StepChain chain;
-  private final List<String> notes;
+  private final Consumer<MarkedNote> notes;
 
   /** True if the guest is running when the steps are applied. */
   private boolean running;
@@ -39,7 +41,7 @@ final class ConfigSteps {
       GuestConfig config,
       Inventory inventory,
       StepChain chain,
-      List<String> notes) {
+      Consumer<MarkedNote> notes) {
     this.desired = desired;
     this.config = config;
     this.inventory = inventory;
@@ -198,9 +200,9 @@ final class ConfigSteps {
   private void send(
       SortedMap<String, Setting> set, SortedSet<String> delete, ChangeEffect effect, long memory) {
     var boot = new BootOrder(desired, config);
-    String note = boot.note(set, delete);
+    MarkedNote note = boot.note(set, delete);
     if (note != null) {
-      notes.add(note);
+      notes.accept(note);
     }
     boot.configure(
         set,

@@ -65,7 +65,7 @@ public final class GuestChangePlanner {
     this.inventory = inventory;
     this.options = options;
     this.chain = new StepChain(desired.vmid(), observed.node());
-    this.steps = new ConfigSteps(desired, config, inventory, chain, notes);
+    this.steps = new ConfigSteps(desired, config, inventory, chain, this::note);
     this.image = new ImageChange(desired, config, powerKnown(), options);
     this.running = observed.running() || !powerKnown();
   }

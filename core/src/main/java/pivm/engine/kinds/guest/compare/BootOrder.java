@@ -13,6 +13,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -96,7 +97,7 @@ public final class BootOrder {
       StepChain chain) {
     var first = new TreeMap<>(set);
     var firstDelete = new TreeSet<>(delete);
-    Setting declared = declared();
+    Setting declared = desired.settings().containsKey(KEY) ? declared() : pending(delete);
     boolean again =
         declared != null
             && (BootDevices.adjusted(present, set, delete) != null || mayChange(set, delete));
@@ -126,14 +127,31 @@ public final class BootOrder {
   }
 
   /**
+   * Returns the pending order without the deleted devices; null if there is none. Proxmox would
+   * overwrite it, because it adjusts the order that is in effect.
+   */
+  private @Nullable Setting pending(Set<String> delete) {
+    List<String> left =
+        BootDevices.of(config.pending().containsKey(KEY) ? config.next(KEY) : null).stream()
+            .filter(device -> !delete.contains(device) && config.next(device) != null)
+            .toList();
+    return left.isEmpty() || delete.contains(KEY) ? null : Setting.of(BootDevices.order(left));
+  }
+
+  /**
    * Describes how Proxmox will change a boot order that the manifest doesn't declare; null if it
    * won't.
    */
-  public @Nullable String note(Map<String, Setting> set, Set<String> delete) {
+  public @Nullable MarkedNote note(Map<String, Setting> set, Set<String> delete) {
     String becomes = BootDevices.adjusted(present, set, delete);
-    return becomes == null || desired.settings().containsKey(KEY)
-        ? null
-        : "Proxmox changes its boot order from '" + present + "' to '" + becomes + "'";
+    if (becomes == null || desired.settings().containsKey(KEY) || pending(delete) != null) {
+      return null;
+    }
+    String text = "Proxmox changes its boot order from '" + present + "' to '" + becomes + "'";
+    // That a removed device leaves the order is no surprise.
+    return BootDevices.of(present).containsAll(BootDevices.of(becomes))
+        ? MarkedNote.of(text)
+        : MarkedNote.of(text, MarkedNote.Mark.PROMINENT);
   }
 
   /**
