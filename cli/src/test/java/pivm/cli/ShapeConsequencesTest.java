@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.ExitCode;
 import pivm.simulator.Simulation;
 import pivm.simulator.shape.Shape;
 
@@ -52,6 +53,27 @@ final class ShapeConsequencesTest {
             "Needs approval",
             "Consequences - mail the disk scsi0 is no longer replicated to pve-1",
             "- mail would no longer come back if pve-2 fails");
+  }
+
+  @Test
+  void aNewJobNamesTheOldReplicaThatIsInItsWay() throws IOException {
+    start(Shape.ZFS);
+    InProcess person =
+        InProcess.in(folder)
+            .with(
+                InProcess.over(
+                    simulation, "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()));
+    pivm("guest", "set", "100", "state=absent");
+    assertThat(person.confirmed("apply").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(person.confirmed("guest", "restore", "100", "--yes").exit())
+        .isEqualTo(ExitCode.DONE);
+    pivm("guest", "forget", "100");
+    pivm("import", "100");
+    pivm("guest", "set", "100", "replicate=pve-2");
+
+    assertThat(pivm("plan"))
+        .contains("its replication fails while pve-2 has an old replica", "pvesm free local-zfs:")
+        .doesNotContain("once the job has run");
   }
 
   @Test

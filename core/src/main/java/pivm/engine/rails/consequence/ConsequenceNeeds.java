@@ -131,6 +131,23 @@ public final class ConsequenceNeeds {
     return nodes;
   }
 
+  /** Requests the volumes on the targets of new replication jobs, which may hold old replicas. */
+  public PlanningNeeds replicas() {
+    var listings = new TreeMap<String, SortedSet<String>>();
+    for (ObservedGuest will : affected) {
+      for (String target : ReplicaChanges.newTargets(will.vmid(), before, after)) {
+        for (Storage storage : before.storages().values()) {
+          if (storage.type().equals("zfspool")
+              && storage.usableOn(target)
+              && !storage.lists(will.vmid(), target)) {
+            listings.computeIfAbsent(target, _ -> new TreeSet<>()).add(storage.id());
+          }
+        }
+      }
+    }
+    return PlanningNeeds.listed(listings);
+  }
+
   /** Requests the backups of the guests whose jobs would prune them differently. */
   public PlanningNeeds backups() {
     var listings = new TreeMap<String, SortedSet<String>>();

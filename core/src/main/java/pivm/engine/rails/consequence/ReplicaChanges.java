@@ -1,10 +1,15 @@
 package pivm.engine.rails.consequence;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Storage;
@@ -17,10 +22,13 @@ final class ReplicaChanges {
 
   /** Jobs are matched by id, because a migration changes their targets. */
   static void compare(GuestComparison guest) {
-    if (guest.was() == null
-        || Objects.equals(
-            guest.before().inventory().cluster().replication(),
-            guest.after().inventory().cluster().replication())) {
+    if (Objects.equals(
+        guest.before().inventory().cluster().replication(),
+        guest.after().inventory().cluster().replication())) {
+      return;
+    }
+    List<String> failing = oldReplicas(guest);
+    if (guest.was() == null) {
       return;
     }
     Map<String, String> before = targets(guest.before(), guest.will().vmid());
@@ -34,7 +42,7 @@ final class ReplicaChanges {
       }
     });
     after.forEach((id, target) -> {
-      if (!before.containsKey(id)) {
+      if (!before.containsKey(id) && !failing.contains(target)) {
         guest.note(
             Consequence.Topic.REPLICATION,
             Consequence.Direction.BETTER,
@@ -42,6 +50,62 @@ final class ReplicaChanges {
       }
     });
     turned(guest);
+  }
+
+  /** Returns the nodes that get a job of a guest, and have neither the guest nor such a job yet. */
+  static List<String> newTargets(int vmid, Inventory before, Inventory after) {
+    ObservedGuest was = before.guest(vmid);
+    return after.cluster().replicationOf(vmid).stream()
+        .map(ReplicationJob::target)
+        .filter(target ->
+            before.cluster().replicationOf(vmid).stream()
+                .noneMatch(job -> job.target().equals(target)))
+        .filter(target -> was == null || !was.node().equals(target))
+        .toList();
+  }
+
+  /**
+   * A job never overwrites a volume with which it has no snapshot in common (pve-guest-common,
+   * src/PVE/Replication.pm).
+   *
+   * @return the targets of the new jobs that fail for this reason
+   */
+  private static List<String> oldReplicas(GuestComparison guest) {
+    Inventory before = guest.before().inventory();
+    List<String> failing = new ArrayList<>();
+    for (String target : newTargets(guest.will().vmid(), before, guest.after().inventory())) {
+      List<String> old =
+          before.storages().values().stream()
+              .filter(storage -> !storage.shared())
+              .flatMap(storage -> Stream.ofNullable(storage.volumes().get(target)))
+              .flatMap(listed -> listed.values().stream())
+              .filter(volume -> volume.isDiskOf(guest.will().vmid()) && isInTheWay(volume, guest))
+              .map(Storage.Volume::id)
+              .toList();
+      if (!old.isEmpty()) {
+        failing.add(target);
+        guest.note(
+            Consequence.Topic.REPLICATION,
+            Consequence.Direction.WORSE,
+            "its replication fails while %s has an old replica; if you don't need that, run there: %s"
+                .formatted(
+                    target,
+                    old.stream().map(id -> "pvesm free " + id).collect(Collectors.joining("; "))));
+      }
+    }
+    return failing;
+  }
+
+  /** The names of a new guest's volumes aren't known yet. */
+  private static boolean isInTheWay(Storage.Volume volume, GuestComparison guest) {
+    GuestConfig config = guest.will().config();
+    return config != null
+        && StartNeeds.of(config).items().stream()
+            .anyMatch(item ->
+                item.sort() == StartNeeds.Kind.DISK && volume.id().startsWith(item.storage() + ":"))
+        && (guest.was() == null
+            || GuestDisk.withUnused(config).stream()
+                .anyMatch(disk -> volume.id().equals(disk.volume())));
   }
 
   /** Proxmox turns a job around when its guest moves to the job's target. */

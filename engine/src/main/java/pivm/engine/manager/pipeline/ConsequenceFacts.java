@@ -5,6 +5,7 @@ import java.util.SortedSet;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.OpenConnections;
+import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.AccessReader;
 import pivm.engine.observe.NodeDefaultsReading;
@@ -41,6 +42,10 @@ final class ConsequenceFacts {
     if (!nodes.isEmpty()) {
       use(NodeDefaultsReading.completed(context.proxmox(), inventory, nodes, false));
       inventory = observer.details(inventory, needs.backups());
+    }
+    PlanningNeeds replicas = needs.replicas();
+    if (!replicas.isEmpty()) {
+      inventory = observer.details(inventory, replicas);
     }
     if (VersionRail.concerns(steps, inventory)
         || steps.stream().map(Step::operation).anyMatch(OpenConnections::concern)) {
