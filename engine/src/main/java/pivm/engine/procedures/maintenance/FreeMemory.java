@@ -1,6 +1,8 @@
 package pivm.engine.procedures.maintenance;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -15,8 +17,12 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.rails.FormerMemory;
 import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.NodeMemory;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.Evacuation.GuestMove;
+import pivm.engine.rails.move.Evacuation.MoveMethod;
 import pivm.engine.rails.move.GuestGroups;
 import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.MoveTargets;
@@ -107,7 +113,7 @@ public final class FreeMemory {
           new Placement(node, "", guest, seen);
       case NodePlacement.Chosen(String node, _) ->
           anyNode || node.equals(assigned)
-              ? reserve(guest, node, seen, begun)
+              ? reserve(guest, node, null, seen, begun)
               : new Placement(null, "there is no room on the planned target node", guest, seen);
     };
   }
@@ -127,8 +133,10 @@ public final class FreeMemory {
    * Reserves a guest's memory on the node that it returns to.
    *
    * @param checked false to skip the memory rail, see {@link #fitsAsBefore}
+   * @param drain the node's drain, before which it may have been fuller than the rail allows
    */
-  Placement home(int vmid, String node, boolean checked, WorkContext context) {
+  Placement home(
+      int vmid, String node, boolean checked, @Nullable DrainRecord drain, WorkContext context) {
     Instant begun = context.now();
     Inventory seen = observe(List.of(vmid), node::equals, context);
     ObservedGuest guest = seen.guest(vmid);
@@ -137,18 +145,65 @@ public final class FreeMemory {
     }
     release(vmid);
     boolean takes = checked && guest.running() != guest.node().equals(node);
-    return takes ? reserve(guest, node, seen, begun) : new Placement(node, "", guest, seen);
+    return takes ? reserve(guest, node, drain, seen, begun) : new Placement(node, "", guest, seen);
   }
 
-  private Placement reserve(ObservedGuest guest, String node, Inventory seen, Instant begun) {
+  private Placement reserve(
+      ObservedGuest guest,
+      String node,
+      @Nullable DrainRecord drain,
+      Inventory seen,
+      Instant begun) {
     if (GuestMemory.next(guest) == null || GuestMemory.current(guest) == null) {
       return new Placement(null, "its memory is unknown", guest, seen);
     }
     long memory = GuestMemory.afterMove(guest);
-    var claim = new MemoryLedger.Claim(claim(guest.vmid()), guest.vmid(), node, memory, memory);
+    FormerMemory former =
+        drain == null
+            ? null
+            : new FormerMemory(
+                guest.vmid(), node, memory, drain.allocated(), drain.memory(), begun);
+    var claim =
+        new MemoryLedger.Claim(claim(guest.vmid()), guest.vmid(), node, memory, memory, former);
     String refused = ledger.reserve(claim, NodeMemory.of(seen, node), begun, policy);
     return new Placement(
         refused == null ? node : null, refused == null ? "" : refused, guest, seen);
+  }
+
+  /**
+   * Predicts the guests that {@link #home} refuses, and reserves the memory of the others. Guests
+   * return in parallel, so the refusal may hit others instead.
+   */
+  List<ObservedGuest> withoutRoom(
+      Evacuation guests, MaintenanceRecord record, Inventory seen, Instant now) {
+    DrainRecord drain = record.drain();
+    NodeMemory.Known memory = NodeMemory.of(seen, guests.node()).known();
+    if (memory == null || fitsAsBefore(memory, drain, seen)) {
+      return List.of();
+    }
+    boolean startsAll = record.forReboot() && !memory.isSmallerThan(drain.memory());
+    Predicate<GuestMove> starts = move -> move.way() == MoveMethod.SHUT_DOWN;
+    Predicate<GuestMove> anyway =
+        move -> move.way() == MoveMethod.BY_HA || (startsAll && starts.test(move));
+    List<GuestMove> coming =
+        guests.fates().stream()
+            .filter(move ->
+                starts.test(move)
+                    ? move.guest().node().equals(guests.node())
+                    : move.moves()
+                        && (move.guest().running()
+                            || drain.stopped().contains(move.guest().vmid())))
+            .sorted(
+                Comparator.comparingInt(move -> anyway.test(move) ? 0 : starts.test(move) ? 1 : 2))
+            .toList();
+    List<ObservedGuest> refused = new ArrayList<>();
+    for (GuestMove move : coming) {
+      if (reserve(move.guest(), guests.node(), drain, seen, now).node() == null
+          && !anyway.test(move)) {
+        refused.add(move.guest());
+      }
+    }
+    return refused;
   }
 
   /** The memory of a node; null if it is unknown. */
@@ -187,16 +242,17 @@ public final class FreeMemory {
    * limit.
    */
   boolean fitsAsBefore(String node, DrainRecord record, WorkContext context) {
-    SortedSet<Integer> vmids = record.away();
-    vmids.addAll(record.stopped());
-    if (vmids.isEmpty()) {
+    if (record.away().isEmpty() && record.stopped().isEmpty()) {
       return true;
     }
     Inventory seen = observe(List.of(), node::equals, context);
     NodeMemory.Known memory = NodeMemory.of(seen, node).known();
-    if (memory == null) {
-      return false;
-    }
+    return memory != null && fitsAsBefore(memory, record, seen);
+  }
+
+  private static boolean fitsAsBefore(NodeMemory.Known memory, DrainRecord record, Inventory seen) {
+    SortedSet<Integer> vmids = record.away();
+    vmids.addAll(record.stopped());
     long added = 0;
     for (int vmid : vmids) {
       ObservedGuest guest = seen.guest(vmid);

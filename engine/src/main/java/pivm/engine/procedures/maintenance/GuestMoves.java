@@ -184,7 +184,7 @@ record GuestMoves(NodeSession node, DrainSettings settings, Instant deadline) {
    * HA moves its guests back by itself, but it doesn't remove the snapshots that are in the way.
    */
   void prepareForHa(int vmid) {
-    FreeMemory.Placement home = settings.room().home(vmid, node.name(), false, context());
+    FreeMemory.Placement home = settings.room().home(vmid, node.name(), false, null, context());
     ObservedGuest seen = home.guest();
     if (seen != null && !seen.node().equals(node.name())) {
       List<String> own = MoveCheck.of(home.seen(), seen, node.name()).ownSnapshots();

@@ -45,6 +45,7 @@ final class MaintenancePlan {
   private final List<MarkedNote> marked = new ArrayList<>();
   private final GuestRelations declared;
   private @Nullable String autostart;
+  private @Nullable String noRoom;
   private List<Foreseen.Guest> keptFromBooting = List.of();
 
   MaintenancePlan(Inventory inventory, Evacuation guests, GuestRelations declared) {
@@ -93,6 +94,16 @@ final class MaintenancePlan {
     if (!held.isEmpty()) {
       autostart = heading + StoppedGuests.names(held);
       remarks.add(autostart);
+    }
+  }
+
+  /** Warns that the memory rail will keep some guests from starting or returning. */
+  void lacksRoom(List<ObservedGuest> refused) {
+    if (!refused.isEmpty()) {
+      noRoom =
+          "warning: %s lacks the memory for all its guests, so it stays out of service, probably without %s; free memory there first, or choose with --stay which guests stay off or away"
+              .formatted(node, StoppedGuests.names(refused));
+      remarks.add(noRoom);
     }
   }
 
@@ -236,7 +247,8 @@ final class MaintenancePlan {
                 marked)
             .withFacts(facts)
             .withMomentary(snapshots)
-            .withMomentary(autostart);
+            .withMomentary(autostart)
+            .withMomentary(noRoom);
     for (String note : guests.notes(inventory)) {
       change = change.withMomentary(note);
     }

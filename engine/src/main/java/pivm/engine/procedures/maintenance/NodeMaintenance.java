@@ -384,6 +384,8 @@ public record NodeMaintenance(
     if (known != null && out != null && result.isEmpty()) {
       checkNamed(parameters, plan, inventory, out);
       checkWindow(parameters, plan);
+      plan.lacksRoom(
+          new FreeMemory(policy).withoutRoom(guests, known, inventory, parameters.now()));
       plan.restoresAutostart(
           known.drain().autostart().stream()
               .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))

@@ -183,7 +183,7 @@ public final class NodeReturn {
     }
     FreeMemory.Placement placement =
         moves.place(
-            _ -> settings.room().home(vmid, node.name(), checked, node.context()),
+            _ -> settings.room().home(vmid, node.name(), checked, known, node.context()),
             () -> moving.get() > 0);
     moving.incrementAndGet();
     try {
@@ -244,6 +244,7 @@ public final class NodeReturn {
                         vmid,
                         guest.node(),
                         startsChecked || !guest.node().equals(node.name()),
+                        guest.node().equals(node.name()) ? known : null,
                         node.context()),
             () -> moving.get() > 0);
     String problem =

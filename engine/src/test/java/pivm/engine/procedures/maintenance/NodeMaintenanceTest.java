@@ -223,6 +223,26 @@ class NodeMaintenanceTest extends MaintenanceScene {
   }
 
   @Test
+  void addedLoadOnlyKeepsAwayWhatNoLongerFitsAndThePlanSaysSo() throws InterruptedException {
+    var builder = three().guest(Kind.QEMU, 203, NODE, vm(203, "new", 7168), false);
+    List.of(201, 202)
+        .forEach(vmid -> builder.guest(Kind.QEMU, vmid, NODE, vm(vmid, "app", 7168), true));
+    var world = new MaintainedCluster(builder, state);
+    done(world.empty(NODE, NONE));
+    world.cluster.advance(Duration.ofSeconds(15));
+    assertThat(world.returning(NODE, NONE).plan().changes().getFirst().notes())
+        .noneMatch(note -> note.contains("lacks the memory"));
+    world.proxmox.call(ApiCall.post("/nodes/" + NODE + "/qemu/203/status/start"));
+    world.cluster.advance(Duration.ofSeconds(60));
+
+    assertThat(world.returning(NODE, NONE).plan().changes().getFirst().notes())
+        .anyMatch(note -> note.contains("probably without vm 202 app;"));
+    assertThat(world.bringBack(NODE).message())
+        .contains("still out of service", "vm 202 app stays on");
+    assertThat(world.guests()).containsEntry(201, NODE + " running");
+  }
+
+  @Test
   void aGuestThatHadToMoveTwiceEndsOnItsFirstNode() throws InterruptedException {
     var world =
         new MaintainedCluster(
