@@ -164,6 +164,8 @@ record Walk(List<Trait> traits, List<Step> steps) {
         goesOn = !scene.followsGit();
       } else if (line.equals("if in sync")) {
         goesOn = scene.inSync;
+      } else if (line.equals("if it runs")) {
+        goesOn = scene.dump().runs(scene.vmid());
       } else if (line.startsWith("if it has ")) {
         goesOn = !scene.config(scene.fill(line.substring("if it has ".length()))).equals("none");
       } else if (!line.matches(Order.REMARK)) {
