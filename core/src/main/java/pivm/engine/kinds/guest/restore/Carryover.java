@@ -127,7 +127,7 @@ final class Carryover {
     return all;
   }
 
-  private static boolean startsGuest(Step step) {
+  static boolean startsGuest(Step step) {
     return step.operation() instanceof Operation.Start
         || (step.operation() instanceof Operation.SetHa ha && ha.starts());
   }

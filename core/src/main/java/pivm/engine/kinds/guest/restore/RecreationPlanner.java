@@ -415,7 +415,7 @@ public final class RecreationPlanner {
     for (Step step : creationSteps) {
       // The data disks are reattached before the guest starts. Any steps that come after the start
       // stay after it.
-      if (step.operation() instanceof Operation.Start || !starts.isEmpty()) {
+      if (Carryover.startsGuest(step) || !starts.isEmpty()) {
         starts.add(step);
         continue;
       }
@@ -459,10 +459,11 @@ public final class RecreationPlanner {
       add(spare, "destroy", new Operation.Destroy(type, spare), node, 0, List.copyOf(predecessors));
     }
     for (Step start : starts) {
-      steps.add(
-          start.operation() instanceof Operation.Start
-              ? start.withAfter(new TreeSet<>(predecessors))
-              : start);
+      var after = new TreeSet<>(start.after());
+      if (Carryover.startsGuest(start)) {
+        after.addAll(predecessors);
+      }
+      steps.add(start.withAfter(after));
     }
   }
 

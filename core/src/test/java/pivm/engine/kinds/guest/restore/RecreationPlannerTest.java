@@ -102,6 +102,15 @@ class RecreationPlannerTest {
   }
 
   @Test
+  void haOnlyGetsItOnceItHasItsDataDisks() {
+    String declared =
+        vm(", 'state': 'running', 'ha': {'state': 'started'}, 'options': {'scsi1': 'local-lvm:2'}");
+    Plan plan = recreate(world().stoppedVm(310, VM + DATA), declared);
+    assertThat(step(plan, "310/ha").after()).contains("999/return-scsi1");
+    assertThat(step(plan, "310/start").after()).contains("310/ha", "999/return-scsi1");
+  }
+
+  @Test
   void aContainerIsSetUpAgainOnceItHasItsDataAndHasStarted() {
     String declared =
         entry(
