@@ -343,6 +343,17 @@ public final class RecreationPlanner {
       var shutdown = new Operation.Shutdown(type, vmid, options.shutdownTimeoutSeconds());
       last = add(vmid, "shutdown", shutdown, node, -old.maxMemory(), List.of(last)).id();
     }
+    List<Snapshot> snapshots = Objects.requireNonNullElse(old.snapshots(), List.of());
+    // A snapshot would stay on another owner's volume, and be in the way of the next one.
+    if (!dataDisks.isEmpty() || GuestDisk.of(old).stream().anyMatch(one -> one.isForeignTo(vmid))) {
+      for (Snapshot snapshot : snapshots) {
+        if (OwnSnapshot.is(snapshot)) {
+          var remove = new Operation.DeleteSnapshot(type, vmid, snapshot.name(), false);
+          String name = OwnSnapshot.removalStep(snapshot.name());
+          last = add(vmid, name, remove, node, 0, List.of(last)).id();
+        }
+      }
+    }
     if (!dataDisks.isEmpty()) {
       Operation.Create createKeeper = keeper == null ? keeper(entry, dataDisks) : null;
       if (keeper == null && createKeeper == null) {
@@ -350,7 +361,6 @@ public final class RecreationPlanner {
             + String.join(", ", dataDisks.keySet())
             + " can't be kept, because there is no template file to create a temporary container for them; move the disks to another container first (pct move-volume)";
       }
-      List<Snapshot> snapshots = Objects.requireNonNullElse(old.snapshots(), List.of());
       for (Snapshot snapshot : snapshots) {
         if (!OwnSnapshot.is(snapshot)) {
           return "its snapshot "
@@ -363,9 +373,6 @@ public final class RecreationPlanner {
               + snapshot.name()
               + " --delete";
         }
-        var remove = new Operation.DeleteSnapshot(type, vmid, snapshot.name(), false);
-        String name = OwnSnapshot.removalStep(snapshot.name());
-        last = add(vmid, name, remove, node, 0, List.of(last)).id();
       }
       if (createKeeper != null) {
         basis.put(spare, GuestBasis.of(spare, null));

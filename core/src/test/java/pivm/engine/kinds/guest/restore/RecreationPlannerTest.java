@@ -195,6 +195,18 @@ class RecreationPlannerTest {
   }
 
   @Test
+  void noSnapshotOfPivmStaysOnTheVolumeOfAnotherOwner() {
+    var own = new Snapshot("pre_automation_backup", null, "PIVM x", null, false, null);
+    var other = new Snapshot("mine", null, "", null, false, null);
+    PlanningWorld world =
+        world()
+            .stoppedVm(310, VM + "scsi1: local-lvm:vm-9999-pv-db,size=1G\n")
+            .with(310, guest -> guest.withSnapshots(List.of(own, other)));
+    assertThat(stepIds(recreate(world, vm(""))))
+        .startsWith("310/backup", "310/snapshot-remove", "310/destroy");
+  }
+
+  @Test
   void whatCannotBeSavedIsNotDestroyed() {
     PlanningWorld world = world().free("local", 1L).stoppedVm(310, VM);
     assertThat(refusal(recreate(world, vm("")))).startsWith("it can't be backed up first");
