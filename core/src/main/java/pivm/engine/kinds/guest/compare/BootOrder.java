@@ -55,11 +55,20 @@ public final class BootOrder {
       return written;
     }
     List<String> all = BootDevices.of(text);
-    List<String> left = all.stream().filter(gone.negate()).toList();
+    // A device that is neither there nor declared may be a typing error. It only counts as removed
+    // if leaving it out changes nothing else.
+    boolean settled = remaining(text).equals(remaining(config.next(KEY)));
+    Predicate<String> known =
+        device -> config.next(device) != null || desired.settings().containsKey(device);
+    List<String> left = all.stream().filter((settled ? gone : gone.and(known)).negate()).toList();
     if (left.equals(all)) {
       return written;
     }
     return left.isEmpty() ? new Setting.Unset() : Setting.of(BootDevices.order(left));
+  }
+
+  private List<String> remaining(@Nullable String order) {
+    return BootDevices.of(order).stream().filter(device -> !dropsOut(device)).toList();
   }
 
   /** An entry that adds a device to the order and also removes it contradicts itself. */

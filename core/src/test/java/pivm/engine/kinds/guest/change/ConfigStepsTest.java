@@ -294,4 +294,15 @@ class ConfigStepsTest {
     assertThat(refusal(plan("stopped vm", null, "'options': {'boot': 'order=net0'}")))
         .contains("boot lists net0, which doesn't exist");
   }
+
+  @Test
+  void aWrongDeviceInTheBootOrderIsNotTakenForARemovedOne() {
+    String config = "net0: virtio=BC:24:11:00:00:01,bridge=vmbr0\nboot: order=scsi0;net0";
+    String declared = "'cloud_init': {'enable': false}, 'options': {'boot': 'order=%s;net0'}";
+    assertThat(refusal(plan("stopped vm", config, declared.formatted("virtio0"))))
+        .contains("boot lists virtio0, which doesn't exist");
+    Plan removed = plan("stopped vm", config, declared.formatted("scsi0;ide2"));
+    assertThat(removed.obstacles()).isEmpty();
+    assertThat(removed.steps()).isEmpty();
+  }
 }
