@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.Inventory;
@@ -14,6 +15,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.FormerMemory;
 import pivm.engine.rails.MemoryEffect;
 import pivm.engine.rails.NodeMemory;
@@ -30,8 +32,17 @@ public record FormerMemories(Store store) {
   private static final Duration KEPT = Duration.ofDays(7);
 
   /** Returns the memory that may still be given back, by VMID. */
-  Map<Integer, FormerMemory> read(Inventory inventory, Instant now) {
-    return valid(store.read(DOCUMENT), inventory, now);
+  Map<Integer, FormerMemory> read(Inventory inventory, RailPolicy policy, Instant now) {
+    Map<Integer, FormerMemory> all = valid(store.read(DOCUMENT), inventory, now);
+    Map<String, NodeMemory> nodes = all.isEmpty() ? Map.of() : NodeMemory.all(inventory);
+    all.values()
+        .removeIf(one -> {
+          ObservedGuest guest = inventory.guest(one.vmid());
+          return (guest == null || !guest.running())
+              && nodes.get(one.node()) instanceof NodeMemory.Known node
+              && one.isTaken(node, policy, now);
+        });
+    return all;
   }
 
   private static Map<Integer, FormerMemory> valid(Json document, Inventory inventory, Instant now) {
@@ -61,8 +72,18 @@ public record FormerMemories(Store store) {
         long allocated = node.committed();
         node.running()
             .forEach((vmid, bytes) -> {
-              if (vmids.contains(vmid)) {
-                found.add(new FormerMemory(vmid, node.node(), bytes, allocated, node.total(), now));
+              ObservedGuest guest = inventory.guest(vmid);
+              if (guest != null && vmids.contains(vmid)) {
+                found.add(
+                    new FormerMemory(
+                        vmid,
+                        node.node(),
+                        bytes,
+                        allocated,
+                        node.total(),
+                        node.used(),
+                        guest.usedMemory(),
+                        now));
               }
             });
       }
@@ -89,10 +110,9 @@ public record FormerMemories(Store store) {
         DOCUMENT,
         document -> {
           Map<Integer, FormerMemory> all = valid(document, inventory, now);
-          Map<String, Long> highest =
-              Stream.concat(all.values().stream(), more.stream())
-                  .collect(
-                      Collectors.toMap(FormerMemory::node, FormerMemory::allocated, Math::max));
+          List<FormerMemory> both = Stream.concat(all.values().stream(), more.stream()).toList();
+          Map<String, Long> allocated = highest(both, FormerMemory::allocated);
+          Map<String, Long> used = highest(both, FormerMemory::nodeUse);
           for (FormerMemory one : more) {
             all.put(
                 one.vmid(),
@@ -100,11 +120,18 @@ public record FormerMemories(Store store) {
                     one.vmid(),
                     one.node(),
                     one.bytes(),
-                    highest.getOrDefault(one.node(), 0L),
+                    allocated.getOrDefault(one.node(), 0L),
                     one.total(),
+                    one.nodeUse() == 0 ? 0 : used.getOrDefault(one.node(), 0L),
+                    one.ownUse(),
                     one.since()));
           }
           return RecordCodec.COMMON.json(List.copyOf(all.values()));
         });
+  }
+
+  private static Map<String, Long> highest(
+      List<FormerMemory> all, Function<FormerMemory, Long> level) {
+    return all.stream().collect(Collectors.toMap(FormerMemory::node, level, Math::max));
   }
 }

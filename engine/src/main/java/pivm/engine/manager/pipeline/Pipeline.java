@@ -526,7 +526,8 @@ public final class Pipeline {
         .withFormer(new FormerGuests(context.store()).of(plan))
         .withFormerMemory(
             plan.steps().stream().anyMatch(Step::onGuest)
-                ? new FormerMemories(context.store()).read(inventory, context.time().now())
+                ? new FormerMemories(context.store())
+                    .read(inventory, context.policy(), context.time().now())
                 : Map.of())
         .withStaleLocks(
             new StaleLocks(context.proxmox(), context.observer())

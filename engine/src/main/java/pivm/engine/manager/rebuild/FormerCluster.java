@@ -163,8 +163,8 @@ final class FormerCluster {
       }
       long allocated = guests.values().stream().reduce(0L, Long::sum);
       long total = replaced.values().stream().reduce(0L, Long::sum);
-      guests.forEach(
-          (vmid, bytes) -> all.add(new FormerMemory(vmid, node, bytes, allocated, total, now)));
+      guests.forEach((vmid, bytes) ->
+          all.add(new FormerMemory(vmid, node, bytes, allocated, total, 0, 0, now)));
     }
     return all;
   }

@@ -162,7 +162,7 @@ public final class FreeMemory {
         drain == null
             ? null
             : new FormerMemory(
-                guest.vmid(), node, memory, drain.allocated(), drain.memory(), begun);
+                guest.vmid(), node, memory, drain.allocated(), drain.memory(), 0, 0, begun);
     var claim =
         new MemoryLedger.Claim(claim(guest.vmid()), guest.vmid(), node, memory, memory, former);
     String refused = ledger.reserve(claim, NodeMemory.of(seen, node), begun, policy);
