@@ -41,15 +41,13 @@ public sealed interface NodeMemory {
       return basis.promised(used, committed());
     }
 
-    /** A total may differ slightly, because each kernel reserves a different amount for itself. */
-    public boolean isSmallerThan(long formerTotal) {
-      return total < formerTotal / 100 * 98;
-    }
-
-    /** True if the node would be no fuller than it once was. */
+    /**
+     * True if the node would be no fuller than it once was. Its total may differ slightly, because
+     * each kernel reserves a different amount for itself.
+     */
     public boolean fitsAsBefore(long added, long formerlyAllocated, long formerTotal) {
       return formerTotal > 0
-          && !isSmallerThan(formerTotal)
+          && total >= formerTotal / 100 * 98
           && committed() + added <= formerlyAllocated;
     }
 

@@ -281,7 +281,6 @@ final class HostWorker implements OperationWorker, NodeDrains.Ends {
             records.drainLog(node.name()),
             settings.get(),
             _ -> true,
-            true,
             deadline(node, undrain.timeout())));
     return WorkEnd.done(node.name() + " is ready for its guests");
   }

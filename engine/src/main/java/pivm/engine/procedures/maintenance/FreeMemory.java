@@ -175,16 +175,13 @@ public final class FreeMemory {
    * return in parallel, so the refusal may hit others instead.
    */
   List<ObservedGuest> withoutRoom(
-      Evacuation guests, MaintenanceRecord record, Inventory seen, Instant now) {
-    DrainRecord drain = record.drain();
+      Evacuation guests, DrainRecord drain, Inventory seen, Instant now) {
     NodeMemory.Known memory = NodeMemory.of(seen, guests.node()).known();
     if (memory == null || fitsAsBefore(memory, drain, seen)) {
       return List.of();
     }
-    boolean startsAll = record.forReboot() && !memory.isSmallerThan(drain.memory());
     Predicate<GuestMove> starts = move -> move.way() == MoveMethod.SHUT_DOWN;
-    Predicate<GuestMove> anyway =
-        move -> move.way() == MoveMethod.BY_HA || (startsAll && starts.test(move));
+    Predicate<GuestMove> anyway = move -> move.way() == MoveMethod.BY_HA;
     List<GuestMove> coming =
         guests.fates().stream()
             .filter(move ->
@@ -228,12 +225,6 @@ public final class FreeMemory {
       growth += next == null ? 0 : Math.max(0, next - one.getValue());
     }
     return growth;
-  }
-
-  /** True if the node is known to have less memory than before its drain. */
-  boolean hasShrunk(String node, DrainRecord record, WorkContext context) {
-    NodeMemory.Known memory = of(node, context);
-    return memory != null && memory.isSmallerThan(record.memory());
   }
 
   /**

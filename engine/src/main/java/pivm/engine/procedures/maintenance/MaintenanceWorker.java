@@ -257,16 +257,10 @@ final class MaintenanceWorker implements OperationWorker, NodeDrains.Ends {
     if (stayOff != null) {
       drainLog.remove(DrainRecord.GuestList.STOPPED, stayOff);
     }
-    MaintenanceRecord recorded = pools.all().get(node.name());
     drains.openReturn(
         node.name(),
         new NodeReturn(
-            node,
-            drainLog,
-            settings(back),
-            returning::contains,
-            recorded != null && recorded.forReboot(),
-            node.context().now().plus(LIMIT)));
+            node, drainLog, settings(back), returning::contains, node.context().now().plus(LIMIT)));
     return WorkEnd.done(node.name() + " is ready for its guests");
   }
 

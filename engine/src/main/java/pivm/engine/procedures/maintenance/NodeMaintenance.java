@@ -385,7 +385,7 @@ public record NodeMaintenance(
       checkNamed(parameters, plan, inventory, out);
       checkWindow(parameters, plan);
       plan.lacksRoom(
-          new FreeMemory(policy).withoutRoom(guests, known, inventory, parameters.now()));
+          new FreeMemory(policy).withoutRoom(guests, known.drain(), inventory, parameters.now()));
       plan.restoresAutostart(
           known.drain().autostart().stream()
               .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))

@@ -45,9 +45,6 @@ public final class NodeReturn {
   /** False if the memory rail doesn't apply, because the guests fit as they did before. */
   private final boolean checked;
 
-  /** False if the memory rail doesn't apply to the guests that were shut down on the node. */
-  private final boolean startsChecked;
-
   /** True if the node stays in HA's maintenance mode, so that HA's guests can't return. */
   private final boolean barred;
 
@@ -66,15 +63,12 @@ public final class NodeReturn {
    * Begins the return: reverts the changes to Ceph, to HA and to the start at boot.
    *
    * @param returns selects the guests that return; the others are left where they are
-   * @param sameRun true if the run that emptied the node also brings it back, even if it was
-   *     resumed. It starts what it has stopped, unless the node has lost memory
    */
   public NodeReturn(
       NodeSession node,
       DrainLog drainLog,
       DrainSettings settings,
       Predicate<Integer> returns,
-      boolean sameRun,
       Instant deadline)
       throws IOException, InterruptedException {
     this.drainLog = drainLog;
@@ -106,8 +100,6 @@ public final class NodeReturn {
     }
     this.barred = !known.movedByHa().isEmpty() && ha.isOn();
     this.checked = !settings.room().fitsAsBefore(node.name(), known, node.context());
-    this.startsChecked =
-        checked && (!sameRun || settings.room().hasShrunk(node.name(), known, node.context()));
   }
 
   /** Carries out the step of one guest. */
@@ -243,7 +235,7 @@ public final class NodeReturn {
                     .home(
                         vmid,
                         guest.node(),
-                        startsChecked || !guest.node().equals(node.name()),
+                        checked || !guest.node().equals(node.name()),
                         guest.node().equals(node.name()) ? known : null,
                         node.context()),
             () -> moving.get() > 0);
