@@ -33,8 +33,11 @@ final class SnapshotReplication {
 
   private static boolean isBehind(ReplicationJob.Status status, ObservedGuest guest) {
     Instant synced = status.lastSync();
-
-    return synced == null || status.lastRollback() != null || gainedVolumeAfter(synced, guest);
+    // A run logs its volumes before it sends them, so a failed one may have missed any of them.
+    return synced == null
+        || status.failures() > 0
+        || status.lastRollback() != null
+        || gainedVolumeAfter(synced, guest);
   }
 
   private static boolean lacksVolume(
@@ -42,6 +45,7 @@ final class SnapshotReplication {
     Set<String> sent = status.volumes();
     return sent != null
         && GuestDisk.of(guest).stream()
+            .filter(disk -> disk.belongsTo(guest.vmid()))
             .anyMatch(disk -> isReplicated(disk, inventory) && !sent.contains(disk.volume()));
   }
 
