@@ -145,13 +145,13 @@ class StartObstaclesTest {
   }
 
   @Test
-  void aRunningVmIsNotConnectedToAMissingBridge() throws IOException {
+  void movingARunningVmToAnUnlistedBridgeNeedsApproval() throws IOException {
     try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
       scene.run("import 100");
       scene.run("guest set 100 net0.bridge=vmbr9");
       assertThat(scene.run("apply --yes"))
-          .contains("connect its net0: pve-1 has no bridge vmbr9", "blocked")
-          .doesNotContain("--confirm");
+          .contains("net0 loses its connection if the bridge doesn't exist", "--confirm")
+          .doesNotContain("blocked");
     }
   }
 

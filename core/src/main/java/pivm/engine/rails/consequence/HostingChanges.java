@@ -75,13 +75,23 @@ final class HostingChanges {
             .findFirst()
             .orElse(null);
     if (added != null) {
+      // Proxmox disconnects a card before it looks for the new bridge (qemu-server,
+      // src/PVE/QemuServer.pm vmconfig_update_net).
+      String cut =
+          added.cause() == GuestOutcome.Cause.BRIDGE
+                  && was.running()
+                  && will.running()
+                  && needsDiffer(was, will)
+              ? " (its " + added.key() + " loses its connection if the bridge doesn't exist)"
+              : "";
       guest.worse(
           Topic.START,
           (before.answer() == StartCheck.Answer.NO
                   ? "can't start for a further reason: "
                   : "can no longer start: ")
               + added.reason(),
-          Approval.of("leave {} unable to start on " + will.node()).about("no-start", will.node()));
+          Approval.of("leave {} unable to start on " + will.node() + cut)
+              .about("no-start", will.node()));
     } else if (before.answer() == StartCheck.Answer.NO && after.answer() == StartCheck.Answer.YES) {
       guest.note(Topic.START, Direction.BETTER, "can start again");
     }

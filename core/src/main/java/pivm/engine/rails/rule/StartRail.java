@@ -3,7 +3,6 @@ package pivm.engine.rails.rule;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
@@ -29,11 +28,7 @@ public final class StartRail implements RailRule {
     return switch (step.operation()) {
       case Operation.Create create when !create.restores() ->
           attaching(step, create.type(), create.parameters(), before);
-      case Operation.Configure change ->
-          Stream.concat(
-                  attaching(step, change.type(), change.set(), before).stream(),
-                  connecting(step, change, before).stream())
-              .toList();
+      case Operation.Configure change -> attaching(step, change.type(), change.set(), before);
       default -> starting(step, before);
     };
   }
@@ -61,34 +56,6 @@ public final class StartRail implements RailRule {
                     before.subject(step),
                     "can't get its " + one.key() + ": " + one.reason())
                 .advising("put the file there, or name another one"))
-        .toList();
-  }
-
-  /**
-   * Proxmox disconnects a running VM's card before it looks for the new bridge (qemu-server,
-   * src/PVE/QemuServer.pm {@code vmconfig_update_net}).
-   */
-  private static List<Verdict> connecting(
-      Step step, Operation.Configure change, ProjectedCluster before) {
-    ObservedGuest guest = before.inventory().guest(change.vmid());
-    if (change.type() != GuestType.QEMU || guest == null || !guest.running()) {
-      return List.of();
-    }
-    StartNeeds needs = StartNeeds.of(change.type(), Setting.values(change.set()));
-    if (needs.items().isEmpty()) {
-      return List.of();
-    }
-    return StartCheck.arriving(before.outcome(), null, needs, before.node(step))
-        .with(StartCheck.Answer.NO)
-        .stream()
-        .filter(one -> one.cause() == GuestOutcome.Cause.BRIDGE)
-        .map(one ->
-            Verdict.blocked(
-                    Rail.PLAN,
-                    step.id(),
-                    before.subject(step),
-                    "can't connect its " + one.key() + ": " + one.reason())
-                .advising(one.remedy()))
         .toList();
   }
 
