@@ -234,7 +234,12 @@ final class StartAttempt {
     if (bridges != null && bridges.contains(item.name())) {
       return;
     }
-    if (inventory.hosting().unlistedBridges().getOrDefault(node, Set.of()).contains(item.name())) {
+    if (wouldShow(item.name())
+        && inventory
+            .hosting()
+            .unlistedBridges()
+            .getOrDefault(node, Set.of())
+            .contains(item.name())) {
       findings.add(
           new Finding(
               Answer.UNKNOWN,
