@@ -184,4 +184,13 @@ class ForeignVolumesTest {
         .contains(VOLUME + " again needs")
         .doesNotContain("--confirm");
   }
+
+  @Test
+  void itDoesNotTurnTheWayBackIntoACopy() throws IOException {
+    declare("");
+    String run = scene.run("guest backup 200 --yes").replaceFirst(".* Run (\\S+):.*", "$1");
+    assertThat(scene.run("history " + run))
+        .contains("pivm guest restore 200 --backup")
+        .doesNotContain("as a copy");
+  }
 }

@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.CopyOnly;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.rails.backup.BackupPurpose;
 
@@ -26,7 +27,7 @@ public final class CreatedBackup {
    */
   private static final Pattern EXCLUDED =
       Pattern.compile(
-          "exclude disk '(\\w+)' '[^/'][^']*' \\(backup=no\\)|excluding volume mount point (\\w+) ");
+          "exclude disk '(\\w+)' '([^/'][^']*)' \\(backup=no\\)|excluding volume mount point (\\w+) ");
 
   private final Operation operation;
   private final Set<String> excluded = new LinkedHashSet<>();
@@ -52,7 +53,11 @@ public final class CreatedBackup {
   public void read(String line) {
     Matcher left = EXCLUDED.matcher(line);
     if (left.find()) {
-      excluded.add(left.group(1) == null ? left.group(2) : left.group(1));
+      if (left.group(1) == null) {
+        excluded.add(left.group(3));
+      } else if (!new VolumeName(left.group(2), "").isForeignTo(operation.vmid())) {
+        excluded.add(left.group(1));
+      }
     }
     String written = volume(operation, line);
     volume = written == null ? volume : written;
