@@ -28,8 +28,9 @@ final class Advice {
   static List<Breach> judge(Scene scene, Run run) {
     List<Breach> breaches = new ArrayList<>();
     String text = run.text().replaceAll("(?m)^(error: pivm |Example:|Usage:).*", "");
-    // Advice for the time after a run doesn't hold if the run was refused.
-    String due = run.exit() == ExitCode.DONE ? text : text.replace("afterwards, run: pivm", "");
+    // Some advice is for the time before a run, and some for the time after it.
+    String due =
+        text.replace(run.exit() == ExitCode.DONE ? "first run: pivm" : "afterwards, run: pivm", "");
     Set<String> commands = new LinkedHashSet<>(Words.all(COMMAND, due));
     commands.removeIf(one ->
         one.matches(ELSEWHERE)

@@ -32,6 +32,7 @@ final class Finished {
   static List<Breach> leftOff(Run run) {
     return run.before().processes().keySet().stream()
         .filter(vmid -> run.after().has(Dump.GUESTS, vmid) && !run.after().runs(vmid))
+        .filter(vmid -> !run.plan().steps(vmid).contains("--state stopped"))
         .filter(vmid ->
             run.plan().steps(vmid).matches("(?s).*\\b(start|restart|reboot|return)\\b.*")
                 || run.plan().steps(vmid).isEmpty())

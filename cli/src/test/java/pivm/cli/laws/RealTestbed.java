@@ -184,7 +184,8 @@ final class RealTestbed implements Testbed {
         commands.add("pvesh delete " + path);
       }
     }
-    var own = Pattern.compile("laws.*").asMatchPredicate();
+    // The git agent marks its cluster with a pool.
+    var own = Pattern.compile("laws.*|pivm-source").asMatchPredicate();
     Map.of(
             "backup-jobs",
             "/cluster/backup/",

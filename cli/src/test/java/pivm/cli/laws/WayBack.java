@@ -64,6 +64,7 @@ final class WayBack {
         left.item().isVolume() ? undo.owner(left.item()) : left.item().id().replaceFirst(" .*", "");
     return Arrays.stream(id.split("/")).anyMatch(listed::contains)
         || listed.contains(undo.before().name(id))
+        || (left.item().kind().equals("permissions") && listed.contains("any permissions on it"))
         || (listed.contains("out of service")
             && left.field().matches("node|power|ha|onboot|pending.*"))
         // What went with a destroyed guest comes back with its restore.

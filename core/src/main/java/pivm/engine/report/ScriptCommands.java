@@ -77,6 +77,7 @@ final class ScriptCommands {
 
   private <T extends MaintenanceOperation> Optional<T> onNode(Class<T> type, String node) {
     return byGuest.getOrDefault(0, List.of()).stream()
+        .map(line -> line.step().operation())
         .filter(type::isInstance)
         .map(type::cast)
         .filter(one -> one.node().equals(node))

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.guest.restore;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -88,7 +89,7 @@ record ForeignVolumes(DesiredGuest entry, SortedMap<String, GuestDisk> disks) {
     for (GuestDisk disk : disks.values()) {
       int owner = new VolumeName(disk.volume(), "").diskOwner();
       String storage = "/storage/" + disk.storage();
-      if (!rights.reachesDisks(disk.storage(), owner)) {
+      if (!rights.reachesDisks(Objects.requireNonNull(disk.storage()), owner)) {
         return "attaching %s again needs %s"
             .formatted(
                 disk.volume(),

@@ -99,7 +99,7 @@ final class FormerConfig {
   /** Proxmox refuses a boot order with a device that didn't come back. */
   void dropMissingBootDevices() {
     List<String> all = BootDevices.of(values.get(BootDevices.KEY));
-    List<String> left = all.stream().filter(values::containsKey).toList();
+    List<String> left = all.stream().filter(device -> values.get(device) != null).toList();
     if (!left.equals(all)) {
       values.compute(BootDevices.KEY, (_, _) -> left.isEmpty() ? null : BootDevices.order(left));
     }

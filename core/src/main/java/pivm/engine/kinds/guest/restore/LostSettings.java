@@ -109,7 +109,7 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
         .forEach((name, value) -> {
           GuestKey key = GuestKeys.of(old.type()).find(name);
           boolean declared =
-              name.equals("name") || name.equals("hostname")
+              (name.equals("name") || name.equals("hostname"))
                   ? entry.hostname() != null
                   : entry.settings().get(name) instanceof Setting.Value;
           if (key != null && declared && !name.equals("cipassword")) {
