@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
@@ -81,5 +82,37 @@ class ServedStorageTest {
     assertThat(pivm.run("preflight", "102").out())
         .contains("vm 103 build (disks on nas)", "lxc 105 proxy (disks on nas)")
         .doesNotContain("wiki");
+  }
+
+  private void done(InProcess.Result result) {
+    assertThat(result.exit()).as(result.toString()).isEqualTo(ExitCode.DONE);
+  }
+
+  @Test
+  void aRebootStartsTheServerBeforeItsUsersReturn() throws IOException {
+    pivm = pivm.with(InProcess.onNode(simulation, folder));
+    done(pivm.run("init", "."));
+    done(pivm.run("import", "--all"));
+    done(pivm.confirmed("node", "reboot", "pve-2", "--shutdown", "nas", "--yes"));
+  }
+
+  @Test
+  void aMaintenanceEndsAlthoughTheServerIsOff() {
+    done(pivm.run("init", "."));
+    done(pivm.run("import", "--all"));
+    done(pivm.confirmed("node", "maintenance", "pve-2", "--shutdown", "nas", "--yes"));
+    simulation.cluster().advance(Duration.ofMinutes(1));
+    done(pivm.run("node", "maintenance", "pve-2", "--end", "--yes"));
+  }
+
+  @Test
+  void aHostUpdateStartsTheServerBeforeItsUsersReturn() throws IOException {
+    pivm = pivm.with(InProcess.onNode(simulation, folder));
+    done(pivm.run("init", "."));
+    done(pivm.run("import", "--all"));
+    InProcess.Result update =
+        pivm.confirmed("update", "hosts", "pve-2", "--shutdown", "nas", "--yes");
+    done(update);
+    assertThat(update.err()).containsSubsequence("✓ 102/start", "✓ 104/return");
   }
 }

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
@@ -15,6 +17,7 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.StartOrder;
@@ -48,6 +51,9 @@ public final class DrainSteps {
 
   /** The containers that restart so far. */
   private final SequencedSet<Integer> restarting = new LinkedHashSet<>();
+
+  /** The storages that each guest serves. */
+  private final Map<Integer, Set<String>> served = new HashMap<>();
 
   public DrainSteps(String node, Purpose purpose, Inventory inventory, GuestRelations declared) {
     this.node = node;
@@ -136,14 +142,33 @@ public final class DrainSteps {
     List<String> byHa =
         all.stream()
             .filter(move -> move.way() == MoveMethod.BY_HA)
-            .map(move -> add(move, Action.RETURN, Set.of(opening), Set.of()))
+            .filter(move -> planned.keySet().containsAll(servers(move, all)))
+            .map(move -> add(move, Action.RETURN, Set.of(opening), stepsOf(servers(move, all))))
             .toList();
     for (GuestMove move : all) {
       if (!planned.containsKey(move.guest().vmid())) {
-        move(move, move.moves() ? Action.RETURN : Action.START, Set.of(opening), byHa);
+        Set<String> first = stepsOf(servers(move, all));
+        first.addAll(byHa);
+        move(move, move.moves() ? Action.RETURN : Action.START, Set.of(opening), first);
       }
     }
     return closed(Stage.RETURNED, opening);
+  }
+
+  /** Returns the guests that start or restart, and serve a storage of the one that moves. */
+  private List<Integer> servers(GuestMove move, List<GuestMove> all) {
+    Set<String> used = Dependencies.storagesOf(move.guest());
+    return all.stream()
+        .filter(other ->
+            other.guest().vmid() != move.guest().vmid() && (other.restarts() || !other.moves()))
+        .filter(other -> !Collections.disjoint(served(other), used))
+        .map(other -> other.guest().vmid())
+        .toList();
+  }
+
+  private Set<String> served(GuestMove move) {
+    return served.computeIfAbsent(
+        move.guest().vmid(), _ -> Dependencies.of(inventory).servedBy(move.guest()));
   }
 
   private void reset() {

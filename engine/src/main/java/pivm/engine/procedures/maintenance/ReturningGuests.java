@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.Evacuation.GuestMove;
 import pivm.engine.rails.move.Evacuation.MoveMethod;
@@ -27,10 +29,11 @@ public record ReturningGuests(
   List<GuestMove> moves(DrainRecord drain) {
     List<GuestMove> moves = new ArrayList<>();
     SortedSet<Integer> away = drain.away();
+    Inventory served = withServedStorages(drain);
     for (ObservedGuest guest : inventory.guests().values()) {
       int vmid = guest.vmid();
       if (away.contains(vmid) && (!guest.node().equals(node) || guest.migrates())) {
-        moves.add(move(guest, drain.movedByHa().contains(vmid) && guest.byHa()));
+        moves.add(move(guest, drain.movedByHa().contains(vmid) && guest.byHa(), served));
       } else if (drain.stopped().contains(vmid) && !guest.running()) {
         MoveMethod way =
             chosen.running().contains(vmid) && guest.node().equals(node)
@@ -42,6 +45,26 @@ public record ReturningGuests(
     return moves;
   }
 
+  /** The storages of a guest that starts again are active before their users return. */
+  private Inventory withServedStorages(DrainRecord drain) {
+    var storages = new TreeMap<>(inventory.storages());
+    for (int vmid : drain.stopped()) {
+      ObservedGuest server = inventory.guest(vmid);
+      if (server != null && !server.running() && !chosen.running().contains(vmid)) {
+        for (String id : Dependencies.of(inventory).servedBy(server)) {
+          storages.computeIfPresent(id, (_, storage) -> active(storage));
+        }
+      }
+    }
+    return inventory.withStorages(storages);
+  }
+
+  private static Storage active(Storage storage) {
+    var use = new TreeMap<>(storage.use());
+    use.replaceAll((_, there) -> there.active() ? there : new Storage.Use(true, null, null));
+    return storage.withUse(use);
+  }
+
   /** True for a guest that is on the node, and isn't started again. */
   static boolean staysOff(String node, GuestMove move) {
     return move.way() == MoveMethod.STAYS
@@ -49,7 +72,7 @@ public record ReturningGuests(
         && !move.guest().running();
   }
 
-  private GuestMove move(ObservedGuest guest, boolean byHa) {
+  private GuestMove move(ObservedGuest guest, boolean byHa, Inventory served) {
     if (chosen.has(guest.vmid())) {
       return byHa
           ? new GuestMove(
@@ -65,7 +88,7 @@ public record ReturningGuests(
     if (!inventory.online(guest.node())) {
       found.add("its node " + guest.node() + " is offline");
     } else if (!guest.node().equals(node)) {
-      MoveCheck check = MoveCheck.of(inventory, guest, node);
+      MoveCheck check = MoveCheck.of(served, guest, node);
       check.obstacles().forEach(one -> found.add(one.sentence()));
       check.partners().stream()
           .filter(partner -> chosen.has(partner.vmid()))
