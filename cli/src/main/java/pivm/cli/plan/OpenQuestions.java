@@ -57,11 +57,17 @@ record OpenQuestions(
     }
   }
 
-  /** An action would be planned again for the guests that have had it. */
-  private static List<Question> stillOpen(PreparedPlan now, RunResult run) {
+  /**
+   * An action would be planned again for the guests that have had it. But a step that has waited
+   * may now have the id of one that is done, since an object's steps are numbered.
+   */
+  private List<Question> stillOpen(PreparedPlan now, RunResult run) {
     Set<String> done = run.done();
+    List<Question> waited = shown.reviewed().openConfirmations();
     return now.planned().reviewed().openConfirmations().stream()
-        .filter(one -> !done.containsAll(one.steps()))
+        .filter(one ->
+            !done.containsAll(one.steps())
+                || waited.stream().anyMatch(old -> old.about().equals(one.about())))
         .toList();
   }
 

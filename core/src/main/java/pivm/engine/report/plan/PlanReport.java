@@ -138,7 +138,7 @@ public record PlanReport(
       Inventory inventory,
       SortedMap<Integer, Preflight> preflights,
       @Nullable Duration took) {
-    List<Change> changes = reviewed.plan().changes();
+    List<Change> changes = PartialApproval.noted(reviewed);
     List<StepLine> steps =
         reviewed.plan().steps().stream()
             .map(step ->
