@@ -258,6 +258,23 @@ class UndoTest extends UndoFixture {
   }
 
   @Test
+  void theUndoOfAResumedRunNamesTheKilledOne() throws IOException {
+    String changed = BEFORE.replace("640", "768");
+    declare(changed);
+    done("apply", "--yes");
+    killedBehind100(changed);
+    change(102, guest -> guest.config().put("memory", "640"));
+    done("apply", "--yes");
+
+    InProcess.Result undo = pivm.run("undo", "--yes");
+    String text = (undo.out() + undo.err()).replaceAll("\\s+", " ");
+    assertThat(text).contains("finished the work of an earlier one");
+    done("undo", text.replaceFirst(".*Afterwards, pivm undo (\\S+).*", "$1"), "--yes");
+    assertThat(value(100, "memory")).isEqualTo("640");
+    assertThat(value(102, "memory")).isEqualTo("640");
+  }
+
+  @Test
   void aGrownDiskStaysAndIsNamed() throws IOException {
     declare(BEFORE.replace("640}, // web", "640, \"storage\": \"local-lvm:20\"}, // web"));
     done("apply", "--yes");

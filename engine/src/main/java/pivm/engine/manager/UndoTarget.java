@@ -32,6 +32,7 @@ import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.RestartSteps;
+import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.backup.BackupName;
@@ -203,15 +204,10 @@ public final class UndoTarget {
     if (undone(run) != null || !request.guests().isEmpty()) {
       return List.of();
     }
-    Set<String> done =
-        run.steps().stream()
-            .filter(step -> step.ended("done"))
-            .map(Run.StepRecord::step)
-            .collect(Collectors.toSet());
+    Set<String> done = done(run);
     for (Run earlier : before(run)) {
       if (!RunChanges.of(earlier).isEmpty()) {
-        return earlier.steps().stream()
-                    .anyMatch(step -> step.ended("skipped") && done.contains(step.step()))
+        return left(earlier).anyMatch(done::contains)
                 && earlier.steps().stream().anyMatch(step -> step.ended("done"))
             ? List.of(
                 "This run finished the work of an earlier one. Afterwards, pivm undo "
@@ -221,6 +217,23 @@ public final class UndoTarget {
       }
     }
     return List.of();
+  }
+
+  /** Returns the steps that a run has skipped, or that it was cut off before finishing. */
+  private static Stream<String> left(Run run) {
+    JournalRecord.RunStarted start = run.started();
+    if (start == null || start.steps().isEmpty() || !run.wasCutOff()) {
+      return run.steps().stream().filter(step -> step.ended("skipped")).map(Run.StepRecord::step);
+    }
+    Set<String> done = done(run);
+    return start.steps().stream().map(StepId::text).filter(step -> !done.contains(step));
+  }
+
+  private static Set<String> done(Run run) {
+    return run.steps().stream()
+        .filter(step -> step.ended("done"))
+        .map(Run.StepRecord::step)
+        .collect(Collectors.toSet());
   }
 
   /** Returns the earlier runs, newest first. The ids of one second's runs are in no order. */
