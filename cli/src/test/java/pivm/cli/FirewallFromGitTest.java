@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.FirewallFiles;
 
@@ -239,5 +240,30 @@ class FirewallFromGitTest extends FollowedScene {
     cluster("'nodes': {'pve-1': []}");
     assertThat(look(ExitCode.DONE).out()).doesNotContain("no longer");
     assertThat(file(FirewallFiles.node("pve-1"))).doesNotContain("HTTP");
+  }
+
+  @Test
+  void aRevertDoesNotNameWhatWasNeverApproved() throws Exception {
+    String nas =
+        "{\"storages\": [{\"id\": \"nas\", \"type\": \"nfs\", \"server\": \"10.0.0.5\", \"export\": \"/b\", \"content\": \"rootdir\"%s}]}";
+    String file = ClusterCollections.get("storages").manifest();
+    git.write(file, nas.formatted(""));
+    cluster("");
+    follow();
+    look(ExitCode.DONE);
+    simulation
+        .cluster()
+        .addGuest(
+            Kind.LXC,
+            250,
+            "pve-1",
+            "hostname: files\nrootfs: nas:250/vm-250-disk-0.raw,size=4G\n",
+            true);
+    git.write(file, nas.formatted(", \"options\": \"vers=3\""));
+    cluster("");
+    assertThat(pivm().run("gitops", "run", "--once").out()).contains("approv");
+    git.write(file, nas.formatted(""));
+    cluster("");
+    assertThat(look(ExitCode.DONE).out()).doesNotContain("no longer");
   }
 }

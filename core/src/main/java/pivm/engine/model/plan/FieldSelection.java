@@ -106,6 +106,14 @@ public record FieldSelection(SortedMap<String, List<String>> fields) {
     return earlier != null && earlier.getFirst().equals(hash(value));
   }
 
+  /** True if the requests are the first to declare a value for a field. */
+  public boolean introduces(String path) {
+    return isAll()
+        || Stream.of(path, key(path))
+            .anyMatch(one ->
+                was(one, "") || fields.getOrDefault(one, List.of()).indexOf(UNDECLARED) == 0);
+  }
+
   /** Adds the fields of a later request. */
   public FieldSelection and(FieldSelection later) {
     if (isAll() || later.isAll()) {

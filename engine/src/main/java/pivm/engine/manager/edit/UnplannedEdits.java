@@ -24,6 +24,8 @@ import pivm.engine.model.manifest.DroppedPromises;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.reach.ConnectionWords;
 import pivm.engine.workspace.PromiseFiles;
@@ -93,7 +95,8 @@ public final class UnplannedEdits {
         .ifValid(ResourceKinds.FIREWALL)
         .owners()
         .forEach((owner, old) ->
-            ofFirewall(old, firewall.of(owner)).forEach(note -> notes.add(owner + ": " + note)));
+            ofFirewall(old, firewall.of(owner), unapplied.of(FirewallOperation.KIND, owner.word()))
+                .forEach(note -> notes.add(owner + ": " + note)));
     for (ClusterCollection row : ClusterCollections.ALL) {
       ResourceKind<DesiredObjects> kind = ResourceKinds.of(row);
       notes.addAll(ofObjects(row, before.ifValid(kind), after.of(kind), unapplied));
@@ -101,7 +104,7 @@ public final class UnplannedEdits {
     var guests = new LinkedHashMap<String, List<String>>();
     for (DesiredGuest old : was.guests()) {
       if (old.power() != DesiredGuest.Power.ABSENT && !unapplied.ofGuest(old.vmid()).isAll()) {
-        ofGuest(old, now.guest(old.vmid()))
+        ofGuest(old, now.guest(old.vmid()), unapplied.ofGuest(old.vmid()))
             .forEach(
                 note -> guests.computeIfAbsent(note, _ -> new ArrayList<>()).add(old.subject()));
       }
@@ -138,6 +141,7 @@ public final class UnplannedEdits {
           }
           if (entry != null || row.isSingle() || row.isPermanent()) {
             undeclared(old.settings(), entry == null ? Map.of() : entry.settings())
+                .filter(field -> !unapplied.of(row.kind(), id).introduces(field))
                 .forEach(field -> notes.add(row.subject(id) + ": " + stays(field, NULL)));
           } else if (after.others() != DesiredGuest.Others.REMOVE) {
             notes.add(stays(row.subject(id), ABSENT));
@@ -163,11 +167,13 @@ public final class UnplannedEdits {
         : List.of();
   }
 
-  private static List<String> ofFirewall(DeclaredFirewall before, DeclaredFirewall after) {
+  private static List<String> ofFirewall(
+      DeclaredFirewall before, DeclaredFirewall after, FieldSelection unapplied) {
     List<String> notes = new ArrayList<>(ofOthers(before.others(), after.others()));
     for (String part : before.parts()) {
       boolean removed = FirewallParts.isNamed(part) && after.others() == DesiredGuest.Others.REMOVE;
       if (!removed
+          && !unapplied.introduces(DeclaredFirewall.path(part))
           && !after.parts().contains(part)
           && !FirewallParts.lines(before.config(), part).isEmpty()) {
         notes.add(
@@ -179,23 +185,31 @@ public final class UnplannedEdits {
     return notes;
   }
 
-  private static List<String> ofGuest(DesiredGuest old, @Nullable DesiredGuest entry) {
+  private static List<String> ofGuest(
+      DesiredGuest old, @Nullable DesiredGuest entry, FieldSelection unapplied) {
     if (entry == null) {
       return List.of(stays("the guest", ABSENT));
     }
     if (entry.power() == DesiredGuest.Power.ABSENT || old.declaresAs(entry)) {
       return List.of();
     }
-    List<String> notes = new ArrayList<>(ofFirewall(old.firewall(), entry.firewall()));
-    if (old.pool() != null && !old.pool().isEmpty() && entry.pool() == null) {
+    List<String> notes = new ArrayList<>(ofFirewall(old.firewall(), entry.firewall(), unapplied));
+    if (old.pool() != null
+        && !old.pool().isEmpty()
+        && entry.pool() == null
+        && !unapplied.introduces("pool")) {
       notes.add(stays("membership of the pool " + old.pool(), "declare \"pool\": null"));
     }
-    if (old.ha() != null && !old.ha().equals(HighAvailability.NONE) && entry.ha() == null) {
+    if (old.ha() != null
+        && !old.ha().equals(HighAvailability.NONE)
+        && entry.ha() == null
+        && !unapplied.introduces("ha")) {
       notes.add(stays("ha", NULL));
     }
     if (entry.others() != DesiredGuest.Others.REMOVE) {
       undeclared(old.settings(), entry.settings())
           .filter(key -> GRANTING.matcher(key).matches() && !entry.ignored().contains(key))
+          .filter(key -> !unapplied.introduces(key))
           .forEach(key -> notes.add(stays(key, NULL)));
     }
     notes.addAll(weakerSafeguards(old, entry));
