@@ -212,6 +212,8 @@ class CollectionValuesTest extends CollectionsFixture {
 
     Files.delete(folder.resolve("key"));
     assertThat(pivm("plan")).contains("encryption-key is set, but wasn't compared");
+    declare("pools", "{'id': 'new'}");
+    assertThat(pivm("apply", "--yes")).containsOnlyOnce("wasn't compared");
 
     declare("storages", "{'id': 'pbs', 'encryption-key': null}");
     pivm("apply", "--yes");

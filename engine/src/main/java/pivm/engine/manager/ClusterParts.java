@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -137,7 +138,11 @@ final class ClusterParts {
             workspace.settings().integer(SettingKeys.PARALLEL));
     this.collections =
         new CollectionParts(
-            workspace, connection.proxmox(), secrets(workspace, store), connection.user());
+            workspace,
+            connection.proxmox(),
+            secrets(workspace, store),
+            connection.user(),
+            ConcurrentHashMap.newKeySet());
     this.kinds =
         List.of(
             new PlannedKind(ResourceKinds.IMAGES, images::observer, images.worker()),

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +38,15 @@ import pivm.proxmox.Proxmox;
 /**
  * Creates the components that compare and change objects in collections, such as storages and
  * pools.
+ *
+ * @param warned the warnings so far, which the plan that verifies a run doesn't repeat
  */
 record CollectionParts(
-    Workspace workspace, Proxmox proxmox, SecretReader secrets, @Nullable String identity) {
+    Workspace workspace,
+    Proxmox proxmox,
+    SecretReader secrets,
+    @Nullable String identity,
+    Set<String> warned) {
   private static final DesiredState NO_GUESTS = new DesiredState(List.of());
 
   Map<ObjectKind, OperationWorker> workers() {
@@ -98,11 +105,17 @@ record CollectionParts(
                 reading,
                 objects,
                 guests,
-                new SecretComparison(row, secrets, workspace::remark),
+                new SecretComparison(row, secrets, this::warn),
                 workspace.settings().text(GitKeys.URL) != null,
                 request.requested()));
       }
     }
     return observers;
+  }
+
+  private void warn(String warning) {
+    if (warned.add(warning)) {
+      workspace.remark(warning);
+    }
   }
 }
