@@ -65,6 +65,15 @@ class HomeLabTest {
   }
 
   @Test
+  void aRestoreNamesWhatOnlyItsBackupHas() {
+    scene.api(
+        "PUT",
+        "/nodes/" + scene.<String>guest(104, guest -> guest.node()) + "/lxc/104/config",
+        "delete=onboot");
+    assertThat(scene.run("guest restore 104")).contains("since that backup: onboot");
+  }
+
+  @Test
   void aTagNeedsNoBackupAndBackupsNameTheBindMount() throws IOException {
     declare(FILES + ", 'options': {'tags': 'nas'}");
     assertThat(scene.run("apply --yes")).doesNotContain("backed up").endsWith("exit DONE");

@@ -80,6 +80,7 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
    */
   List<String> byRestore(List<String> raw) {
     List<String> lost = keys();
+    lost.addAll(returning());
     lost.addAll(rawKeys(raw));
     return lost.isEmpty()
         ? List.of()
@@ -180,17 +181,45 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
   private List<String> keys() {
     List<String> lost = new ArrayList<>();
     GuestConfig config = old.config();
-    GuestConfig then = ImageMark.without(next);
-    if (config != null) {
-      ImageMark.without(config)
-          .nextValues()
-          .forEach((name, value) -> {
-            if (!GENERATED.contains(name) && !ConfigFingerprint.isBookkeeping(name, value)) {
-              lost.addAll(lost(name, value, then.value(name)));
-            }
-          });
+    if (config == null) {
+      return lost;
     }
+    GuestConfig now = ImageMark.without(config);
+    GuestConfig then = ImageMark.without(next);
+    var values = now.nextValues();
+    // A setting whose removal is pending is still in effect.
+    now.values().forEach(values::putIfAbsent);
+    values.forEach((name, value) -> {
+      if (isSetting(name, value)) {
+        lost.addAll(lost(name, value, then.value(name)));
+      }
+    });
     return lost;
+  }
+
+  /** Returns the keys that only the backup has, or whose pending removal a restore discards. */
+  private List<String> returning() {
+    GuestConfig config = old.config();
+    if (config == null) {
+      return List.of();
+    }
+    List<String> named = keys().stream().map(FieldSelection::key).toList();
+    List<String> returning = new ArrayList<>();
+    ImageMark.without(next)
+        .values()
+        .forEach((name, value) -> {
+          if (config.next(name) == null
+              && isSetting(name, value)
+              && !named.contains(name)
+              && (GuestDisk.isDisk(old.type(), name) || !lost(name, value, null).isEmpty())) {
+            returning.add(name);
+          }
+        });
+    return returning;
+  }
+
+  private static boolean isSetting(String name, String value) {
+    return !GENERATED.contains(name) && !ConfigFingerprint.isBookkeeping(name, value);
   }
 
   /** Returns the key, or its parts that are lost. */
