@@ -88,6 +88,17 @@ class HomeLabTest {
     assertThat(scene.<Boolean>guest(106, guest -> guest.config().has("ide2"))).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({"lxc, 103, files", "vm, 103, former", "vm, 106, former"})
+  void importingAGuestWhoseEntryIsAbsentDeclaresIt(String type, int vmid, String name)
+      throws IOException {
+    declare(
+        "'type': '%s', 'vmid': %d, 'hostname': '%s', 'state': 'absent'"
+            .formatted(type, vmid, name));
+    assertThat(scene.run("import " + vmid)).contains("state absent → running");
+    assertThat(scene.run("plan --detailed-exitcode")).endsWith("exit DONE");
+  }
+
   @Test
   void aNewTemplateNeedsNoApprovalButCannotHaveASetup() throws IOException {
     String entry =

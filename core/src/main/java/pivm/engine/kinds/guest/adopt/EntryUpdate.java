@@ -92,6 +92,10 @@ public final class EntryUpdate {
   public Result in(String manifest) {
     String text = manifest;
     SequencedSet<String> changed = new LinkedHashSet<>();
+    if (entry(text).power() == DesiredGuest.Power.ABSENT) {
+      text = revived(text);
+      changed.add("state absent → " + present.text("state", "present"));
+    }
     for (int round = 0; round < ROUNDS; round++) {
       for (FieldChange field : differing(text)) {
         String edited = write(text, field, round > 0);
@@ -109,14 +113,41 @@ public final class EntryUpdate {
     return value == null ? "none" : value;
   }
 
-  private List<FieldChange> differing(String text) {
-    ReadManifest<DesiredState> read =
-        ManifestReader.read(List.of(new ManifestReader.Source("manifest", text)), keys);
+  /**
+   * Declares a guest that its entry marks as absent. Such an entry may describe another guest with
+   * the same VMID, or lack required fields; then it is replaced.
+   */
+  private String revived(String text) {
+    List<String> state = List.of("state");
+    String edited =
+        present.has("state")
+            ? ManifestEditor.set(text, guest.vmid(), state, present.get("state"))
+            : ManifestEditor.unset(text, guest.vmid(), state);
+    DesiredGuest entry = read(edited).value().guest(guest.vmid());
+    return entry != null
+            && entry.type() == guest.type()
+            && entry.power() != DesiredGuest.Power.ABSENT
+            && !entry.settings().isEmpty()
+        ? edited
+        : ManifestEditor.add(ManifestEditor.remove(text, guest.vmid()), present);
+  }
+
+  private ReadManifest<DesiredState> read(String text) {
+    return ManifestReader.read(List.of(new ManifestReader.Source("manifest", text)), keys);
+  }
+
+  private DesiredGuest entry(String text) {
+    ReadManifest<DesiredState> read = read(text);
     DesiredGuest entry = read.value().guest(guest.vmid());
     if (entry == null) {
       throw new IllegalArgumentException(
           guest.subject() + " has no valid entry: " + read.findings());
     }
+    return entry;
+  }
+
+  private List<FieldChange> differing(String text) {
+    DesiredGuest entry = entry(text);
     var fields = new ArrayList<FieldChange>();
     new Planner(List.of(new GuestPlanner()))
             .plan(new DesiredState(List.of(entry)), inventory, PlanOptions.defaults())
