@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ExclusiveDisks;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.inventory.VolumeUses.Use;
@@ -61,6 +63,17 @@ public final class AttachedVolumes {
       if (has(before.inventory().guest(step.vmid()), volume)) {
         continue;
       }
+      if (isMissing(volume, step, before)) {
+        return Verdict.blocked(
+                rail,
+                step.id(),
+                before.subject(step),
+                "can't get %s as %s: %s has no such volume"
+                    .formatted(volume, disk.getKey(), before.node(step)))
+            .advising(
+                "correct %s in this guest's entry; if the volume is on another node, move the guest there first"
+                    .formatted(disk.getKey()));
+      }
       for (Use use : users(volume, step, before)) {
         ObservedGuest other = before.inventory().guest(use.vmid());
         if (other != null
@@ -79,6 +92,31 @@ public final class AttachedVolumes {
       }
     }
     return null;
+  }
+
+  /** True if another guest's volume is known not to be on the step's node. */
+  private static boolean isMissing(String volume, Step step, ProjectedCluster before) {
+    var name = new VolumeName(volume, "");
+    int owner = name.diskOwner();
+    if (volume.startsWith("/") || owner == 0 || owner == step.vmid()) {
+      return false;
+    }
+    String node = before.node(step);
+    Storage storage = before.inventory().storage(name.storage());
+    if (storage == null
+        || !storage.usableOn(node)
+        || !storage.lists(owner, node)
+        || !before.inventory().rights().reachesDisks(storage.id(), owner)
+        // The owner's steps may create the volume, or bring it here.
+        || before.plan().steps().stream().anyMatch(one -> one.vmid() == owner)) {
+      return false;
+    }
+    // A linked clone may be listed with or without its base.
+    var wanted = new Use(step.vmid(), "", node, "", "", volume);
+    return Stream.ofNullable(storage.listedOn(node))
+        .map(storage.volumes()::get)
+        .flatMap(listed -> listed.keySet().stream())
+        .noneMatch(wanted::names);
   }
 
   static List<DestructiveAction> actions(Step step, ProjectedCluster before) {
