@@ -100,6 +100,14 @@ class HomeLabTest {
   }
 
   @Test
+  void anUndeclaredMemberOfAnHaRuleIsImportedFirst() {
+    scene.run("import 104");
+    scene.run("ha-rule add apart type=resource-affinity affinity=negative resources=ct:103,ct:104");
+    assertThat(scene.run("plan"))
+        .contains("with: pivm import 103, then pivm guest set 103", "with: pivm guest set 104");
+  }
+
+  @Test
   void aNewTemplateNeedsNoApprovalButCannotHaveASetup() throws IOException {
     String entry =
         "'type': 'vm', 'vmid': 900, 'hostname': 'base', 'storage': 'local-lvm:4', 'state': 'template'";

@@ -58,6 +58,8 @@ public final class CollectionPlanner implements KindPlanner {
   /** The completed entries that their objects were found to match, by id. */
   private final Map<String, DesiredObject> met = new HashMap<>();
 
+  private @Nullable DesiredState allGuests;
+
   /**
    * Reads the collection and compares its objects. This doesn't need the guests' configurations.
    *
@@ -98,6 +100,12 @@ public final class CollectionPlanner implements KindPlanner {
         met.put(object.id(), object);
       }
     }
+  }
+
+  /** Tells the planner that it was given the entries of all declared guests. */
+  public CollectionPlanner withAllGuests() {
+    allGuests = guests;
+    return this;
   }
 
   @Override
@@ -304,10 +312,12 @@ public final class CollectionPlanner implements KindPlanner {
 
   /** Plans the collection, taking the steps of other kinds into account. */
   public Fragment among(Inventory inventory, List<Step> others) {
-    ObjectFacts now = new ObjectFacts(row, reader, inventory, others).having(seen);
+    ObjectFacts now =
+        new ObjectFacts(row, reader, inventory, others).having(seen).declaring(allGuests);
     List<ObjectDifference> planned = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
-    ObjectFacts then = new ObjectFacts(row, reader, inventory, others).having(seen);
+    ObjectFacts then =
+        new ObjectFacts(row, reader, inventory, others).having(seen).declaring(allGuests);
     SortedMap<String, DesiredObject> wanted = wanted(now);
     List<ObjectDifference> differences = differences(wanted.values(), now);
     List<String> uncommittable =

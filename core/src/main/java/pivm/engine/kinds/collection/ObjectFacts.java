@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
@@ -30,6 +31,7 @@ public final class ObjectFacts {
   private final List<Step> steps;
   private final List<ObjectDifference> assumed = new ArrayList<>();
   private @Nullable Map<Integer, List<Step>> byGuest;
+  private @Nullable DesiredState entries;
   private final Map<ClusterCollection, SortedMap<String, SortedMap<String, String>>> known =
       new HashMap<>();
 
@@ -56,6 +58,16 @@ public final class ObjectFacts {
   ObjectFacts having(SortedMap<String, SortedMap<String, String>> objects) {
     known.put(row, new TreeMap<>(objects));
     return this;
+  }
+
+  ObjectFacts declaring(@Nullable DesiredState guests) {
+    entries = guests;
+    return this;
+  }
+
+  /** True if no manifest has an entry for the guest; false if that isn't known. */
+  public boolean isUndeclared(int vmid) {
+    return entries != null && entries.guest(vmid) == null;
   }
 
   /** True while a plan is made; false right before a change. */

@@ -84,13 +84,16 @@ public final class CollectionKind implements KindObserver {
   }
 
   private CollectionPlanner planner(ObjectReader reader) {
-    return new CollectionPlanner(
-        row,
-        declared,
-        guests,
-        reader,
-        fields,
-        new DueSecrets(secrets.due(declared, reader), fromGit));
+    var planner =
+        new CollectionPlanner(
+            row,
+            declared,
+            guests,
+            reader,
+            fields,
+            new DueSecrets(secrets.due(declared, reader), fromGit));
+    // A request that only covers some guests has no declared objects.
+    return declared.isEmpty() ? planner : planner.withAllGuests();
   }
 
   private boolean isListedAsDeclared(ObjectReader reader) {

@@ -241,7 +241,10 @@ final class AffinityRules implements CollectionRules {
         }
       } else if (change.written().containsKey(FIELD)) {
         member(
-            service, present.contains(service) ? inventory.guest(vmid) : facts.guest(vmid), review);
+            service,
+            present.contains(service) ? inventory.guest(vmid) : facts.guest(vmid),
+            facts,
+            review);
       }
       if (!present.contains(service)) {
         review.after().addAll(facts.steps(vmid, Operation.SetHa.class::isInstance));
@@ -264,7 +267,8 @@ final class AffinityRules implements CollectionRules {
     }
   }
 
-  private static void member(String service, @Nullable ObservedGuest guest, ObjectReview review) {
+  private static void member(
+      String service, @Nullable ObservedGuest guest, ObjectFacts facts, ObjectReview review) {
     if (guest == null) {
       review.block("there is no guest " + service + "; create it, or remove it from the rule");
     } else if (!OperationCalls.serviceId(guest.type(), guest.vmid()).equals(service)) {
@@ -276,7 +280,9 @@ final class AffinityRules implements CollectionRules {
       review.block(
           "HA doesn't manage "
               + service
-              + "; add it with: pivm guest set "
+              + "; add it with: "
+              + (facts.isUndeclared(guest.vmid()) ? "pivm import " + guest.vmid() + ", then " : "")
+              + "pivm guest set "
               + guest.vmid()
               + " ha.state="
               + (guest.running() ? "started" : "stopped"));
