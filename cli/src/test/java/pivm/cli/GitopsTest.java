@@ -88,6 +88,24 @@ class GitopsTest extends FollowedScene {
   }
 
   @Test
+  void anotherMachineIsSentToTheAgentAndCanEndWhatALostOneLeft() throws Exception {
+    commit("Begin", memory(100, 512));
+    follow();
+    var variables = new HashMap<>(environment());
+    variables.put("PIVM_SETUP_STATE_DIR", folder.resolve("other-state").toString());
+    InProcess other = InProcess.in(git.folder()).with(variables);
+    commit("More", memory(100, 640));
+    assertThat(other.run("apply", "--yes").err()).contains("where the git agent runs");
+    assertThat(other.run("gitops", "suspend").err())
+        .contains("isn't on this machine", "--agent-gone");
+    assertThat(other.run("gitops", "disable", "--yes").exit()).isEqualTo(ExitCode.FAILED);
+    assertThat(other.run("gitops", "disable", "--agent-gone", "--yes").exit())
+        .isEqualTo(ExitCode.DONE);
+    other.run("apply", "--yes");
+    assertThat(memoryOf(100)).isEqualTo("640");
+  }
+
+  @Test
   void whatLostQuorumCutOffIsDoneOnceTheClusterHasItAgain() throws Exception {
     commit("Two", memory(100, 640), memory(102, 640));
     follow();

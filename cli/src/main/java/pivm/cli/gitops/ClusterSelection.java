@@ -1,10 +1,16 @@
 package pivm.cli.gitops;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.GitSource;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
+import pivm.proxmox.ProxmoxException;
 
 /**
  * Selects the clusters that a command acts on, and determines the exit code of read-only commands.
@@ -14,10 +20,31 @@ final class ClusterSelection {
   /**
    * Returns the selected cluster.
    *
-   * @throws pivm.engine.PivmException if there is none, or there are several and none was named
+   * @throws PivmException if there is none, or there are several and none was named
    */
   static ManagedCluster one(CommandCall call) {
-    return new ManagedClusters(call.workspace()).one();
+    var clusters = new ManagedClusters(call.workspace());
+    GitSource source = clusters.selected().isEmpty() ? followedElsewhere(call) : null;
+    if (source != null) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "This cluster follows git (%s, branch %s), but its agent isn't on this machine. Run this command where the agent runs."
+                  .formatted(source.repository(), source.branch()),
+              "If that agent no longer exists: pivm gitops disable "
+                  + GitopsDisableCommand.AGENT_GONE),
+          null);
+    }
+    return clusters.one();
+  }
+
+  /** Returns null if the cluster follows no repository, or can't be asked. */
+  private static @Nullable GitSource followedElsewhere(CommandCall call) {
+    try (ClusterManager manager = call.manager()) {
+      return manager.source();
+    } catch (PivmException | ProxmoxException unreachable) {
+      return null;
+    }
   }
 
   static ExitCode exit(SyncStatus status) {

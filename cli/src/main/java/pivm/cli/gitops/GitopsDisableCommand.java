@@ -16,10 +16,12 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.GitSource;
 import pivm.engine.manager.HeldUntilMerged;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Hold;
@@ -33,19 +35,62 @@ import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm gitops disable}: stops applying commits. */
 public final class GitopsDisableCommand implements Command {
+  static final String AGENT_GONE = "--agent-gone";
 
   @Override
   public void declare(CommandOptions options) {
-    options.flag("-y --yes", "don't ask; required without a terminal").connection();
+    options
+        .flag("-y --yes", "don't ask; required without a terminal")
+        .flag(
+            AGENT_GONE, "stop following although the agent was on a machine that no longer has it")
+        .connection();
   }
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     Actors.needPerson(call, "stop a cluster from following its repository");
+    if (call.parsed().has(AGENT_GONE)
+        && new ManagedClusters(call.workspace()).selected().isEmpty()) {
+      return endWithoutAgent(call);
+    }
     ManagedCluster cluster = ClusterSelection.one(call);
     try (ClusterManager manager = ClusterManager.open(cluster.settings(), call.caller())) {
       return end(call, cluster, manager);
     }
+  }
+
+  /** Removes the record that a lost or removed agent has left in the cluster. */
+  private static ExitCode endWithoutAgent(CommandCall call)
+      throws IOException, InterruptedException {
+    try (ClusterManager manager = call.manager()) {
+      GitSource source = manager.source();
+      if (source == null) {
+        call.output().line("This machine finds no repository that the cluster follows.");
+        return ExitCode.DONE;
+      }
+      if (!new Prompt(call)
+          .confirmPlan(
+              "Stop following "
+                  + source.repository()
+                  + "? This doesn't stop an agent that still runs elsewhere.")) {
+        return ExitCode.UNCONFIRMED;
+      }
+      manager.follow(null);
+      if (manager.source() != null) {
+        throw new PivmException(
+            ExitCode.FAILED,
+            List.of(
+                "The cluster still follows git: Proxmox didn't delete the pool "
+                    + Cluster.SOURCE_POOL
+                    + ", which records that.",
+                "The pool must be empty, and you need Pool.Allocate on it."),
+            null);
+      }
+      AgentState.forget(manager.context().store());
+    }
+    call.output().line("The cluster no longer follows git. Guests stay as they are.");
+    call.printProgress("Next: pivm plan");
+    return ExitCode.DONE;
   }
 
   private static ExitCode end(CommandCall call, ManagedCluster cluster, ClusterManager manager)

@@ -58,7 +58,7 @@ record FollowedSources(Store store, @Nullable SourceNotice notice) {
                   + ", branch "
                   + source.branch()
                   + "). Commit and push the change there.",
-              "To make manual changes for a while: pivm gitops suspend --for 2h"),
+              "To make manual changes for a while, run this where the git agent runs: pivm gitops suspend --for 2h"),
           null);
     }
   }

@@ -56,7 +56,7 @@ public record RepositorySettings(
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
-              "This cluster doesn't follow a repository.",
+              "This machine isn't set up to follow a repository for this cluster.",
               "To follow one: pivm gitops enable git@HOST:OWNER/NAME.git"),
           null);
     }

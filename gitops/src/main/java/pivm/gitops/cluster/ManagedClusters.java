@@ -261,7 +261,7 @@ public final class ManagedClusters {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "This cluster doesn't follow a repository.",
+              "This machine isn't set up to follow a repository.",
               "To follow one: pivm gitops enable git@HOST:OWNER/NAME.git"),
           null);
     }
