@@ -73,6 +73,10 @@ public final class BootOrder {
 
   /** An entry that adds a device to the order and also removes it contradicts itself. */
   private boolean dropsOut(String device) {
+    // An order may have come to name a missing device, and then there is nothing to correct.
+    if (config.next(device) == null && BootDevices.of(config.next(KEY)).contains(device)) {
+      return false;
+    }
     Setting setting = desired.settings().get(device);
     boolean listed = BootDevices.of(present).contains(device);
     if (setting != null) {
