@@ -69,6 +69,21 @@ class OlderProxmoxTest extends CollectionsFixture {
   }
 
   @Test
+  void aVersionThatCannotBeReadIsNotTakenForTheLatest() {
+    vm("");
+    done("import");
+    done("guest set 103 options.allow-ksm=0");
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().equals("/nodes/pve-1/version")
+                ? SimResponse.empty(500, "got timeout")
+                : answer.apply(request));
+
+    blocked("apply", "needs Proxmox VE 9.0.12 or later, and the version of pve-1 couldn't be read");
+  }
+
+  @Test
   void aGuestIsKeptFromANodeThatIsTooOldForIt() throws IOException {
     versions("9.0.3", "9.1.1");
     simulation.cluster().change(cluster -> cluster.node("pve-1").memory(1L << 40));

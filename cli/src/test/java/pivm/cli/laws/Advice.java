@@ -27,7 +27,9 @@ final class Advice {
   /** Tries each command in the run's text, and leaves manifests and stored data as they were. */
   static List<Breach> judge(Scene scene, Run run) {
     List<Breach> breaches = new ArrayList<>();
-    String text = run.text().replaceAll("(?m)^(error: pivm |Example:|Usage:).*", "");
+    String text =
+        run.text()
+            .replaceAll("(?m)^(error: pivm |Example:|Usage:|.*where the git agent runs).*", "");
     // Some advice is for the time before a run, and some for the time after it.
     String due =
         text.replace(run.exit() == ExitCode.DONE ? "first run: pivm" : "afterwards, run: pivm", "");

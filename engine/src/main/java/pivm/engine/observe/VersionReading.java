@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.ApiCall;
@@ -57,7 +58,7 @@ public final class VersionReading {
     return ClusterAnswers.tolerate(
         proxmox,
         ApiCall.get("/nodes/" + node + "/version"),
-        "version of " + node,
+        HostingFacts.versionOf(node),
         unread,
         answer -> answer.asObject().text("version", ""));
   }

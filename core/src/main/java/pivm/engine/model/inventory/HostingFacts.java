@@ -111,6 +111,30 @@ public record HostingFacts(
         Stream.concat(unread.stream(), refused.stream()).distinct().toList());
   }
 
+  /** Names a node's version among the unread facts. */
+  public static String versionOf(String node) {
+    return "version of " + node;
+  }
+
+  /**
+   * Returns why a node's version is missing; null unless reading it has failed.
+   *
+   * @param node null for any node
+   */
+  public @Nullable UnreadPart unreadVersion(@Nullable String node) {
+    return unread.stream()
+        .filter(one ->
+            node == null
+                ? one.subject().startsWith(versionOf(""))
+                : one.subject().equals(versionOf(node)))
+        .filter(one ->
+            versions.keySet().stream()
+                .map(HostingFacts::versionOf)
+                .noneMatch(one.subject()::equals))
+        .findFirst()
+        .orElse(null);
+  }
+
   public HostingFacts withUnlistedBridges(Map<String, Set<String>> seen) {
     return new HostingFacts(votes, ha, files, mappings, machines, versions, seen, unread);
   }

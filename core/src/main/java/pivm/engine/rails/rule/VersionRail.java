@@ -7,8 +7,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.ObjectOperation;
@@ -53,8 +55,9 @@ public final class VersionRail implements RailRule {
 
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {
-    var versions = new TreeMap<>(before.inventory().hosting().versions());
-    if (versions.isEmpty() || resizesWithoutSnapshots(step, before)) {
+    HostingFacts facts = before.inventory().hosting();
+    var versions = new TreeMap<>(facts.versions());
+    if ((versions.isEmpty() && facts.unread().isEmpty()) || resizesWithoutSnapshots(step, before)) {
       return List.of();
     }
     for (Need need :
@@ -77,6 +80,17 @@ public final class VersionRail implements RailRule {
                         + String.join(", ", old)
                         + " first"
                         + (need.otherwise().isEmpty() ? "" : ", or " + need.otherwise())));
+      }
+      UnreadPart unread = facts.unreadVersion(need.node());
+      if (unread != null) {
+        return List.of(
+            Verdict.blocked(
+                    Rail.VERSION,
+                    step.id(),
+                    before.subject(step),
+                    "can't be checked: the change needs Proxmox VE %s or later, and the %s couldn't be read (%s)"
+                        .formatted(need.feature().since(), unread.subject(), unread.reason()))
+                .advising("try again"));
       }
     }
     return List.of();
