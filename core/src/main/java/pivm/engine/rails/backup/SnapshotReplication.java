@@ -16,12 +16,31 @@ import pivm.engine.model.inventory.Snapshot;
  * lacks a snapshot of each replication job (pve-guest-common, src/PVE/AbstractConfig.pm). A volume
  * lacks one before its first replication, and after a rollback.
  */
-final class SnapshotReplication {
+public final class SnapshotReplication {
 
   private SnapshotReplication() {}
 
   /** Returns a job that has to run before a snapshot can be deleted; null if none is known. */
-  static @Nullable String awaited(ObservedGuest guest, Inventory inventory) {
+  public static @Nullable String awaited(ObservedGuest guest, Inventory inventory) {
+    String needing = needing(guest, inventory);
+    // A run logs its volumes before it sends them, so a failed one may have missed any of them.
+    return needing != null
+        ? needing
+        : inventory.cluster().replicationOf(guest.vmid()).stream()
+            .filter(ReplicationJob::failing)
+            .map(ReplicationJob::id)
+            .findFirst()
+            .orElse(null);
+  }
+
+  /** Says why the snapshots stay for the job that {@link #awaited} has returned. */
+  public static String reason(String job, ObservedGuest guest, Inventory inventory) {
+    return "the replication job "
+        + job
+        + (job.equals(needing(guest, inventory)) ? " still needs them" : " is failing");
+  }
+
+  private static @Nullable String needing(ObservedGuest guest, Inventory inventory) {
     for (ReplicationJob job : inventory.cluster().replicationOf(guest.vmid())) {
       ReplicationJob.Status status = job.status();
       if (status != null && (isBehind(status, guest) || lacksVolume(status, guest, inventory))) {
@@ -33,11 +52,7 @@ final class SnapshotReplication {
 
   private static boolean isBehind(ReplicationJob.Status status, ObservedGuest guest) {
     Instant synced = status.lastSync();
-    // A run logs its volumes before it sends them, so a failed one may have missed any of them.
-    return synced == null
-        || status.failures() > 0
-        || status.lastRollback() != null
-        || gainedVolumeAfter(synced, guest);
+    return synced == null || status.lastRollback() != null || gainedVolumeAfter(synced, guest);
   }
 
   private static boolean lacksVolume(

@@ -127,7 +127,8 @@ final class SnapshotSteps {
     String job = SnapshotReplication.awaited(guest, request.inventory());
     if (job != null && !obsolete.isEmpty()) {
       remarks.add(
-          "earlier snapshots stay, because the replication job " + job + " still needs them");
+          "earlier snapshots stay, because "
+              + SnapshotReplication.reason(job, guest, request.inventory()));
       return List.of();
     }
     return obsolete;

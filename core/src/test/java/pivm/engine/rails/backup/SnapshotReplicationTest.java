@@ -39,4 +39,21 @@ class SnapshotReplicationTest {
     assertThat(awaited(both[1], 0, both)).isNull();
     assertThat(awaited(both[1], 1, both)).isEqualTo("310-0");
   }
+
+  @Test
+  void aJobThatOnlyFailsIsNotSaidToNeedTheSnapshots() {
+    assertThat(reason(new ReplicationJob.Status(World.NOW, 1, "no route")))
+        .isEqualTo("the replication job 310-0 is failing");
+    assertThat(reason(new ReplicationJob.Status(null, 1, "no route")))
+        .isEqualTo("the replication job 310-0 still needs them");
+  }
+
+  private static String reason(ReplicationJob.Status status) {
+    Inventory seen = PlanningWorld.standard().stoppedVm(310, "name: db\n").inventory();
+    var job = new ReplicationJob("310-0", 310, "pve-02", true, false, status);
+    return SnapshotReplication.reason(
+        job.id(),
+        requireNonNull(seen.guest(310)),
+        seen.withCluster(seen.cluster().withReplication(List.of(job))));
+  }
 }
