@@ -45,6 +45,7 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.backup.LastBackup;
+import pivm.engine.rails.backup.SnapshotReplication;
 import pivm.engine.rails.prediction.PredictedState;
 import pivm.engine.rails.restore.RightsAfterDestruction;
 import pivm.proxmox.GuestType;
@@ -154,6 +155,16 @@ public final class RecreationPlanner {
       String problem = replace(old, entry, own);
       if (problem != null) {
         return refused(problem);
+      }
+      String job = SnapshotReplication.awaited(old, inventory);
+      if (job != null
+          && steps.stream().anyMatch(one -> one.operation() instanceof Operation.DeleteSnapshot)) {
+        return refused(
+            "PIVM's snapshots of it must be deleted first, but "
+                + SnapshotReplication.reason(job, old, inventory),
+            Advice.command(
+                "try again once the job has succeeded; to start it, run on " + old.node(),
+                "pvesr schedule-now " + job));
       }
       before = List.of(vmid + "/destroy");
     }

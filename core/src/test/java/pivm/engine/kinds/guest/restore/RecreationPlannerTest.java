@@ -8,9 +8,12 @@ import static pivm.engine.kinds.guest.PlanningWorld.step;
 import static pivm.engine.kinds.guest.PlanningWorld.stepIds;
 import static pivm.engine.kinds.guest.PlanningWorld.steps;
 
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.PlanningWorld;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
@@ -204,6 +207,36 @@ class RecreationPlannerTest {
             .with(310, guest -> guest.withSnapshots(List.of(own, other)));
     assertThat(stepIds(recreate(world, vm(""))))
         .startsWith("310/backup", "310/snapshot-remove", "310/destroy");
+  }
+
+  @Test
+  void itIsNotShutDownForASnapshotThatReplicationNeeds() {
+    var never = new ReplicationJob.Status(null, 0, null);
+    for (String disk : List.of(DATA, "scsi1: local-lvm:vm-9999-pv-db,size=1G\n")) {
+      Plan plan = replicated(VM + disk, never);
+      assertThat(plan.steps()).isEmpty();
+      assertThat(refusal(plan)).contains("310-0 still needs them", "pvesr schedule-now 310-0");
+      assertThat(stepIds(replicated(VM + disk, new ReplicationJob.Status(Instant.EPOCH, 0, null))))
+          .contains("310/snapshot-remove");
+    }
+    assertThat(replicated(VM, never).obstacles()).isEmpty();
+  }
+
+  private static Plan replicated(String config, ReplicationJob.Status status) {
+    var own = new Snapshot("pre_automation_backup", null, "PIVM x", null, false, null);
+    Inventory seen =
+        world()
+            .runningVm(310, config)
+            .with(310, one -> one.withSnapshots(List.of(own)))
+            .inventory();
+    var job = new ReplicationJob("310-0", 310, "pve-02", true, false, status);
+    return new RecreationPlanner(
+            310,
+            PlanningWorld.read(vm("")),
+            seen.withCluster(seen.cluster().withReplication(List.of(job))),
+            PlanOptions.defaults(),
+            999)
+        .plan();
   }
 
   @Test
