@@ -193,4 +193,27 @@ class ForeignVolumesTest {
         .contains("pivm guest restore 200 --backup")
         .doesNotContain("as a copy");
   }
+
+  @Test
+  void oneThatItsStorageCannotListIsNotTakenForMissing() throws IOException {
+    scene.api("POST", "/storage", "storage=ctdata", "type=dir", "path=/mnt/ct", "content=rootdir");
+    scene.declare(
+        """
+        [{"type": "lxc", "vmid": 201, "hostname": "files", "storage": "local-lvm:4",
+          "template": "EXISTING", "options": {"mp0": "ctdata:9999/vm-9999-disk-0.raw,mp=/data"}}]
+        """);
+    scene
+        .simulation
+        .cluster()
+        .addGuest(
+            Kind.LXC,
+            201,
+            "pve-1",
+            "hostname: files\nrootfs: local-lvm:vm-201-disk-0,size=4G\n",
+            false);
+    assertThat(scene.run("plan")).contains("ctdata:9999/").doesNotContain("has no such volume");
+
+    scene.api("PUT", "/storage/ctdata", "content=rootdir,images");
+    assertThat(scene.run("plan")).contains("has no such volume");
+  }
 }

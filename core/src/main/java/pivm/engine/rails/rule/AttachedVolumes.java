@@ -22,6 +22,7 @@ import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.proxmox.GuestType;
 
 /**
  * Checks a step that attaches an existing volume or a disk of the node. Proxmox lets two guests
@@ -106,6 +107,7 @@ public final class AttachedVolumes {
     if (storage == null
         || !storage.usableOn(node)
         || !storage.lists(owner, node)
+        || !storage.content().contains(listedAs(before.inventory().guest(owner)))
         || !before.inventory().rights().reachesDisks(storage.id(), owner)
         // The owner's steps may create the volume, or bring it here.
         || before.plan().steps().stream().anyMatch(one -> one.vmid() == owner)) {
@@ -117,6 +119,14 @@ public final class AttachedVolumes {
         .map(storage.volumes()::get)
         .flatMap(listed -> listed.keySet().stream())
         .noneMatch(wanted::names);
+  }
+
+  /**
+   * Proxmox classes a volume by its owner, and only lists the storage's own content types
+   * (pve-storage, src/PVE/Storage/Plugin.pm {@code list_volumes}).
+   */
+  private static String listedAs(@Nullable ObservedGuest owner) {
+    return owner != null && owner.type() == GuestType.LXC ? "rootdir" : "images";
   }
 
   static List<DestructiveAction> actions(Step step, ProjectedCluster before) {
