@@ -3,6 +3,7 @@ package pivm.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -65,6 +66,16 @@ final class ShapeConsequencesTest {
                     simulation, "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()));
     pivm("guest", "set", "100", "state=absent");
     assertThat(person.confirmed("apply").exit()).isEqualTo(ExitCode.DONE);
+    Path successor = folder.resolve("compute/guest/successor.json");
+    pivm("guest", "forget", "100");
+    Files.writeString(
+        successor,
+        """
+        [{"type": "vm", "vmid": 100, "hostname": "next", "node": "pve-1",
+          "storage": "local-zfs:4", "replicate": "pve-2"}]
+        """);
+    assertThat(pivm("plan")).contains("pve-2 has an old replica, which the job may delete");
+    Files.delete(successor);
     assertThat(person.confirmed("guest", "restore", "100", "--yes").exit())
         .isEqualTo(ExitCode.DONE);
     pivm("guest", "forget", "100");
@@ -72,7 +83,9 @@ final class ShapeConsequencesTest {
     pivm("guest", "set", "100", "replicate=pve-2");
 
     assertThat(pivm("plan"))
-        .contains("its replication fails while pve-2 has an old replica", "pvesm free local-zfs:")
+        .contains(
+            "pve-2 has an old replica, so its replication fails unless they still share a snapshot",
+            "if it does fail and you don't need the replica, run there: pvesm free local-zfs:")
         .doesNotContain("once the job has run");
   }
 

@@ -66,9 +66,9 @@ final class ReplicaChanges {
 
   /**
    * A job never overwrites a volume with which it has no snapshot in common (pve-guest-common,
-   * src/PVE/Replication.pm).
+   * src/PVE/Replication.pm). It deletes the replicas of volumes that the guest doesn't have.
    *
-   * @return the targets of the new jobs that fail for this reason
+   * @return the targets of the new jobs that may fail for this reason
    */
   private static List<String> oldReplicas(GuestComparison guest) {
     Inventory before = guest.before().inventory();
@@ -87,9 +87,12 @@ final class ReplicaChanges {
         guest.note(
             Consequence.Topic.REPLICATION,
             Consequence.Direction.WORSE,
-            "its replication fails while %s has an old replica; if you don't need that, run there: %s"
+            "%s has an old replica, %s; if it does fail and you don't need the replica, run there: %s"
                 .formatted(
                     target,
+                    guest.was() == null
+                        ? "which the job may delete, or which may make it fail"
+                        : "so its replication fails unless they still share a snapshot",
                     old.stream().map(id -> "pvesm free " + id).collect(Collectors.joining("; "))));
       }
     }
