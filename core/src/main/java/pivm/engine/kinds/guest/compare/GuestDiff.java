@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
@@ -219,11 +221,7 @@ public final class GuestDiff {
 
   /** Proxmox rejects a new boot order that lists devices that don't exist. */
   private void bootDevices(List<KeyDifference> found) {
-    boolean sent =
-        found.stream()
-            .anyMatch(difference ->
-                difference instanceof KeyDifference.Set set && set.key().equals("boot"));
-    if (!sent || !(bootOrder() instanceof Setting.Value(String order))) {
+    if (!sendsBootOrder(found) || !(bootOrder() instanceof Setting.Value(String order))) {
       return;
     }
     for (String device : BootDevices.of(order)) {
@@ -249,6 +247,21 @@ public final class GuestDiff {
                     + device));
       }
     }
+  }
+
+  /** An unchanged order is sent too, after a change to which Proxmox adjusts it. */
+  private boolean sendsBootOrder(List<KeyDifference> found) {
+    var set = new TreeMap<String, Setting>();
+    var delete = new TreeSet<String>();
+    for (KeyDifference difference : found) {
+      if (difference instanceof KeyDifference.Set change) {
+        set.put(change.key(), change.setting());
+      } else if (difference instanceof KeyDifference.Delete) {
+        delete.add(difference.key());
+      }
+    }
+    return set.containsKey(BootDevices.KEY)
+        || BootDevices.adjusted(config.value(BootDevices.KEY), set, delete) != null;
   }
 
   private void cloudInitDrive(List<KeyDifference> found) {

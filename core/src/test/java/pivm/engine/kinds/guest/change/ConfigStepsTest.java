@@ -305,4 +305,16 @@ class ConfigStepsTest {
     assertThat(removed.obstacles()).isEmpty();
     assertThat(removed.steps()).isEmpty();
   }
+
+  @Test
+  void anOrderWithAMissingDeviceIsRefusedOnlyIfItIsSentAgain() {
+    String config = "ide1: none,media=cdrom\nboot: order=scsi0;ide3;ide1";
+    String declared = "'options': {'boot': 'order=scsi0;ide3;ide1', %s}";
+    for (String change : new String[] {"'ide0': 'none,media=cdrom'", "'ide1': null"}) {
+      assertThat(refusal(plan("stopped vm", config, declared.formatted(change))))
+          .contains("boot lists ide3, which doesn't exist");
+    }
+    assertThat(steps(plan("stopped vm", config, declared.formatted("'onboot': 1"))))
+        .isEqualTo("configure");
+  }
 }
