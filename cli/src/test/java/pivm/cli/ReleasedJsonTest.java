@@ -73,6 +73,11 @@ class ReleasedJsonTest {
       simulation
           .cluster()
           .loadFirewall("firewall/cluster.fw", "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -p tcp\n");
+      // The guest whose newest backup is damaged is then overdue at any time of day.
+      simulation
+          .cluster()
+          .change(
+              cluster -> cluster.backupJobs().values().forEach(job -> job.put("schedule", "*:30")));
       check("datacenter", InProcess.asPerson(folder, simulation));
     }
   }
