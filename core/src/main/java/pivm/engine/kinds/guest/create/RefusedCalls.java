@@ -31,18 +31,20 @@ import pivm.proxmox.config.GuestConfig;
  */
 final class RefusedCalls {
   private final GuestType type;
+  private final List<Step> steps;
   private final Inventory inventory;
   private final SortedMap<String, String> values = new TreeMap<>();
   private final Set<String> problems = new LinkedHashSet<>();
 
-  private RefusedCalls(GuestType type, Inventory inventory) {
+  private RefusedCalls(GuestType type, List<Step> steps, Inventory inventory) {
     this.type = type;
+    this.steps = steps;
     this.inventory = inventory;
   }
 
   /** Returns each problem together with its solution. */
   static List<String> in(List<Step> steps, DesiredGuest guest, Inventory inventory) {
-    var calls = new RefusedCalls(guest.type(), inventory);
+    var calls = new RefusedCalls(guest.type(), steps, inventory);
     calls.take(inventory.guest(guest.vmid()));
     steps.forEach(calls::follow);
     return List.copyOf(calls.problems);
@@ -168,6 +170,10 @@ final class RefusedCalls {
     if (!storage.content().isEmpty() && !storage.content().contains(content)) {
       problems.add(start + "doesn't allow the content type " + content);
     }
+    if (!storage.onNode(node) && isOnNextNode(storage)) {
+      // The rail for moves names the command that changes node and storage together.
+      return;
+    }
     if (!storage.onNode(node)) {
       problems.add(
           start
@@ -176,6 +182,12 @@ final class RefusedCalls {
     } else if (inventory.online(node) && !storage.usableOn(node)) {
       problems.add(start + "is not active on " + node + "; find out why with pvesm status");
     }
+  }
+
+  private boolean isOnNextNode(Storage storage) {
+    return steps.stream()
+        .anyMatch(step ->
+            step.operation() instanceof Operation.Migrate move && storage.onNode(move.target()));
   }
 
   /** An option doesn't convert a volume. */
