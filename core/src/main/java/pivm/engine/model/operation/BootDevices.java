@@ -24,7 +24,7 @@ public final class BootDevices {
   public static List<String> of(@Nullable String boot) {
     return boot == null || !boot.startsWith(ORDER)
         ? List.of()
-        : Arrays.stream(boot.substring(ORDER.length()).split("[;,]"))
+        : Arrays.stream(boot.substring(ORDER.length()).replace(',', ';').split(";"))
             .filter(device -> !device.isEmpty())
             .toList();
   }

@@ -55,6 +55,9 @@ public final class BootOrder {
       return written;
     }
     List<String> all = BootDevices.of(text);
+    if (all.stream().noneMatch(gone)) {
+      return written;
+    }
     // A device that is neither there nor declared may be a typing error. It only counts as removed
     // if leaving it out changes nothing else.
     boolean settled = remaining(text).equals(remaining(config.next(KEY)));
@@ -73,14 +76,17 @@ public final class BootOrder {
 
   /** An entry that adds a device to the order and also removes it contradicts itself. */
   private boolean dropsOut(String device) {
+    Setting setting = desired.settings().get(device);
+    if (setting != null && !(setting instanceof Setting.Unset)) {
+      return false;
+    }
     // An order may have come to name a missing device, and then there is nothing to correct.
     if (config.next(device) == null && BootDevices.of(config.next(KEY)).contains(device)) {
       return false;
     }
-    Setting setting = desired.settings().get(device);
     boolean listed = BootDevices.of(present).contains(device);
     if (setting != null) {
-      return setting instanceof Setting.Unset && (listed || config.next(device) == null);
+      return listed || config.next(device) == null;
     }
     if (config.next(device) != null) {
       return listed
