@@ -63,7 +63,8 @@ public final class Report {
     }
   }
 
-  private void measure(String part, Path released, Path jmh) throws IOException, InterruptedException {
+  private void measure(String part, Path released, Path jmh)
+      throws IOException, InterruptedException {
     var page = new PageReport(processes, launcher, work, rounds);
     switch (part) {
       case "plans" -> overHttps();

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -186,9 +187,9 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     }
     GuestConfig now = ImageMark.without(config);
     GuestConfig then = ImageMark.without(next);
-    var values = now.nextValues();
     // A setting whose removal is pending is still in effect.
-    now.values().forEach(values::putIfAbsent);
+    var values = new TreeMap<>(now.values());
+    values.putAll(now.nextValues());
     values.forEach((name, value) -> {
       if (isSetting(name, value)) {
         lost.addAll(lost(name, value, then.value(name)));
