@@ -116,7 +116,7 @@ public final class AttachedVolumes {
     // A linked clone may be listed with or without its base.
     var wanted = new Use(step.vmid(), "", node, "", "", volume);
     return Stream.ofNullable(storage.listedOn(node))
-        .map(storage.volumes()::get)
+        .map(where -> storage.volumes().get(where))
         .flatMap(listed -> listed.keySet().stream())
         .noneMatch(wanted::names);
   }
