@@ -38,6 +38,9 @@ final class ToyApi {
     if (path[0].equals("nodes") && path[2].equals("tasks")) {
       return path.length == 3 ? taskList(call, path[1]) : taskDetail(call, path[3], path[4]);
     }
+    if (path[0].equals("nodes") && path[2].equals("version")) {
+      return Json.object().put("version", "9.2.11").build();
+    }
     if (path[0].equals("nodes") && path[2].equals("time")) {
       return Json.object().put("time", cluster.nodesTime().getEpochSecond()).build();
     }
