@@ -288,7 +288,9 @@ final class Migration {
     long bytes = 0;
     for (var volume : cluster.storages().ownedBy(from, guest.vmid())) {
       var storage = Volumes.storageOf(cluster, volume);
-      if (!storage.isShared() && !replicated.contains(volume)) {
+      if (!storage.isShared()
+          && !replicated.contains(volume)
+          && Storages.isUsed(guest.config(), volume.id(), null)) {
         var to =
             cluster
                 .storages()
