@@ -368,15 +368,12 @@ public record NodeMaintenance(
                     && (out.away().contains(guest.vmid()) || out.off().contains(guest.vmid())),
             true);
     boolean exists = inventory.node(node) != null;
+    var returning =
+        new ReturningGuests(node, parameters.chosen(), bound(parameters, inventory), inventory);
     var guests =
-        new Evacuation(
-            node,
-            known != null && exists
-                ? new ReturningGuests(
-                        node, parameters.chosen(), bound(parameters, inventory), inventory)
-                    .moves(known.drain())
-                : List.of());
+        new Evacuation(node, known != null && exists ? returning.moves(known.drain()) : List.of());
     var plan = new MaintenancePlan(inventory, guests, parameters.declared());
+    returning.warnings(guests).forEach(plan::note);
     if (out == null ? !exists : exists && !inventory.online(node)) {
       plan.obstacle(absent(node, inventory));
     }

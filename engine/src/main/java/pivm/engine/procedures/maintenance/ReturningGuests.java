@@ -10,6 +10,8 @@ import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.outage.GuestOutcome.Cause;
+import pivm.engine.model.outage.StartCheck;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.Evacuation.GuestMove;
 import pivm.engine.rails.move.Evacuation.MoveMethod;
@@ -35,14 +37,41 @@ public record ReturningGuests(
       if (away.contains(vmid) && (!guest.node().equals(node) || guest.migrates())) {
         moves.add(move(guest, drain.movedByHa().contains(vmid) && guest.byHa(), served));
       } else if (drain.stopped().contains(vmid) && !guest.running()) {
+        boolean staysOff = chosen.running().contains(vmid) || lack(served, guest) != null;
         MoveMethod way =
-            chosen.running().contains(vmid) && guest.node().equals(node)
-                ? MoveMethod.STAYS
-                : MoveMethod.SHUT_DOWN;
+            staysOff && guest.node().equals(node) ? MoveMethod.STAYS : MoveMethod.SHUT_DOWN;
         moves.add(new GuestMove(guest, way, "", "", 0));
       }
     }
     return moves;
+  }
+
+  /** Warns about the guests that stay off, or may, although the user hasn't chosen that. */
+  List<String> warnings(Evacuation guests) {
+    List<String> warnings = new ArrayList<>();
+    for (GuestMove move : guests.fates()) {
+      ObservedGuest guest = move.guest();
+      StartCheck.Finding obstacle = move.moves() ? null : StartCheck.obstacle(inventory, guest);
+      if (obstacle == null || guest.running() || chosen.has(guest.vmid())) {
+        continue;
+      }
+      if (staysOff(node, move)) {
+        warnings.add(
+            "warning: %s stays off, because it can't start: %s; %s, then run: pivm guest start %d"
+                .formatted(guest.subject(), obstacle.reason(), obstacle.remedy(), guest.vmid()));
+      } else if (obstacle.cause() == Cause.BRIDGE) {
+        warnings.add(
+            "warning: %s may not start: %s%s"
+                .formatted(guest.subject(), obstacle.reason(), StartCheck.UNLESS_UNLISTED));
+      }
+    }
+    return warnings;
+  }
+
+  /** A storage may merely be late after a reboot, and Proxmox doesn't list every bridge. */
+  private static StartCheck.@Nullable Finding lack(Inventory inventory, ObservedGuest guest) {
+    return StartCheck.obstacle(
+        inventory, guest, one -> one.cause() == Cause.STORAGE || one.cause() == Cause.BRIDGE);
   }
 
   /** The storages of a guest that starts again are active before their users return. */
