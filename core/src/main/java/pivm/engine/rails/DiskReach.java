@@ -1,9 +1,14 @@
 package pivm.engine.rails;
 
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.inventory.VolumeUses;
+import pivm.proxmox.GuestType;
 
 /** Tells whether a node can get at a disk's volume. */
 public final class DiskReach {
@@ -33,5 +38,34 @@ public final class DiskReach {
     return storage.usableOn(node) || !inventory.online(node)
         ? null
         : place + "is not active on " + node;
+  }
+
+  /** True if the storage's content was read, and lacks this volume of a guest. */
+  public static boolean isMissing(String volume, String node, Inventory inventory) {
+    var name = new VolumeName(volume, "");
+    int owner = name.diskOwner();
+    Storage storage =
+        volume.startsWith("/") || owner == 0 ? null : inventory.storage(name.storage());
+    if (storage == null
+        || !storage.usableOn(node)
+        || !storage.lists(owner, node)
+        || !storage.content().contains(listedAs(inventory.guest(owner)))
+        || !inventory.rights().reachesDisks(storage.id(), owner)) {
+      return false;
+    }
+    // A linked clone may be listed with or without its base.
+    var wanted = new VolumeUses.Use(owner, "", node, "", "", volume);
+    return Stream.ofNullable(storage.listedOn(node))
+        .map(where -> storage.volumes().get(where))
+        .flatMap(listed -> listed.keySet().stream())
+        .noneMatch(wanted::names);
+  }
+
+  /**
+   * Proxmox classes a volume by its owner, and only lists the storage's own content types
+   * (pve-storage, src/PVE/Storage/Plugin.pm {@code list_volumes}).
+   */
+  private static String listedAs(@Nullable ObservedGuest owner) {
+    return owner != null && owner.type() == GuestType.LXC ? "rootdir" : "images";
   }
 }

@@ -208,12 +208,16 @@ final class RequestPlanner {
     Snapshot target =
         SnapshotTree.named(
             rollback.name(), Objects.requireNonNullElse(guest.snapshots(), List.of()));
+    Inventory listed =
+        target == null
+            ? inventory
+            : parts.context().observer().details(inventory, WayBack.listings(target, guest));
     return rollback.plan(
         guest,
         target == null || !guest.running()
-            ? inventory
+            ? listed
             : SavedConfig.withHosting(
-                parts.context().proxmox(), inventory, WayBack.needs(target, guest), guest.node()),
+                parts.context().proxmox(), listed, WayBack.needs(target, guest), guest.node()),
         UnlistedSnapshots.after(rollback.name(), guest, inventory, parts.context().shell()));
   }
 

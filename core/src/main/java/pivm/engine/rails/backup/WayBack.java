@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
@@ -16,6 +19,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
@@ -80,6 +84,11 @@ public record WayBack(
         obstacles.add("its disk " + disk.key() + " " + missing);
       }
     }
+    for (GuestDisk disk : detachedSince(snapshot, guest)) {
+      if (DiskReach.isMissing(disk.volume(), guest.node(), inventory)) {
+        obstacles.add("its disk " + disk.key() + " was " + disk.volume() + ", which is gone");
+      }
+    }
     List<GuestDisk> linear =
         disks.stream().filter(disk -> SnapshotMethod.of(disk, inventory).onlyLatest()).toList();
     List<Snapshot> inTheWay = laterOn(linear, snapshot, guest);
@@ -103,6 +112,22 @@ public record WayBack(
     return snapshot.config().isEmpty()
         ? GuestDisk.of(guest)
         : GuestDisk.of(new GuestConfig(guest.type(), snapshot.config(), new TreeMap<>(), null));
+  }
+
+  /** Requests the storages' contents that tell whether the snapshot's volumes still exist. */
+  public static PlanningNeeds listings(Snapshot snapshot, ObservedGuest guest) {
+    var storages = new TreeMap<String, SortedSet<String>>();
+    detachedSince(snapshot, guest).stream()
+        .flatMap(disk -> Stream.ofNullable(disk.storage()))
+        .forEach(id -> storages.computeIfAbsent(guest.node(), _ -> new TreeSet<>()).add(id));
+    return PlanningNeeds.listed(storages);
+  }
+
+  private static List<GuestDisk> detachedSince(Snapshot snapshot, ObservedGuest guest) {
+    List<String> attached = GuestDisk.of(guest).stream().map(GuestDisk::volume).toList();
+    return disks(snapshot, guest).stream()
+        .filter(disk -> !attached.contains(disk.volume()))
+        .toList();
   }
 
   /** The ids of the volumes in a snapshot. */

@@ -34,6 +34,7 @@ import pivm.engine.rails.rule.AddressRisks;
 import pivm.engine.rails.rule.BlastRadiusRail;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.DestructiveRail;
+import pivm.engine.rails.rule.DiskReachRail;
 import pivm.engine.rails.rule.DrainLockRail;
 import pivm.engine.rails.rule.OtherManagersRail;
 import pivm.engine.rails.rule.RamRail;
@@ -83,6 +84,7 @@ final class PlanReview {
     this.request = request.withPlan(plan);
     cluster = new ClusterReview(this.request);
     rules.add(new StartRail());
+    rules.add(new DiskReachRail());
     rules.add(new RamRail());
     rules.add(new BlastRadiusRail());
   }

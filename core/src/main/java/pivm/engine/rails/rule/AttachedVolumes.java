@@ -4,12 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ExclusiveDisks;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.inventory.VolumeUses.Use;
@@ -18,11 +16,11 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
-import pivm.proxmox.GuestType;
 
 /**
  * Checks a step that attaches an existing volume or a disk of the node. Proxmox lets two guests
@@ -97,36 +95,11 @@ public final class AttachedVolumes {
 
   /** True if another guest's volume is known not to be on the step's node. */
   private static boolean isMissing(String volume, Step step, ProjectedCluster before) {
-    var name = new VolumeName(volume, "");
-    int owner = name.diskOwner();
-    if (volume.startsWith("/") || owner == 0 || owner == step.vmid()) {
-      return false;
-    }
-    String node = before.node(step);
-    Storage storage = before.inventory().storage(name.storage());
-    if (storage == null
-        || !storage.usableOn(node)
-        || !storage.lists(owner, node)
-        || !storage.content().contains(listedAs(before.inventory().guest(owner)))
-        || !before.inventory().rights().reachesDisks(storage.id(), owner)
+    int owner = new VolumeName(volume, "").diskOwner();
+    return owner != step.vmid()
         // The owner's steps may create the volume, or bring it here.
-        || before.plan().steps().stream().anyMatch(one -> one.vmid() == owner)) {
-      return false;
-    }
-    // A linked clone may be listed with or without its base.
-    var wanted = new Use(step.vmid(), "", node, "", "", volume);
-    return Stream.ofNullable(storage.listedOn(node))
-        .map(where -> storage.volumes().get(where))
-        .flatMap(listed -> listed.keySet().stream())
-        .noneMatch(wanted::names);
-  }
-
-  /**
-   * Proxmox classes a volume by its owner, and only lists the storage's own content types
-   * (pve-storage, src/PVE/Storage/Plugin.pm {@code list_volumes}).
-   */
-  private static String listedAs(@Nullable ObservedGuest owner) {
-    return owner != null && owner.type() == GuestType.LXC ? "rootdir" : "images";
+        && before.plan().steps().stream().noneMatch(one -> one.vmid() == owner)
+        && DiskReach.isMissing(volume, before.node(step), before.inventory());
   }
 
   static List<DestructiveAction> actions(Step step, ProjectedCluster before) {

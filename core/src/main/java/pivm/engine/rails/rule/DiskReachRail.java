@@ -1,0 +1,70 @@
+package pivm.engine.rails.rule;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.DiskReach;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.Verdict;
+import pivm.proxmox.GuestType;
+
+/** Blocks a step that needs an existing volume which its node can't get at. */
+public final class DiskReachRail implements RailRule {
+  @Override
+  public List<Verdict> check(Step step, ProjectedCluster before) {
+    String node = before.node(step);
+    for (GuestDisk disk : needed(step, before)) {
+      // The plan may add or enable the storage first.
+      String problem =
+          DiskReach.problem(disk, node, before.inventory()) == null
+              ? null
+              : DiskReach.problem(disk, node, before.outcome());
+      if (problem != null) {
+        return List.of(
+            Verdict.blocked(
+                    Rail.PLAN,
+                    step.id(),
+                    before.subject(step),
+                    "needs the disk " + disk.key() + ", and that " + problem)
+                .advising("see pvesm status on " + node));
+      }
+    }
+    return List.of();
+  }
+
+  private static List<GuestDisk> needed(Step step, ProjectedCluster before) {
+    ObservedGuest guest = before.predicted(step.vmid());
+    return switch (step.operation()) {
+      case Operation.Create create when !create.restores() ->
+          attached(create.type(), create.parameters());
+      case Operation.Configure change -> attached(change.type(), change.set());
+      case Operation.Clone clone -> disks(before.inventory().guest(clone.source()), _ -> true);
+      case Operation.Resize resize -> disks(guest, disk -> disk.key().equals(resize.disk()));
+      case Operation.MoveDisk move -> disks(guest, disk -> disk.key().equals(move.disk()));
+      case Operation.HandOver gift -> disks(guest, disk -> disk.key().equals(gift.disk()));
+      case Operation.TakeSnapshot _, Operation.ConvertToTemplate _ -> disks(guest, _ -> true);
+      default -> List.of();
+    };
+  }
+
+  private static List<GuestDisk> attached(GuestType type, Map<String, Setting> settings) {
+    return Setting.values(settings).entrySet().stream()
+        .filter(one -> GuestDisk.isDisk(type, one.getKey()))
+        .map(one -> GuestDisk.read(type, one.getKey(), one.getValue()))
+        .filter(disk -> disk.setting() instanceof DiskSetting.Attach)
+        .toList();
+  }
+
+  private static List<GuestDisk> disks(@Nullable ObservedGuest guest, Predicate<GuestDisk> which) {
+    return guest == null ? List.of() : GuestDisk.of(guest).stream().filter(which).toList();
+  }
+}
