@@ -417,15 +417,15 @@ public final class Pipeline {
                 desired,
                 context.observer(),
                 context.actor() instanceof Actor.Assistant);
-    if (!inventory.unknown().equals(unread)) {
-      orderedPlan = orderedPlan.withUnknown(both(orderedPlan.unknown(), inventory.unknown()));
-    }
     DesiredState promised =
         !orderedPlan.steps().isEmpty()
                 && ClusterConsequences.concern(orderedPlan.steps(), inventory)
             ? new DesiredState(desired.guests(), promises.get())
             : desired;
     inventory = ConsequenceFacts.completed(context, orderedPlan.steps(), inventory);
+    if (!inventory.unknown().equals(unread)) {
+      orderedPlan = orderedPlan.withUnknown(both(orderedPlan.unknown(), inventory.unknown()));
+    }
     if (!orderedPlan.steps().isEmpty()) {
       inventory =
           ConnectionFacts.completed(context, orderedPlan.steps(), inventory, promised.promises());
