@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inventory.ExclusiveDisks;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -60,8 +61,19 @@ public record MovedSnapshots(
     }
     GuestConfig config = GuestConfig.of(guest.type(), snapshot.config());
     return anyStays(GuestDisk.of(config))
+        || GuestDisk.of(config).stream().anyMatch(this::isLocalAndForeign)
         || (guest.type() == GuestType.QEMU
             && (holdsMedium(snapshot.drives()) || lacksVolume(config)));
+  }
+
+  /** While such a volume is attached, it is an obstacle of its own. */
+  private boolean isLocalAndForeign(GuestDisk disk) {
+    String id = disk.storage();
+    Storage storage = id == null ? null : inventory.storage(id);
+    return storage != null
+        && !storage.shared()
+        && disk.isForeignTo(guest.vmid())
+        && !ExclusiveDisks.of(guest).containsValue(disk.volume());
   }
 
   /** The target needs the storages of a VM's snapshot, including the one that holds its memory. */

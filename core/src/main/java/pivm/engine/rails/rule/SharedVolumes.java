@@ -5,8 +5,10 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ExclusiveDisks;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.inventory.VolumeUses.Use;
@@ -15,6 +17,7 @@ import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
+import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.proxmox.GuestType;
@@ -172,19 +175,31 @@ public final class SharedVolumes {
       case Operation.Configure configure ->
           named(configure.delete().stream().filter(GuestDisk::isUnused).toList(), config, own);
       case Operation.Rollback rollback -> {
-        List<Use> held =
-            uses.by(vmid).stream()
-                .filter(use ->
-                    use.section().equals(rollback.name())
-                        && new VolumeName(use.volume(), "").isForeignTo(vmid))
+        List<String> held =
+            inSnapshot(rollback, uses, guest)
+                .filter(volume -> new VolumeName(volume, "").isForeignTo(vmid))
                 .toList();
         yield own.or(use ->
             use.isAttached()
                 && held.stream()
-                    .anyMatch(one -> use.isSame(one.volume(), one.node(), before.inventory())));
+                    .anyMatch(one -> use.isSame(one, before.node(step), before.inventory())));
       }
       default -> own;
     };
+  }
+
+  /** Two calls tell a snapshot's volumes, and either may have failed. */
+  private static Stream<String> inSnapshot(
+      Operation.Rollback rollback, VolumeUses uses, @Nullable ObservedGuest guest) {
+    List<Snapshot> all = guest == null ? null : guest.snapshots();
+    Snapshot snapshot = all == null ? null : SnapshotTree.named(rollback.name(), all);
+    return Stream.concat(
+        uses.by(rollback.vmid()).stream()
+            .filter(use -> use.section().equals(rollback.name()))
+            .map(Use::volume),
+        snapshot == null
+            ? Stream.empty()
+            : ExclusiveDisks.in(rollback.type(), snapshot.config()).values().stream());
   }
 
   /** When a guest is destroyed, volumes that aren't listed in its configuration are kept. */
