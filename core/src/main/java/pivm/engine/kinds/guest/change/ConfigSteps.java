@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.Balloon;
 import pivm.engine.kinds.guest.compare.BootOrder;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.kinds.guest.compare.KeyDifference;
@@ -199,6 +200,7 @@ final class ConfigSteps {
 
   private void send(
       SortedMap<String, Setting> set, SortedSet<String> delete, ChangeEffect effect, long memory) {
+    Balloon.removeFirst(desired, config, set, delete, chain);
     var boot = new BootOrder(desired, config);
     MarkedNote note = boot.note(set, delete);
     if (note != null) {

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.change.StorageLanes;
+import pivm.engine.kinds.guest.compare.Balloon;
 import pivm.engine.kinds.guest.compare.BootOrder;
 import pivm.engine.kinds.guest.compare.DiskFormats;
 import pivm.engine.kinds.guest.compare.GuestDiff;
@@ -312,6 +313,7 @@ final class ClonePlanner {
       delete.add("smbios1");
     }
     addSecrets(set, fields);
+    Balloon.removeFirst(guest, inherited, set, delete, chain);
     if (!set.isEmpty() || !delete.isEmpty()) {
       new BootOrder(guest, inherited)
           .configure(
