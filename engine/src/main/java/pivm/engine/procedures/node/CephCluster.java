@@ -83,8 +83,7 @@ public record CephCluster(Proxmox proxmox, NodeShell shell) {
         proxmox.call(ApiCall.put(NOOUT).with("value", set));
         return null;
       } catch (ProxmoxException refused) {
-        Status other = CephHealth.isAbsent(refused) ? otherStatus() : null;
-        String node = other == null ? null : other.node();
+        String node = nodeForCommand(refused);
         if (node == null) {
           throw refused;
         }
@@ -95,6 +94,15 @@ public record CephCluster(Proxmox proxmox, NodeShell shell) {
     } catch (ProxmoxException | IOException failed) {
       return String.valueOf(failed.getMessage()).strip();
     }
+  }
+
+  /** Returns a node on which root can do what the API has refused; null if there is none. */
+  private @Nullable String nodeForCommand(ProxmoxException refused) throws InterruptedException {
+    if (refused instanceof ProxmoxException.Forbidden) {
+      return state().monitors().stream().filter(shell::reaches).findFirst().orElse(null);
+    }
+    Status other = CephHealth.isAbsent(refused) ? otherStatus() : null;
+    return other == null ? null : other.node();
   }
 
   /** Returns why Ceph isn't serving all of its data yet; null if it is. */
