@@ -44,6 +44,9 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
   /** Proxmox chooses these for a new guest, but a restore takes them from the backup. */
   private static final Set<String> BOOT = Set.of("boot", "bootdisk");
 
+  /** These volumes are part of the machine, rather than places for data. */
+  private static final Set<String> FIRMWARE = Set.of("efidisk0", "tpmstate0");
+
   /**
    * @param raw the old container's raw lines that the new one doesn't inherit
    */
@@ -81,7 +84,12 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
    */
   List<String> byRestore(List<String> raw) {
     List<String> lost = keys();
-    lost.addAll(returning());
+    lost.addAll(returning(lost));
+    String nameKey = old.type() == GuestType.LXC ? "hostname" : "name";
+    String name = next.value(nameKey);
+    if (name != null && !name.equals(old.name())) {
+      lost.addFirst(difference(nameKey, old.name(), name));
+    }
     lost.addAll(rawKeys(raw));
     return lost.isEmpty()
         ? List.of()
@@ -199,12 +207,12 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
   }
 
   /** Returns the keys that only the backup has, or whose pending removal a restore discards. */
-  private List<String> returning() {
+  private List<String> returning(List<String> lost) {
     GuestConfig config = old.config();
     if (config == null) {
       return List.of();
     }
-    List<String> named = keys().stream().map(FieldSelection::key).toList();
+    List<String> named = lost.stream().map(FieldSelection::key).toList();
     List<String> returning = new ArrayList<>();
     ImageMark.without(next)
         .values()
@@ -233,7 +241,8 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
       return List.of(name);
     }
     if (key.holdsVolume()) {
-      return then == null && isUnlisted(GuestDisk.read(old.type(), name, value))
+      return then == null
+              && (old.value(name) == null || isUnlisted(GuestDisk.read(old.type(), name, value)))
           ? List.of(name)
           : List.of();
     }
@@ -260,6 +269,6 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
   private boolean isUnlisted(GuestDisk disk) {
     return disk.setting() instanceof DiskSetting.CdRom drive
         ? !(drive.medium() instanceof DiskSetting.CdRom.CloudInit && CloudInitDrive.present(next))
-        : disk.isPath() || disk.isForeignTo(old.vmid());
+        : disk.isPath() || disk.isForeignTo(old.vmid()) || FIRMWARE.contains(disk.key());
   }
 }
