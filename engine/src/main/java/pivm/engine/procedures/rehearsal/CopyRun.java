@@ -92,14 +92,9 @@ final class CopyRun {
     if (saved == null) {
       return failed("its backup doesn't contain a guest configuration", List.of());
     }
-    String name = Objects.requireNonNullElse(saved.name(), original.name());
-    if (!name.equals(original.name())
-        && !GuestIdentity.of(member.type(), saved, name).equals(GuestIdentity.of(original))) {
-      throw new NotTried(
-          "the latest backup belongs to "
-              + plain(name)
-              + ", which used to have this VMID; create a new backup: pivm guest backup "
-              + member.vmid());
+    String former = ofFormerGuest(saved, original);
+    if (former != null) {
+      throw new NotTried(former + "; create a new backup: pivm guest backup " + member.vmid());
     }
     guestCopy = new GuestCopy(EmptyMounts.shrink(saved), storage);
     lacking = guestCopy.lacking();
@@ -129,6 +124,15 @@ final class CopyRun {
                   + (lacking.isEmpty() ? "" : "; its backups lack " + SpelledNumbers.list(lacking)),
               checkResult.output());
     };
+  }
+
+  /** Says whose backup it is; null if it is this guest's. */
+  static @Nullable String ofFormerGuest(GuestConfig saved, ObservedGuest guest) {
+    String name = Objects.requireNonNullElse(saved.name(), guest.name());
+    return name.equals(guest.name())
+            || GuestIdentity.of(guest.type(), saved, name).equals(GuestIdentity.of(guest))
+        ? null
+        : "the latest backup belongs to " + plain(name) + ", which used to have this VMID";
   }
 
   /**

@@ -230,9 +230,16 @@ public final class RehearsalPlanner {
       return obstacle(vmid, "its configuration can't be read");
     }
     // If the backup can't be read, the rehearsal goes ahead and records that as a failure.
-    GuestConfig saved = seen.rights().everything() ? null : saved(guest);
+    GuestConfig saved = saved(guest);
+    String former = saved == null ? null : CopyRun.ofFormerGuest(saved, guest);
+    if (former != null) {
+      return obstacle(vmid, former)
+          .advising(Advice.command("create a new backup", "pivm guest backup " + vmid));
+    }
     String problem =
-        saved == null ? null : new GuestCopy(saved, settings.storage()).notPermitted(seen.rights());
+        saved == null || seen.rights().everything()
+            ? null
+            : new GuestCopy(saved, settings.storage()).notPermitted(seen.rights());
     return problem == null ? null : obstacle(vmid, problem);
   }
 
