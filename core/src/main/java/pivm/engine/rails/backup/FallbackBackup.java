@@ -266,7 +266,8 @@ sealed interface FallbackBackup {
    */
   private static String mode(ObservedGuest guest, List<GuestDisk> disks, Inventory inventory) {
     if (!guest.running()) {
-      return "stop";
+      // Proxmox refuses the mode stop for a guest that HA tries to start, and doesn't need it.
+      return guest.ha() != null && guest.ha().keepsRunning() ? "snapshot" : "stop";
     }
     boolean live =
         guest.type() == GuestType.QEMU
