@@ -60,7 +60,12 @@ final class HostingReading {
     List<Feature> features = new ArrayList<>();
     for (ObservedGuest guest : guests) {
       GuestConfig config = guest.config();
-      if (config != null && !guest.template()) {
+      if (config != null && guest.template()) {
+        // It never starts, but Proxmox looks for a file as soon as that is attached.
+        StartNeeds.of(config).items().stream()
+            .filter(one -> !one.content().isEmpty())
+            .forEach(items::add);
+      } else if (config != null) {
         StartNeeds needs = StartNeeds.whileRunning(config);
         items.addAll(needs.items());
         features.addAll(needs.features());
