@@ -32,6 +32,7 @@ import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.backup.SnapshotAbility;
+import pivm.engine.rails.backup.SnapshotReplication;
 import pivm.proxmox.GuestType;
 
 /**
@@ -244,6 +245,12 @@ public sealed interface GuestActionPlanner {
             new Operation.DeleteSnapshot(type, vmid, name, false),
             SnapshotAbility.effect(guest, guest.running(), inventory));
         fields.add(new FieldChange("snapshot", name, null, ChangeEffect.NONE, "cannot be undone"));
+        String job = SnapshotReplication.awaited(guest, inventory);
+        if (job != null) {
+          notes.add(
+              "Proxmox may refuse this until the replication job %s has succeeded; to start it, run on %s: pvesr schedule-now %1$s"
+                  .formatted(job, guest.node()));
+        }
         yield ChangeAction.CHANGE;
       }
       case Rollback(String name) -> {
