@@ -31,8 +31,8 @@ final class Advice {
         run.text()
             .replaceAll("(?m)^(error: pivm |Example:|Usage:|.*where the git agent runs).*", "");
     // Some advice is for the time before a run, and some for the time after it.
-    String due =
-        text.replace(run.exit() == ExitCode.DONE ? "first run: pivm" : "afterwards, run: pivm", "");
+    boolean over = run.exit() == ExitCode.DONE || run.changedAnything();
+    String due = text.replace(over ? "first run: pivm" : "afterwards, run: pivm", "");
     Set<String> commands = new LinkedHashSet<>(Words.all(COMMAND, due));
     commands.removeIf(one ->
         one.matches(ELSEWHERE)

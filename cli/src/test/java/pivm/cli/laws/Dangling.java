@@ -53,7 +53,12 @@ final class Dangling {
   static List<Breach> judge(Run run, Map<String, String> manifests) {
     List<Breach> breaches = new ArrayList<>();
     Set<Loose> fresh = new Dangling(run.after()).found;
-    fresh.removeAll(new Dangling(run.before()).found);
+    Set<Loose> old = new Dangling(run.before()).found;
+    fresh.removeAll(old);
+    // A copy lacks what its source lacks.
+    fresh.removeIf(loose ->
+        run.plan().steps(loose.holder()).contains("clone")
+            && old.stream().anyMatch(one -> one.name().equals(loose.name())));
     String said =
         run.plan().remarks()
             + String.join("\n", Words.all("(?m)^((?:warning|note): .*)", run.text()));
@@ -74,7 +79,12 @@ final class Dangling {
   /** Looks for a guest's former name or VMID. The run has to say what still uses it. */
   private static List<Breach> inManifests(Run run, String vmid, Map<String, String> manifests) {
     String name = run.before().name(vmid);
-    if (name.equals(run.after().name(vmid))) {
+    // Names resolve by the entries first, so a restored guest still has its declared name.
+    if (run.after().all(Dump.GUESTS).stream()
+            .anyMatch(one -> run.after().name(one.id()).equals(name))
+        || (run.after().has(Dump.GUESTS, vmid)
+            && manifests.values().stream()
+                .anyMatch(text -> text.contains("\"hostname\": \"" + name + "\"")))) {
       return List.of();
     }
     List<String> gone = run.after().has(Dump.GUESTS, vmid) ? List.of(name) : List.of(name, vmid);

@@ -100,6 +100,10 @@ record Dump(
     return fields.getOrDefault("hostname", fields.getOrDefault("name", vmid));
   }
 
+  long volumesOf(String vmid) {
+    return all(VOLUMES).stream().filter(one -> value(one, "vmid").equals(vmid)).count();
+  }
+
   boolean runs(String vmid) {
     return processes.containsKey(vmid);
   }

@@ -72,6 +72,9 @@ final class NotOurs {
     return run.isReplica(volume)
         || volume.name().matches(".*(-state-pre_automation_backup|-cloudinit).*")
         || run.plan().steps(owner).contains("template")
+        // A volume gets another name on a node that has a leftover with its name.
+        || (run.plan().steps(owner).contains("/leave-")
+            && run.after().volumesOf(owner) == run.before().volumesOf(owner))
         || (run.after().has(Dump.GUESTS, owner)
             && !run.before().guest(owner, "node").equals(run.after().guest(owner, "node")))
         || (run.approved() && !run.plan().questions(owner).isEmpty());

@@ -243,6 +243,14 @@ final class Scene {
     }
   }
 
+  /** With git, lets the agent know of the edits so far. */
+  void push() {
+    if (git != null) {
+      commit();
+      pivm(List.of("gitops", "run", "--once"));
+    }
+  }
+
   private Result confirmed(List<String> words) {
     Result asked = atDesk(words);
     List<String> again = new ArrayList<>(words);

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import pivm.cli.InProcess.Result;
 import pivm.cli.laws.Dump.Item;
 import pivm.engine.ExitCode;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
@@ -92,7 +93,7 @@ final class Silence {
               view.risks(),
               view.facts().dangers())
           .toString();
-    } catch (AccessRefused refused) {
+    } catch (AccessRefused | ProxmoxException.NodeUnreachable refused) {
       return "can't be checked: " + refused.getMessage();
     }
   }

@@ -127,6 +127,7 @@ record Walk(List<Trait> traits, List<Step> steps) {
     scene.note("## " + step);
     if (provideGuest(scene)) {
       scene.type("pivm import {guest}");
+      scene.push();
     }
     var random = new Random(step.seed());
     List<String> lines = step.request().linesFor(step.target());
@@ -164,6 +165,8 @@ record Walk(List<Trait> traits, List<Step> steps) {
         goesOn = !scene.followsGit();
       } else if (line.equals("if in sync")) {
         goesOn = scene.inSync;
+      } else if (line.equals("if not in sync")) {
+        goesOn = !scene.inSync;
       } else if (line.equals("if it runs")) {
         goesOn = scene.dump().runs(scene.vmid());
       } else if (line.startsWith("if it has ")) {

@@ -66,7 +66,7 @@ final class WayBack {
         || listed.contains(undo.before().name(id))
         || (left.item().kind().equals("permissions") && listed.contains("any permissions on it"))
         || (listed.contains("out of service")
-            && left.field().matches("node|power|ha|onboot|pending.*"))
+            && left.field().matches("node|power|ha|onboot|pending.*|source|target"))
         // What went with a destroyed guest comes back with its restore.
         || (listed.contains("destroyed") && !left.item().isGuest());
   }

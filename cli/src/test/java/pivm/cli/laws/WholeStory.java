@@ -52,7 +52,9 @@ final class WholeStory {
 
   /** A guest that is made anew gets other volumes and ids, and a move renames its volumes. */
   private static boolean isRenewed(Run run, Difference difference) {
-    return says(run.plan().steps(difference.item().id()), "restore|create|clone|migrate|template")
+    return says(
+            run.plan().steps(difference.item().id()),
+            "restore|create|clone|migrate|leave|return|template")
         && difference.field().matches(DISK + "|unused\\d+|smbios1")
         && !difference.from().isEmpty()
         && !difference.isLoss();
