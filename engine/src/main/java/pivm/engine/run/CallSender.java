@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.RefusalAdvice;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.CallFields;
-import pivm.engine.model.operation.OpenConnections;
+import pivm.engine.model.operation.ConntrackState;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.plan.Step;
@@ -77,10 +77,10 @@ final class CallSender {
     HaBeforeCall ha;
     try {
       call = calls.of(operation, node, digest);
-      if (operation instanceof Operation.Migrate move && OpenConnections.concern(move)) {
+      if (operation instanceof Operation.Migrate move && ConntrackState.concern(move)) {
         var versions =
             VersionReading.of(context.connection().proxmox(), List.of(node, move.target()));
-        call = OpenConnections.along(call, move, node, versions);
+        call = ConntrackState.along(call, move, node, versions);
       }
       ha = HaBeforeCall.read(operation, call, context.connection().proxmox());
       call = ha.withCurrentMembers(call, operation);

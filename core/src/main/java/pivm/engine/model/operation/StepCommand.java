@@ -50,7 +50,7 @@ public final class StepCommand {
     Operation.Call named =
         call instanceof Operation.SetDiskOptions options ? options.shown() : call;
     String command =
-        NodeCommand.of(OpenConnections.along(NAMED.of(named, node, null), named, node, versions))
+        NodeCommand.of(ConntrackState.along(NAMED.of(named, node, null), named, node, versions))
             .printable();
     return MARKED.matcher(command).replaceAll("\"\\$$1\"");
   }

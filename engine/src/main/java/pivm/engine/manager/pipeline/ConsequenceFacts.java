@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.SortedSet;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.operation.OpenConnections;
+import pivm.engine.model.operation.ConntrackState;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.AccessReader;
@@ -48,7 +48,7 @@ final class ConsequenceFacts {
       inventory = observer.details(inventory, replicas);
     }
     if (VersionRail.concerns(steps, inventory)
-        || steps.stream().map(Step::operation).anyMatch(OpenConnections::concern)) {
+        || steps.stream().map(Step::operation).anyMatch(ConntrackState::concern)) {
       inventory = VersionReading.completed(context.proxmox(), context.observer(), inventory);
     }
     List<ObservedGuest> hosted = needs.hosted();

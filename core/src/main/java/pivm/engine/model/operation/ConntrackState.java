@@ -7,11 +7,11 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.ProxmoxVersion;
 
 /** Lets a live migration take the VM's open connections along, where that is safe. */
-public final class OpenConnections {
+public final class ConntrackState {
   /** With qemu-server 9.1.2. Before, the VM may crash on the target (fcb2c64a and b82c2578). */
   private static final ProxmoxVersion SAFE = new ProxmoxVersion(9, 1, 3);
 
-  private OpenConnections() {}
+  private ConntrackState() {}
 
   /** True if the operation's call or command depends on the nodes' versions. */
   public static boolean concern(Operation operation) {
