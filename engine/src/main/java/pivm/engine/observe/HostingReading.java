@@ -241,7 +241,7 @@ final class HostingReading {
                 .anyMatch(
                     privilege -> inventory.rights().has("/mapping/" + item.name(), privilege))) {
           // Proxmox would have listed it, so no node has it.
-          mappings.putIfAbsent(item.name(), new Mapping(Set.of(), false));
+          mappings.putIfAbsent(item.name(), new Mapping(List.of(), false));
         }
       }
     }

@@ -64,19 +64,34 @@ public record HostingFacts(
   /**
    * A mapped device or directory.
    *
-   * @param nodes the nodes that have it
+   * @param entries such as {@code node=pve-1,path=0000:01:00}
    * @param live true if it is marked {@code live-migration-capable}
    */
-  public record Mapping(Set<String> nodes, boolean live) {
-    /** Reads the entries of {@code map}, one in each line: {@code node=pve-1,path=0000:01:00}. */
+  public record Mapping(List<String> entries, boolean live) {
+    /** Reads the entries of {@code map}, one in each line. */
     public static Mapping of(String map, boolean live) {
-      return new Mapping(
-          Stream.of(map.split("[,\n]", -1))
-              .map(String::strip)
-              .filter(part -> part.startsWith("node="))
-              .map(part -> part.substring("node=".length()))
-              .collect(Collectors.toUnmodifiableSet()),
-          live);
+      return new Mapping(map.lines().toList(), live);
+    }
+
+    public Set<String> nodes() {
+      return entries.stream()
+          .flatMap(entry -> part(entry, "node"))
+          .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the {@code path} of each entry for a node. */
+    public List<String> pathsOn(String node) {
+      return entries.stream()
+          .filter(entry -> part(entry, "node").anyMatch(node::equals))
+          .flatMap(entry -> part(entry, "path"))
+          .toList();
+    }
+
+    private static Stream<String> part(String entry, String name) {
+      return Stream.of(entry.split(",", -1))
+          .map(String::strip)
+          .filter(part -> part.startsWith(name + "="))
+          .map(part -> part.substring(name.length() + 1));
     }
   }
 

@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.outage.PciDevice;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.PlanningNeeds;
@@ -41,15 +42,25 @@ public final class ConsequenceNeeds {
     this.affected = consequences.affected();
   }
 
-  /** True if a storage or network interface goes away, which any guest may be using. */
+  /**
+   * True if a storage or network interface goes away, or a VM takes a PCI device: any guest may be
+   * using those.
+   */
   public boolean allConfigs() {
     return before.storages().values().stream().anyMatch(this::narrows)
         || steps.stream().anyMatch(this::concernsUnreadGuests)
+        || steps.stream().anyMatch(this::takesPciDevice)
         || steps.stream()
             .anyMatch(step ->
                 step.operation() instanceof NetworkOperation.Stage stage
                     && stage.calls().stream()
                         .anyMatch(call -> call.method() == ApiCall.Method.DELETE));
+  }
+
+  private boolean takesPciDevice(Step step) {
+    ObservedGuest guest = step.boots() ? after.guest(step.vmid()) : null;
+    GuestConfig config = guest == null ? null : guest.config();
+    return config != null && config.nextValues().keySet().stream().anyMatch(PciDevice::isKey);
   }
 
   private boolean concernsUnreadGuests(Step step) {
@@ -75,7 +86,10 @@ public final class ConsequenceNeeds {
         affected.stream()
             .anyMatch(will -> HostingChanges.addsLoad(before.guest(will.vmid()), will));
     Set<Integer> started =
-        steps.stream().filter(Step::boots).map(Step::vmid).collect(Collectors.toSet());
+        steps.stream()
+            .filter(step -> step.boots() || step.startsByHa(before.guest(step.vmid())))
+            .map(Step::vmid)
+            .collect(Collectors.toSet());
     Set<Integer> made =
         steps.stream()
             .filter(step -> step.operation().makesGuest())

@@ -37,6 +37,7 @@ import pivm.engine.rails.rule.DestructiveRail;
 import pivm.engine.rails.rule.DiskReachRail;
 import pivm.engine.rails.rule.DrainLockRail;
 import pivm.engine.rails.rule.OtherManagersRail;
+import pivm.engine.rails.rule.PciRail;
 import pivm.engine.rails.rule.RamRail;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.rails.rule.StartRail;
@@ -85,6 +86,7 @@ final class PlanReview {
     cluster = new ClusterReview(this.request);
     rules.add(new StartRail());
     rules.add(new DiskReachRail());
+    rules.add(new PciRail());
     rules.add(new RamRail());
     rules.add(new BlastRadiusRail());
   }
@@ -318,6 +320,7 @@ final class PlanReview {
       return step;
     }
     SortedSet<String> first = RamRail.waitsFor(step, situation);
+    first.addAll(PciRail.waitsFor(step, situation));
     situation.apply(step);
     if (first.isEmpty()) {
       return step;

@@ -1,7 +1,9 @@
 package pivm.simulator.api.guest;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.config.Kind;
 import pivm.simulator.json.Doc;
@@ -29,6 +31,7 @@ record HostNeeds(Cluster cluster, Guest guest, Node node) {
               .formatted(guest.vmid(), script));
     }
     guest.config().values().forEach(this::device);
+    reservePci();
     if (guest.kind() == Kind.QEMU && !"0".equals(guest.config().get("kvm")) && lacksFeatures()) {
       throw ApiError.die("start failed: QEMU exited with code 1");
     }
@@ -55,6 +58,49 @@ record HostNeeds(Cluster cluster, Guest guest, Node node) {
     } else if (key.matches("dev\\d+")) {
       node.hardware().checkDevice(key, value);
     }
+  }
+
+  private void reservePci() {
+    for (String address : reserved(guest)) {
+      for (Guest other : cluster.guests()) {
+        if (other.vmid() != guest.vmid()
+            && other.isRunning()
+            && other.node().equals(node.name())
+            && reserved(other).stream()
+                .anyMatch(one -> one.startsWith(address) || address.startsWith(one))) {
+          throw ApiError.die(
+              "PCI device '" + address + "' already in use by VMID '" + other.vmid() + "'");
+        }
+      }
+    }
+  }
+
+  /** A mapping with several devices on the node is taken to have enough of them. */
+  private List<String> reserved(Guest vm) {
+    List<String> addresses = new ArrayList<>();
+    vm.config()
+        .values()
+        .forEach((key, value) -> {
+          if (key.startsWith("hostpci") && !value.contains("mdev=")) {
+            String name = mappingName(key, value);
+            List<String> paths = name == null ? List.of(value) : mappedPaths(name);
+            addresses.addAll(
+                paths.size() == 1 ? Hardware.pciAddresses(paths.getFirst()) : List.of());
+          }
+        });
+    return addresses;
+  }
+
+  private List<String> mappedPaths(String name) {
+    Doc mapping = mapping(cluster, "pci", name);
+    return Stream.of(
+            String.valueOf(mapping == null ? "" : mapping.get("map")).split("[\\[\\]\\s]+", -1))
+        .map(entry -> List.of(entry.split(",", -1)))
+        .filter(parts -> parts.contains("node=" + node.name()))
+        .flatMap(List::stream)
+        .filter(part -> part.startsWith("path="))
+        .map(part -> part.substring("path=".length()))
+        .toList();
   }
 
   private boolean lacksFeatures() {
