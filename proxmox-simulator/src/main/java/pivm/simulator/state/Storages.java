@@ -279,13 +279,20 @@ public final class Storages {
     storage.space(to).add(volume);
   }
 
+  /** LVM-thin's clones don't depend on their base (pve-storage, src/PVE/Storage.pm). */
+  public static boolean isNeededByClones(Storage storage, String node, Volume volume) {
+    return volume.isBase()
+        && !storage.type().equals("lvmthin")
+        && storage.space(node).hasChildren(volume.name);
+  }
+
   /**
    * Destroys a volume.
    *
    * @throws ApiError if a linked clone depends on it
    */
   public void free(Storage storage, String node, Volume volume) {
-    if (volume.isBase() && storage.space(node).hasChildren(volume.name)) {
+    if (isNeededByClones(storage, node, volume)) {
       throw ApiError.die("base volume '" + volume.id() + "' is still in use by linked cloned");
     }
     storage.space(node).remove(volume);

@@ -14,6 +14,7 @@ import pivm.simulator.config.Kind;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
+import pivm.simulator.state.Storages;
 
 /** Destroys guests and their volumes. */
 public final class Destruction {
@@ -92,10 +93,7 @@ public final class Destruction {
       var volume = cluster.storages().find(guest.node(), volumeId);
       if (volume != null && volume.isBase()) {
         var storage = Volumes.storageOf(cluster, volume);
-        boolean used =
-            storage.space(guest.node()).volumes().stream()
-                .anyMatch(v -> volume.name().equals(v.parent()));
-        if (used) {
+        if (Storages.isNeededByClones(storage, guest.node(), volume)) {
           throw ApiError.die("base volume '" + volume.id() + "' is still in use by linked cloned");
         }
       }
