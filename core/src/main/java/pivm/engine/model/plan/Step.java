@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
@@ -85,6 +86,17 @@ public record Step(
         || operation instanceof Operation.Reboot
         || has(WorkDescription.Trait.STARTS_GUEST)
         || has(WorkDescription.Trait.RESTARTS_GUEST);
+  }
+
+  /**
+   * True if the step asks HA to start its guest.
+   *
+   * @param was the guest before the step; null if it doesn't exist
+   */
+  public boolean startsByHa(@Nullable ObservedGuest was) {
+    return operation instanceof Operation.SetHa set
+        && set.starts()
+        && (was == null || !was.running());
   }
 
   /** Returns the id together with what the step acts on. */

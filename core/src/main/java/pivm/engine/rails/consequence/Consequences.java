@@ -217,10 +217,7 @@ public final class Consequences {
   }
 
   private static boolean starts(Step step, @Nullable ObservedGuest was) {
-    return step.operation() instanceof Operation.Start
-        || (step.operation() instanceof Operation.SetHa set
-            && set.starts()
-            && (was == null || !was.running()));
+    return step.operation() instanceof Operation.Start || step.startsByHa(was);
   }
 
   /** Returns the changes that may affect a guest. */
