@@ -214,8 +214,14 @@ public record FirewallOperation(
     if (fresh && vmid() != 0 && only.isEmpty() && before().equals(FirewallConfig.EMPTY)) {
       commands.add(removal(vmid()));
     }
-    edits.forEach(
-        edit -> commands.add(NodeCommand.of(edit.call(scope.path(type, node))).printable()));
+    boolean unknown = fresh && !only.isEmpty();
+    if (unknown) {
+      commands.add("# its backup may bring some of the following, so run only what is missing:");
+    }
+    for (FirewallEdit edit : edits) {
+      commands.add(
+          (unknown ? "# " : "") + NodeCommand.of(edit.call(scope.path(type, node))).printable());
+    }
     return List.copyOf(commands);
   }
 
