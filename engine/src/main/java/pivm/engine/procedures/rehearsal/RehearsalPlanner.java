@@ -383,7 +383,10 @@ public final class RehearsalPlanner {
             ChangeAction.CREATE,
             "asked",
             fields,
-            List.of()));
+            group.all().stream()
+                .filter(guest -> saved(guest) == null)
+                .map(guest -> "the backup of " + name(guest) + " couldn't be read")
+                .toList()));
   }
 
   private static FieldChange field(String path, String value) {
