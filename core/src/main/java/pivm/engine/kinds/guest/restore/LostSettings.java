@@ -85,11 +85,6 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
   List<String> byRestore(List<String> raw) {
     List<String> lost = keys();
     lost.addAll(returning(lost));
-    String nameKey = old.type() == GuestType.LXC ? "hostname" : "name";
-    String name = next.value(nameKey);
-    if (name != null && !name.equals(old.name())) {
-      lost.addFirst(difference(nameKey, old.name(), name));
-    }
     lost.addAll(rawKeys(raw));
     return lost.isEmpty()
         ? List.of()
