@@ -67,6 +67,9 @@ final class Advice {
   }
 
   private static String trouble(Run run, String command, Result result, boolean mustPass) {
+    if (result.err().contains("already declares this")) {
+      return "";
+    }
     if (result.exit() == ExitCode.WRONG_USAGE
         || (result.exit() == ExitCode.FAILED && !command.startsWith("gitops status"))) {
       return "ends with: " + result.err().strip().lines().findFirst().orElse("");

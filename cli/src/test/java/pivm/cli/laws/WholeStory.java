@@ -43,7 +43,7 @@ final class WholeStory {
     if (data.isEmpty() || !run.shows(vmid)) {
       return data.isEmpty() ? "JSON" : "text";
     }
-    if (difference.isWhole() || isRenewed(run, difference)) {
+    if (difference.isWhole() || isRenewed(run, difference) || isIdleFirewall(run, difference)) {
       return "";
     }
     String words = words(run, difference);
@@ -58,6 +58,13 @@ final class WholeStory {
         && difference.field().matches(DISK + "|unused\\d+|smbios1")
         && !difference.from().isEmpty()
         && !difference.isLoss();
+  }
+
+  /** Nobody can read a backup's firewall, which only matters if the cluster's is on. */
+  private static boolean isIdleFirewall(Run run, Difference difference) {
+    return difference.field().startsWith("firewall.")
+        && says(run.plan().steps(difference.item().id()), "restore")
+        && !run.after().value(new Dump.Item("firewall", "cluster"), "options.enable").equals("1");
   }
 
   /** Returns the words with which a plan may name a field. */
