@@ -112,8 +112,8 @@ public final class GuestChangePlanner {
         new PlacementPlanner(desired, observed, running, inventory, chain, fields, obstacles);
     placing.move(isAsked());
     handOverSetup();
-    // HA would start the guest while it is being changed, and leave the changes pending.
-    boolean haLast = isStartedByHa() && (!rest.isEmpty() || updatesImage());
+    // HA would start or stop the guest while it is being changed.
+    boolean haLast = (isStartedByHa() || isStoppedByHa()) && (!rest.isEmpty() || updatesImage());
     if (!haLast) {
       placing.keep();
     }
