@@ -17,6 +17,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestSetup;
+import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.SetupOperation;
@@ -116,7 +117,7 @@ public sealed interface GuestActionPlanner {
    * to do.
    */
   default @Nullable String settled(ObservedGuest guest) {
-    boolean still = guest.power() == PowerState.STOPPED;
+    boolean still = guest.power() == PowerState.STOPPED && !isWantedByHa(guest);
     return switch (this) {
       case Start() when guest.running() -> guest.subject() + " is already running";
       case Shutdown _, Stop _ when still -> guest.subject() + " is already stopped";
@@ -126,6 +127,11 @@ public sealed interface GuestActionPlanner {
           move.disk() + " of " + guest.subject() + " is already on " + move.storage();
       default -> null;
     };
+  }
+
+  /** True for a stopped guest that HA tries to start. */
+  private static boolean isWantedByHa(ObservedGuest guest) {
+    return guest.power() == PowerState.STOPPED && guest.ha() != null && guest.ha().keepsRunning();
   }
 
   /** Plans the action for this guest; the plan is empty if there is nothing to do. */
@@ -213,6 +219,14 @@ public sealed interface GuestActionPlanner {
         start(guest, chain);
         fields.add(power("stopped", "running"));
         yield ChangeAction.START;
+      }
+      case Shutdown _, Stop _ when isWantedByHa(guest) -> {
+        var stopped = new HighAvailability("stopped", null, null, null, List.of());
+        chain.add("ha", new Operation.SetHa(type, vmid, stopped, true), ChangeEffect.NONE);
+        fields.add(
+            new FieldChange(
+                "ha.state", "started", "stopped", ChangeEffect.NONE, "HA is trying to start it"));
+        yield ChangeAction.CHANGE;
       }
       case Shutdown(int timeout) -> {
         var operation = new Operation.Shutdown(type, vmid, timeout);
