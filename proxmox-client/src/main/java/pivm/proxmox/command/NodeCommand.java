@@ -34,6 +34,8 @@ public final class NodeCommand {
   private static final Set<String> POWER =
       Set.of("start", "stop", "shutdown", "reboot", "reset", "suspend", "resume");
 
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
+
   private final ApiCall call;
   private final List<String> arguments;
   private final List<String> printed;
@@ -266,7 +268,7 @@ public final class NodeCommand {
     } else {
       arguments.addAll(List.of(words));
       if (!name.equals("digest")) {
-        List.of(words).forEach(word -> printed.add(quoted(RedactedValue.of(name, word))));
+        List.of(words).forEach(word -> printed.add(visible(RedactedValue.of(name, word))));
       }
     }
   }
@@ -336,6 +338,14 @@ public final class NodeCommand {
 
   public static String quoted(String word) {
     return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  /** Writes out control characters, which wouldn't survive a terminal. */
+  private static String visible(String word) {
+    return CONTROL
+        .matcher(quoted(word))
+        .replaceAll(
+            one -> Matcher.quoteReplacement("'$'\\u%04x''".formatted((int) one.group().charAt(0))));
   }
 
   @Override

@@ -163,6 +163,12 @@ class NodeCommandTest {
   }
 
   @Test
+  void aControlCharacterIsWrittenOutInThePrintedCommand() {
+    assertThat(NodeCommand.of(ApiCall.put("/pools").with("comment", "a\u0097b")).printable())
+        .contains("--comment 'a'$'\\u0097''b'");
+  }
+
+  @Test
   void callsForOtherNodesGoByPvesh() {
     List<List<String>> ran = new ArrayList<>();
     var proxmox =
