@@ -3,6 +3,8 @@ package pivm.cli.laws;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The script of {@code --commands}, with its loops written out. */
@@ -10,6 +12,7 @@ record Script(List<String> lines) {
   private static final String ON = "# on ";
   private static final String COMMAND =
       "(qm|pct|pvesh|pvesm|vzdump) (?!exec|guest)([^$&|<#']|'[^']*')*|rm -f /etc/pve/firewall/\\d+\\.fw";
+  private static final String UNLESS = " >/dev/null 2>&1 || ";
   private static final Duration WAIT = Duration.ofMinutes(10);
 
   /** Returns null if the text has none, or one that needs more of a shell than the nodes have. */
@@ -32,6 +35,7 @@ record Script(List<String> lines) {
     }
     return lines.stream().anyMatch(line -> line.matches(COMMAND))
             && lines.stream()
+                .flatMap(line -> Stream.of(line.split(Pattern.quote(UNLESS), 2)))
                 .allMatch(line -> line.matches("#.*|[()]|set -e.*|until .*|" + COMMAND))
         ? new Script(lines)
         : null;
@@ -47,13 +51,20 @@ record Script(List<String> lines) {
         // A node may have to come back first, or HA may have to stop a guest.
         scene.testbed.pass(WAIT);
         node = line.startsWith(ON) ? line.substring(ON.length()).strip() : node;
-      } else if (line.matches(COMMAND) && (failure.isEmpty() || !stops)) {
-        String error =
-            scene.asRoot(node.isEmpty() ? scene.fill("{first-node}") : node, Words.split(line));
+      } else if (line.replace(UNLESS, " ").matches(COMMAND) && (failure.isEmpty() || !stops)) {
+        String error = run(scene, node.isEmpty() ? scene.fill("{first-node}") : node, line);
         failure = failure.isEmpty() && !error.isEmpty() ? line + ": " + error : failure;
       }
     }
     scene.testbed.pass(WAIT);
     return failure;
+  }
+
+  private static String run(Scene scene, String node, String line) {
+    String[] either = line.split(Pattern.quote(UNLESS), 2);
+    String error = scene.asRoot(node, Words.split(either[0]));
+    return error.isEmpty() || either.length == 1
+        ? error
+        : scene.asRoot(node, Words.split(either[1]));
   }
 }

@@ -129,8 +129,12 @@ public sealed interface ReattachOperation extends Work {
         }
       }
       for (GuestAttachment one : calls.inOrder(attachments)) {
-        if (declared.isEmpty() || one.kind() != GuestAttachment.Kind.HA_RESOURCE) {
-          all.add(line(calls.usual(one)));
+        ApiCall call = calls.usual(one);
+        if (call.path().equals(AttachmentCalls.HA_RULES)) {
+          // Before 9.0.12, a rule outlives its last guest.
+          all.add(unless(call.path() + "/" + one.id()) + line(call));
+        } else if (declared.isEmpty() || one.kind() != GuestAttachment.Kind.HA_RESOURCE) {
+          all.add(line(call));
         } else if (!declared.containsAll(one.fields().keySet())) {
           all.add(line(calls.updateHa(one, declared)));
         }
