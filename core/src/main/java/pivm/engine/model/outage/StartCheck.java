@@ -104,13 +104,13 @@ public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
   }
 
   /**
-   * True if a finding is about a bridge that a stopped guest already has on this node. Proxmox
-   * doesn't list the bridges in /etc/network/interfaces.d, and nothing is lost by trying to start
-   * the guest.
+   * True if a finding is about a bridge or an inactive storage that a stopped guest already has on
+   * this node. Proxmox doesn't list the bridges in /etc/network/interfaces.d, a start activates a
+   * storage, and nothing is lost by trying.
    */
   public static boolean isWorthTrying(
       Finding finding, @Nullable ObservedGuest was, ObservedGuest will) {
-    return finding.cause() == Cause.BRIDGE
+    return (finding.cause() == Cause.BRIDGE || finding.remedy().equals(StartAttempt.ACTIVATE))
         && was != null
         && !was.running()
         && was.node().equals(will.node())

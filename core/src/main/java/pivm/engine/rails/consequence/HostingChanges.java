@@ -59,7 +59,9 @@ final class HostingChanges {
         guest.note(
             Topic.START,
             Direction.CHANGED,
-            "may not start: " + doubt.reason() + StartCheck.UNLESS_UNLISTED);
+            "may not start: "
+                + doubt.reason()
+                + (doubt.cause() == GuestOutcome.Cause.BRIDGE ? StartCheck.UNLESS_UNLISTED : ""));
       }
     }
     if (was == null || will.template() || (!needsDiffer(was, will) && guest.sameHosting())) {
