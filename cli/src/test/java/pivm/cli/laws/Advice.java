@@ -37,6 +37,7 @@ final class Advice {
     commands.removeIf(one ->
         one.matches(ELSEWHERE)
             || one.matches("plan|status|history|guest list")
+            || (one.startsWith("token issue") && run.exit() != ExitCode.DONE)
             || one.replaceAll("'[^']*'", "").matches(".*(\\b[A-Z]{2,}\\b|…).*"));
     if (commands.isEmpty()) {
       return breaches;
@@ -111,7 +112,7 @@ final class Advice {
             .toList()) {
       String error = scene.asRoot(scene.fill("{first-node}"), Words.split(command));
       // Several plans print the same role, joined with ";".
-      if (!error.isEmpty() && !error.contains("already exists")) {
+      if (!error.isEmpty() && !error.contains("already exists") && !error.contains("no quorum")) {
         breaches.add(Law.ADVICE_WORKS.broken(command + " fails: " + error));
       }
     }

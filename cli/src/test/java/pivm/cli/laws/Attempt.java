@@ -155,7 +155,7 @@ final class Attempt {
                       + " "
                       + Words.all(
                           "(?m)(^✗ .*|blocked .*|^error: .*)", resumed.out() + resumed.err()))),
-          resumed.out() + resumed.err());
+          shown.out() + resumed.out() + resumed.err());
     }
     return ended(true, planOf(shown), resumed);
   }
@@ -197,7 +197,7 @@ final class Attempt {
     return new Result(
         ExitCode.DONE,
         shown.out(),
-        String.join("", Words.all("(?m)^((?:warning|Left out): .*\\n)", shown.err())));
+        String.join("", Words.all("(?m)^((?:warning|note|Left out): .*\\n)", shown.err())));
   }
 
   private Run ended(boolean approved, Result... results) {

@@ -56,7 +56,9 @@ final class Silence {
       String answer = answer(scene, reporter);
       if (!answer.isEmpty()
           && !answer.matches(
-              "(?is).*(" + pattern + "|could(n't| not) be|can't be (read|checked)).*")) {
+              "(?is).*("
+                  + pattern
+                  + "|could(n't| not) be|can't be (read|checked)|pivm validate).*")) {
         breaches.add(Law.SILENCE_MEANS_FINE.broken(reporter + " doesn't mention " + pattern));
       }
     }

@@ -68,12 +68,13 @@ record Walk(List<Trait> traits, List<Step> steps) {
       while (taken < steps.size() && referee.breaches().isEmpty()) {
         take(steps.get(taken++), scene, referee, tally);
       }
+      if (referee.breaches().isEmpty()) {
+        return new Outcome(List.of(), taken, "");
+      }
+      scene.note("## what is left");
+      scene.pivm(List.of("plan"));
       return new Outcome(
-          referee.breaches(),
-          taken,
-          referee.breaches().isEmpty()
-              ? ""
-              : scene.transcript(Integer.getInteger("pivm.laws.outputs", 6)));
+          referee.breaches(), taken, scene.transcript(Integer.getInteger("pivm.laws.outputs", 7)));
     }
   }
 

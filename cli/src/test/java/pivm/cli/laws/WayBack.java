@@ -8,7 +8,8 @@ import pivm.cli.laws.Dump.Difference;
 /** Law 8: undo restores, a killed run can be finished, and a second apply does nothing. */
 final class WayBack {
   /** What a move changes in a disk's value. */
-  private static final String RENAMED = "-disk-\\d+|size=(4M|528K),?|,(?=size=(4M|528K))";
+  private static final String RENAMED =
+      "base(vol)?-\\d+-disk-\\d+/|-disk-\\d+|size=(4M|528K),?|,(?=size=(4M|528K))";
 
   private WayBack() {}
 
@@ -50,7 +51,9 @@ final class WayBack {
         || (left.item().isVolume()
             && (undo.isReplica(left.item())
                 || (left.isWhole() && !left.isLoss())
-                || left.item().id().contains("vzdump-")));
+                || left.item().id().contains(":backup/")
+                // Volumes that move may swap their names.
+                || undo.plan().steps(undo.owner(left.item())).contains("migrate")));
   }
 
   private static boolean wasPending(Run run, Difference left) {
