@@ -31,7 +31,10 @@ public final class Pending {
     for (Map.Entry<String, String> change : new TreeMap<>(config.pending()).entrySet()) {
       String key = change.getKey();
       String value = change.getValue();
-      if (guest.kind() == Kind.LXC && key.matches("mp\\d+") && Drive.parse(value).isRequest()) {
+      // An existing volume gets its size (pve-container, apply_pending_mountpoint).
+      if (guest.kind() == Kind.LXC
+          && key.matches("mp\\d+")
+          && (Drive.parse(value).isRequest() || !value.contains("size="))) {
         value = LxcVolumes.create(cluster, guest.node(), guest.vmid(), key, value, null);
       }
       put(cluster, guest, key, value);
