@@ -171,6 +171,23 @@ class SideEffectsTest {
   }
 
   @Test
+  void aBindMountIsKeptByACallThatDoesNotNeedRoot() {
+    Plan plan =
+        PlanningWorld.standard()
+            .runningContainer(
+                210,
+                "hostname: proxy\nrootfs: local-lvm:vm-210-disk-0,size=8G\nmp0: /srv,mp=/srv\nmp0>\n")
+            .plan(
+                """
+                [{"type": "lxc", "vmid": 210, "template": "EXISTING", "hostname": "proxy",
+                  "options": {"mp0": "/srv,mp=/srv"}}]
+                """);
+
+    assertThat(stepIds(plan)).containsExactly("210/keep");
+    assertThat(configure(plan, "210/keep").revert()).containsExactly("mp0");
+  }
+
+  @Test
   void whatElseIsDeclaredOfADiskThatIsKeptIsDoneInTheSameRun() {
     Plan plan = withPendingRemoval("local-lvm:9,mp=/srv,mountoptions=noatime", "");
 

@@ -13,6 +13,7 @@ import pivm.engine.kinds.guest.compare.BootOrder;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.kinds.guest.compare.KeyDifference;
 import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
@@ -52,14 +53,26 @@ final class ConfigSteps {
 
   /**
    * Cancels pending removals before the guest stops, since Proxmox would carry them out when it
-   * stops.
+   * stops. Only root may send a host's path again, but anyone who may remove it may revert that.
+   * Other disks are sent again, because their plans' ids must stay the same.
    */
   void keep(List<KeyDifference> differences) {
     var retained = new TreeMap<String, Setting>();
+    var paths = new TreeSet<String>();
     for (KeyDifference difference : differences) {
       if (difference instanceof KeyDifference.Keep(String key, String text, var _)) {
-        retained.put(key, Setting.of(text));
+        if (GuestDisk.read(desired.type(), key, text).isPath()) {
+          paths.add(key);
+        } else {
+          retained.put(key, Setting.of(text));
+        }
       }
+    }
+    if (!paths.isEmpty()) {
+      chain.add(
+          "keep",
+          Operation.Configure.reverting(desired.type(), desired.vmid(), paths),
+          ChangeEffect.NONE);
     }
     if (!retained.isEmpty()) {
       send(retained, new TreeSet<>(), ChangeEffect.NONE, 0);
