@@ -5,6 +5,7 @@ import static pivm.engine.kinds.guest.PlanningWorld.field;
 import static pivm.engine.kinds.guest.PlanningWorld.step;
 import static pivm.engine.kinds.guest.PlanningWorld.stepIds;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -185,6 +186,26 @@ class SideEffectsTest {
 
     assertThat(stepIds(plan)).containsExactly("210/keep");
     assertThat(configure(plan, "210/keep").revert()).containsExactly("mp0");
+  }
+
+  @Test
+  void aNewDiskNamesTheUnusedVolumesOnItsStorage() {
+    PlanningWorld world =
+        PlanningWorld.standard().stoppedVm(310, VM + "unused0: local-lvm:vm-310-disk-2\n");
+    String entry =
+        "[{\"type\": \"vm\", \"vmid\": 310, \"hostname\": \"worker-01\", \"options\": {%s}}]";
+
+    assertThat(
+            world.plan(entry.formatted("\"scsi2\": \"local-lvm:8\"")).changes().getFirst().notes())
+        .anyMatch(note -> note.matches("scsi2 gets a new, empty .*vm-310-disk-2 \\(unused0\\)"));
+    for (String options :
+        List.of(
+            "\"scsi2\": \"ceph:8\"",
+            "\"scsi2\": \"local-lvm:8\", \"unused0\": null",
+            "\"scsi2\": \"local-lvm:8\", \"scsi3\": \"local-lvm:vm-310-disk-2\"")) {
+      assertThat(world.plan(entry.formatted(options)).changes().getFirst().notes())
+          .noneMatch(note -> note.contains("new, empty"));
+    }
   }
 
   @Test

@@ -16,6 +16,7 @@ import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
@@ -184,11 +185,51 @@ final class ConfigSteps {
     if (set.isEmpty() && delete.isEmpty()) {
       return;
     }
+    noteUnusedVolumes(set, differences);
     send(
         set,
         delete,
         running ? KeyDifference.strongest(touched) : ChangeEffect.NONE,
         running ? new MemoryForecast(config).grantedLive(differences) : 0);
+  }
+
+  /**
+   * A rollback leaves a disk that was added since as an unused volume, while the entry still asks
+   * for a new one. Nothing tells whether the two are the same disk.
+   */
+  private void noteUnusedVolumes(SortedMap<String, Setting> set, List<KeyDifference> differences) {
+    var empty = new TreeMap<String, String>();
+    var spokenFor = new TreeSet<String>();
+    set.forEach((key, setting) -> {
+      if (GuestDisk.isDisk(desired.type(), key) && setting instanceof Setting.Value(String text)) {
+        GuestDisk disk = GuestDisk.read(desired.type(), key, text);
+        spokenFor.add(disk.volume());
+        if (disk.setting() instanceof DiskSetting.Allocate(String storage, _, _)) {
+          empty.put(key, storage);
+        }
+      }
+    });
+    empty.forEach((key, storage) -> {
+      List<String> unused =
+          GuestDisk.withUnused(config).stream()
+              .filter(disk -> GuestDisk.isUnused(disk.key()) && storage.equals(disk.storage()))
+              .filter(disk -> !spokenFor.contains(disk.volume()))
+              .filter(disk -> differences.stream().noneMatch(one -> isPurge(one, disk.key())))
+              .map(disk -> disk.volume() + " (" + disk.key() + ")")
+              .toList();
+      if (!unused.isEmpty()) {
+        notes.accept(
+            MarkedNote.of(
+                key
+                    + " gets a new, empty volume. To attach an unused one instead, declare it by name: "
+                    + String.join(", ", unused),
+                MarkedNote.Mark.PROMINENT));
+      }
+    });
+  }
+
+  private static boolean isPurge(KeyDifference difference, String key) {
+    return difference instanceof KeyDifference.Purge && difference.key().equals(key);
   }
 
   /**
