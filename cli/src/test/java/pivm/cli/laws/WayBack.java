@@ -11,6 +11,12 @@ final class WayBack {
   private static final String RENAMED =
       "base(vol)?-\\d+-disk-\\d+/|-disk-\\d+|size=(4M|528K),?|,(?=size=(4M|528K))";
 
+  private static final String DISK = "rootfs|(mp|scsi|virtio|sata|ide|efidisk|tpmstate)\\d+";
+
+  /** What an undo says if it leaves all of a guest's disks as they are. */
+  private static final String ALL_DISKS =
+      "(?s).*(destroyed|re-created|it is gone|rolled back|stays a template|is not removed).*";
+
   private WayBack() {}
 
   /** Compares the cluster before a run with the cluster after its undo. */
@@ -23,19 +29,56 @@ final class WayBack {
     }
     String listed =
         undo.text().replaceFirst("(?is)^.*?(?=(can't be undone|nothing to undo|\\z))", "");
-    return run.before().until(undo.after()).stream()
+    List<Breach> breaches = new ArrayList<>(untrueLosses(run, undo, listed));
+    run.before().until(undo.after()).stream()
         .filter(left ->
-            !isBack(undo, left) && !isPrecaution(undo, left) && !isListed(undo, left, listed))
+            !isBack(run, undo, left) && !isPrecaution(undo, left) && !isListed(undo, left, listed))
         .map(left ->
             Law.WAY_BACK.broken(
                 "undo leaves, and doesn't list: "
                     + (wasPending(run, left) ? "the pending " : "")
                     + left))
-        .toList();
+        .forEach(breaches::add);
+    return breaches;
+  }
+
+  /** What an undo lists must be true: a volume that it calls deleted is on no storage. */
+  private static List<Breach> untrueLosses(Run run, Run undo, String listed) {
+    List<Breach> breaches = new ArrayList<>();
+    for (Dump.Item guest : run.before().all(Dump.GUESTS)) {
+      String claim = "(?m)^ *x \\w+ " + guest.id() + "\\b.*: (\\w+): its volume was deleted";
+      for (String key : Words.all(claim, listed)) {
+        List<String> parts = List.of(run.before().value(guest, key).split(","));
+        for (Dump.Item volume : undo.before().all(Dump.VOLUMES)) {
+          if (parts.contains(volume.name()) && !undo.isReplica(volume)) {
+            breaches.add(
+                Law.WAY_BACK.broken(
+                    "undo calls the volume of "
+                        + key
+                        + " deleted, but "
+                        + volume.id()
+                        + " exists"));
+          }
+        }
+      }
+    }
+    return breaches;
+  }
+
+  /** Returns the key of the disk that differs, now or at the next stop; empty if it is none. */
+  private static String disk(Difference left) {
+    String key = left.field().replaceFirst("^pending\\.", "");
+    return left.item().isGuest() && key.matches(DISK) ? key : "";
   }
 
   /** A value may wait for a restart, and a disk that was moved back has a new name. */
-  private static boolean isBack(Run undo, Difference left) {
+  private static boolean isBack(Run run, Run undo, Difference left) {
+    String disk = disk(left);
+    if (!disk.isEmpty() && !disk.equals(left.field()) && left.from().isEmpty()) {
+      // What waits must be the disk's former value, and not the run's change.
+      String former = run.before().value(left.item(), disk);
+      return isBack(run, undo, new Difference(left.item(), disk, former, left.to()));
+    }
     String pending = undo.after().value(left.item(), "pending." + left.field());
     String now = pending.isEmpty() ? left.to() : pending.replaceFirst("^deleted$", "");
     return !left.isWhole()
@@ -63,6 +106,11 @@ final class WayBack {
   }
 
   private static boolean isListed(Run undo, Difference left, String listed) {
+    // A line about one disk doesn't excuse another.
+    String lines = String.join("\n", Words.all("(?m)^ *x (.*)", listed));
+    if (!disk(left).isEmpty() && !lines.contains(disk(left)) && !lines.matches(ALL_DISKS)) {
+      return false;
+    }
     String id =
         left.item().isVolume() ? undo.owner(left.item()) : left.item().id().replaceFirst(" .*", "");
     return Arrays.stream(id.split("/")).anyMatch(listed::contains)

@@ -2,6 +2,7 @@ package pivm.engine.kinds.guest.restore;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
@@ -41,6 +43,7 @@ final class FormerConfig {
       Pattern.compile("ci.*|ipconfig\\d+|nameserver|searchdomain|sshkeys|name");
 
   private final GuestType type;
+  private final GuestConfig config;
   private final String subject;
   private final int vmid;
   private final boolean declared;
@@ -48,11 +51,15 @@ final class FormerConfig {
   private final Supplier<String> restore;
   private final SortedMap<String, String> values;
   private final SortedMap<String, String> attached = new TreeMap<>();
+
+  /** The former values of the disks that the run detached or replaced, by key. */
+  private final SortedMap<String, DiskSetting> detached = new TreeMap<>();
+
   private final List<UndoRemainder> remains = new ArrayList<>();
 
   /**
    * @param declared true if a manifest declares the guest
-   * @param isGone tells whether a volume is known to be missing
+   * @param isGone tells whether a volume that the config doesn't name is missing
    * @param restore says how to get lost data back
    */
   FormerConfig(
@@ -64,6 +71,7 @@ final class FormerConfig {
     this.isGone = isGone;
     this.restore = restore;
     this.type = now.type();
+    this.config = config;
     this.vmid = now.vmid();
     this.subject = now.subject();
     this.declared = declared;
@@ -94,6 +102,62 @@ final class FormerConfig {
     } else {
       key(path, field.from(), field.to());
     }
+  }
+
+  /**
+   * Gives detached and replaced disks their keys back. This comes after {@link #putBack} for all
+   * fields, because the run may have attached their volumes under other keys.
+   */
+  void reattach() {
+    var back = new TreeMap<String, DiskSetting>();
+    detached.forEach((name, disk) -> {
+      if (disk instanceof DiskSetting.Attach && !exists(disk.volume())) {
+        reportDeletedVolume(name);
+      } else {
+        back.put(name, disk);
+      }
+    });
+    var staying = new TreeMap<>(values);
+    staying.keySet().removeIf(name -> GuestDisk.isUnused(name) || back.containsKey(name));
+    back.forEach((name, disk) -> {
+      GuestDisk user = disk instanceof DiskSetting.Attach ? find(disk.volume(), staying) : null;
+      if (user != null) {
+        remains.add(
+            new UndoRemainder(
+                subject,
+                name + " doesn't get its volume back: that is now attached as " + user.key(),
+                ""));
+        return;
+      }
+      // It may have grown since.
+      GuestDisk held = find(disk.volume(), config.values());
+      Long bytes = held == null ? null : held.size();
+      DiskSetting grown = bytes == null ? null : disk.withSize(bytes);
+      String text = (grown == null ? disk : grown).text();
+      values.put(name, text);
+      attached.put(name, text);
+    });
+  }
+
+  /** A volume whose removal or attachment is only pending exists too. */
+  private boolean exists(String volume) {
+    return find(volume, config.values()) != null
+        || find(volume, config.nextValues()) != null
+        || !isGone.test(volume);
+  }
+
+  /** Removing an unused disk only deletes the guest's own volume, whose name may be reused. */
+  private boolean wasDeleted(GuestDisk unused) {
+    return unused.belongsTo(vmid) || !exists(unused.volume());
+  }
+
+  private @Nullable GuestDisk find(String volume, Map<String, String> among) {
+    return among.entrySet().stream()
+        .filter(one -> DiskSetting.isDisk(type, one.getKey()))
+        .map(one -> GuestDisk.read(type, one.getKey(), one.getValue()))
+        .filter(disk -> disk.volume().equals(volume))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Proxmox refuses a boot order with a device that didn't come back. */
@@ -154,7 +218,7 @@ final class FormerConfig {
     String present = values.get(name);
     GuestKey key = GuestKeys.of(type).find(name);
     if (name.startsWith("unused")) {
-      if (present == null && before != null) {
+      if (present == null && before != null && wasDeleted(GuestDisk.read(type, name, before))) {
         reportDeletedVolume(name);
       }
     } else if (before != null && RedactedValue.isMasked(before)) {
@@ -187,6 +251,12 @@ final class FormerConfig {
       } else if (!same(key, name, before, present)) {
         changedSince(name, present, "");
       }
+    } else if (present != null && replaces(name, before, after)) {
+      if (same(key, name, after, present)) {
+        removed(key, name, before);
+      } else if (!same(key, name, before, present)) {
+        changedSince(name, present, "");
+      }
     } else if (present != null && composite(key)) {
       parts(Objects.requireNonNull(key), name, before, after, present);
     } else if (same(key, name, after, present)) {
@@ -208,10 +278,20 @@ final class FormerConfig {
         : "";
   }
 
-  /**
-   * Restores a removed key. A detached disk's volume still exists as an unused disk, unless the
-   * volume was also deleted.
-   */
+  /** True if the run put another disk in this one's place. Changing a CD replaces no drive. */
+  private boolean replaces(String name, String before, String after) {
+    if (!GuestDisk.isDisk(type, name) || name.equals("rootfs")) {
+      return false;
+    }
+    DiskSetting one = read(name, before);
+    DiskSetting other = read(name, after);
+    return one != null
+        && other != null
+        && !one.volume().equals(other.volume())
+        && !(one instanceof DiskSetting.CdRom && other instanceof DiskSetting.CdRom);
+  }
+
+  /** Restores a removed key, or leaves it to {@link #reattach}. */
   private void removed(@Nullable GuestKey key, String name, String before) {
     if (key == null || !key.holdsVolume()) {
       values.put(name, before);
@@ -229,17 +309,11 @@ final class FormerConfig {
       values.put(name, new DiskSetting.Attach(volume, disk.bytes(), disk.options()).text());
       return;
     }
-    boolean canRestore =
-        !(disk instanceof DiskSetting.Attach)
-            || values.entrySet().stream()
-                .anyMatch(one ->
-                    one.getKey().startsWith("unused")
-                        && one.getValue().split(",", 2)[0].equals(disk.volume()));
-    if (canRestore) {
+    if (disk == null || disk instanceof DiskSetting.CdRom) {
       values.put(name, before);
       attached.put(name, before);
     } else {
-      reportDeletedVolume(name);
+      detached.put(name, disk);
     }
   }
 

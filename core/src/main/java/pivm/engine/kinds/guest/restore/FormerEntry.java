@@ -10,9 +10,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.adopt.FullEntry;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.PropertyString;
@@ -43,8 +46,10 @@ final class FormerEntry {
    *
    * @param left the guest after the run
    * @param former the guest before the run
+   * @param attached the disks that the undo attaches again, by key
    */
-  static List<EntryEdit> edits(DesiredGuest entry, FullEntry left, FullEntry former) {
+  static List<EntryEdit> edits(
+      DesiredGuest entry, FullEntry left, FullEntry former, Map<String, String> attached) {
     var edits = new FormerEntry(entry, left, former);
     var paths = new LinkedHashSet<>(former.fields().keySet());
     paths.addAll(left.fields().keySet());
@@ -60,12 +65,29 @@ final class FormerEntry {
       }
     }
     for (List<String> path : paths) {
-      EntryEdit edit = Objects.equals(left.get(path), former.get(path)) ? null : edits.of(path);
+      EntryEdit edit =
+          edits.namesAnotherVolume(path, attached)
+              ? new EntryEdit(entry.vmid(), path, former.get(path))
+              : Objects.equals(left.get(path), former.get(path)) ? null : edits.of(path);
       if (edit != null) {
         found.add(edit);
       }
     }
     return found;
+  }
+
+  /** Full entries don't name a guest's own volumes, so they may not show that one was replaced. */
+  private boolean namesAnotherVolume(List<String> path, Map<String, String> attached) {
+    String key = DeclaredField.key(entry.type(), path);
+    String back = attached.get(key);
+    if (back == null
+        || former.get(path) == null
+        || !(entry.settings().get(key) instanceof Setting.Value(String text))) {
+      return false;
+    }
+    GuestDisk declared = GuestDisk.read(entry.type(), key, text);
+    return declared.setting() instanceof DiskSetting.Attach
+        && !declared.volume().equals(GuestDisk.read(entry.type(), key, back).volume());
   }
 
   private @Nullable EntryEdit of(List<String> path) {

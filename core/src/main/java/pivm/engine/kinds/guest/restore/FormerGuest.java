@@ -41,7 +41,7 @@ record FormerGuest(
 
   /**
    * @param declared true if a manifest declares the guest
-   * @param isGone tells whether a volume is known to be missing
+   * @param isGone tells whether a volume that the config doesn't name is missing
    * @param restore says how to get lost data back
    */
   static FormerGuest of(
@@ -58,6 +58,7 @@ record FormerGuest(
         former.putBack(field);
       }
     }
+    former.reattach();
     if (done.fields().containsKey(BootDevices.KEY)) {
       former.dropMissingBootDevices();
     }

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestPlanner;
@@ -18,6 +19,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
@@ -51,6 +54,8 @@ import pivm.proxmox.json.Json;
  * previous values. An undo therefore only reverts the run's own changes and keeps later ones.
  */
 public final class UndoPlanner {
+  private static final List<String> STORAGE = List.of("storage");
+
   private final Inventory inventory;
   private final DesiredState declared;
   private final PlanOptions options;
@@ -127,7 +132,11 @@ public final class UndoPlanner {
     }
     Plan plan = plans.size() == 1 ? plans.getFirst() : Planner.together(plans);
     List<Step> steps =
-        plan.steps().stream().map(this::withFurtherHa).map(this::inFormerFormat).toList();
+        plan.steps().stream()
+            .map(this::withFurtherHa)
+            .map(this::inFormerFormat)
+            .map(this::byRevert)
+            .toList();
     return new Result(
         steps.equals(plan.steps()) ? plan : Planner.revised(plan, plan.changes(), steps),
         remains,
@@ -163,6 +172,30 @@ public final class UndoPlanner {
         ? step.with(
             new Operation.MoveDisk(
                 move.type(), move.vmid(), move.disk(), move.storage(), formats.getFirst()))
+        : step;
+  }
+
+  /** Disks whose removal is only pending are kept by taking that back, and aren't set again. */
+  private Step byRevert(Step step) {
+    ObservedGuest guest = inventory.guest(step.vmid());
+    GuestConfig config = guest == null ? null : guest.config();
+    if (config == null
+        || !(step.operation() instanceof Operation.Configure call)
+        || call.set().isEmpty()
+        || !call.delete().isEmpty()) {
+      return step;
+    }
+    boolean keeps =
+        call.set().entrySet().stream()
+            .allMatch(one ->
+                GuestDisk.isDisk(call.type(), one.getKey())
+                    && one.getValue() instanceof Setting.Value(String text)
+                    && text.equals(config.value(one.getKey()))
+                    && config.next(one.getKey()) == null);
+    return keeps
+        ? step.with(
+            Operation.Configure.reverting(
+                call.type(), call.vmid(), new TreeSet<>(call.set().keySet())))
         : step;
   }
 
@@ -274,11 +307,20 @@ public final class UndoPlanner {
     obstacles.add(new Obstacle(subject, why));
   }
 
+  /**
+   * Judges a volume that the guest's config doesn't name. Without a list of volumes, its own count
+   * as gone, since Proxmox would have kept them as unused disks.
+   */
   private boolean isGone(String volume, ObservedGuest guest) {
     Storage storage = inventory.storages().get(volume.split(":", 2)[0]);
-    return storage != null
-        && storage.listedOn(guest.node()) != null
-        && storage.volume(volume, guest.node()) == null;
+    if (storage != null && storage.volume(volume, guest.node()) != null) {
+      return false;
+    }
+    int owner = new VolumeName(volume, "").diskOwner();
+    if (owner == 0) {
+      return storage != null && storage.listedOn(guest.node()) != null;
+    }
+    return owner == guest.vmid() || (storage != null && storage.lists(owner, guest.node()));
   }
 
   private String restore(GuestRunChanges done) {
@@ -364,10 +406,10 @@ public final class UndoPlanner {
       var left =
           FormerGuest.of(was.guest(), was.config(), done.reversed(), true, _ -> false, () -> "")
               .guest();
-      edits.addAll(FormerEntry.edits(entry, FullEntry.of(left, inventory), former));
+      edits.addAll(FormerEntry.edits(entry, FullEntry.of(left, inventory), former, was.attached()));
     }
     FullEntry present = FullEntry.of(now, inventory);
-    if (!present.equals(former) || images.containsKey(now.vmid())) {
+    if (!present.equals(former) || !was.attached().isEmpty() || images.containsKey(now.vmid())) {
       DesiredGuest back = read(now, planned(now, was, done, present, former));
       if (back != null) {
         wanted.add(back);
@@ -394,6 +436,9 @@ public final class UndoPlanner {
       }
     }
     for (var disk : was.attached().entrySet()) {
+      if (disk.getKey().equals(DeclaredField.key(now.type(), STORAGE))) {
+        text = ManifestEditor.unset(text, vmid, STORAGE);
+      }
       text =
           ManifestEditor.set(
               text, vmid, List.of("options", disk.getKey()), Json.of(disk.getValue()));

@@ -12,15 +12,18 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.kinds.guest.PlanningWorld;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfigFile;
@@ -121,6 +124,28 @@ class UndoPlanTest {
         changed("mp0", "local-lvm:vm-210-disk-1,mp=/data,size=8G", null).back();
     assertThat(back.remains()).isEmpty();
     assertThat(PlanningWorld.fields(back.plan())).startsWith("mp0: null → local-lvm:vm-210-disk-1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local-lvm:vm-210-disk-2,mp=/data,size=8G", "/srv/media,mp=/data"})
+  void aRemovalThatIsOnlyPendingIsReverted(String disk) {
+    world.runningContainer(210, CONFIG + "mp0: " + disk + "\nmp0>\n");
+    UndoPlanner.Result back = changed("mp0", disk, null).back();
+    assertThat(back.remains()).isEmpty();
+    assertThat(back.plan().steps())
+        .map(Step::operation)
+        .containsExactly(
+            Operation.Configure.reverting(GuestType.LXC, 210, new TreeSet<>(List.of("mp0"))));
+  }
+
+  @Test
+  void aVolumeThatWasAttachedElsewhereSinceStaysThere() {
+    String disk = "local-lvm:vm-210-disk-2,mp=/data,size=8G";
+    world.runningContainer(210, CONFIG + "mp1: " + disk + "\n");
+    UndoPlanner.Result back = changed("mp0", disk, null).back();
+    assertThat(back.plan().steps()).isEmpty();
+    assertThat(remains(back))
+        .containsExactly("mp0 doesn't get its volume back: that is now attached as mp1");
   }
 
   @Test
