@@ -1,16 +1,22 @@
 package pivm.engine.run;
 
 import java.util.List;
+import java.util.stream.Stream;
+import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.observe.Observer;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.SnapshotRefusals;
+import pivm.proxmox.ProxmoxException;
 
 /** Interprets the failures whose meaning depends on the operation. */
 final class StepFailures {
 
   private StepFailures() {}
 
-  static StepAttempt.End interpreted(Operation.Call call, StepAttempt.End end) {
+  static StepAttempt.End interpreted(Operation.Call call, StepAttempt.End end, Observer observer) {
     if (end.status() != StepStatus.FAILED) {
       return end;
     }
@@ -24,8 +30,38 @@ final class StepFailures {
                   "WARN: the older backup "
                       + removal.volume()
                       + " stays, because the storage's login may not delete backups; remove it on the backup server"));
-      default -> end;
+      default -> failsInPreStart(end) ? withBindMounts(call.vmid(), end, observer) : end;
     };
+  }
+
+  /**
+   * That hook mounts the container's volumes and folders, and its error isn't in the task's log
+   * (pve-container, src/lxc-pve-prestart-hook).
+   */
+  private static boolean failsInPreStart(StepAttempt.End end) {
+    return Stream.concat(Stream.of(end.message()), end.log().stream())
+        .anyMatch(line -> line.contains("lxc.hook.pre-start"));
+  }
+
+  private static StepAttempt.End withBindMounts(int vmid, StepAttempt.End end, Observer observer) {
+    ObservedGuest guest;
+    try {
+      guest = observer.guest(vmid);
+    } catch (ProxmoxException unread) {
+      return end;
+    }
+    List<String> folders =
+        Stream.ofNullable(guest)
+            .flatMap(one -> GuestDisk.of(one).stream())
+            .filter(GuestDisk::isPath)
+            .map(disk -> disk.volume() + " (" + disk.key() + ")")
+            .toList();
+    return guest == null || folders.isEmpty()
+        ? end
+        : StepAttempt.failed(
+            "%s; a likely cause is a bind mount whose folder is missing: before you start it again, check %s on %s"
+                .formatted(end.message(), SpelledNumbers.list(folders), guest.node()),
+            end.log());
   }
 
   /**

@@ -41,7 +41,9 @@ final class StepRunner {
           switch (step.operation()) {
             case Operation.Call call ->
                 StepFailures.interpreted(
-                    call, calls.run(new StepAttempts(step, naming(call), CallOptions.USUAL)));
+                    call,
+                    calls.run(new StepAttempts(step, naming(call), CallOptions.USUAL)),
+                    context.connection().observer());
             case Work work -> works.run(step, work, unmet);
           };
     } catch (RunWaits.Stopped stopped) {
