@@ -41,6 +41,8 @@ public record PendingChange(
     @Nullable Removal losing,
     String lost) {
 
+  private static final String WHY = "already pending in Proxmox";
+
   /** The ways in which a pending change can remove a device. */
   public enum Removal {
     /** The volume is kept, as {@code unusedN}. */
@@ -172,6 +174,11 @@ public record PendingChange(
 
   private static FieldChange field(
       String path, @Nullable String from, @Nullable String to, ChangeEffect effect) {
-    return new FieldChange(path, from, to, effect, "already pending in Proxmox");
+    return new FieldChange(path, from, to, effect, WHY);
+  }
+
+  /** True if a plan doesn't set this value, because it is pending already. */
+  public static boolean isField(FieldChange field) {
+    return field.why().equals(WHY);
   }
 }

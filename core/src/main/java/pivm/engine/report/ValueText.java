@@ -17,6 +17,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.Preflight;
 import pivm.proxmox.config.CachedPatterns;
 
@@ -36,8 +37,9 @@ public final class ValueText {
     }
     List<String> words = new ArrayList<>();
     for (FieldChange field : inOrder(change)) {
-      if (isShown(change, field) && !FirewallDiff.has(field)) {
-        String text = words(change, field);
+      if (isShown(change, field) && !FirewallDiff.has(field) && change.pendingOf(field) == null) {
+        boolean marked = change.action() != ChangeAction.PENDING && PendingChange.isField(field);
+        String text = words(change, field) + (marked ? " (already pending)" : "");
         words.add(
             isAlwaysShown(change, field) && text.length() > LONGEST
                 ? text
