@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
@@ -50,6 +51,11 @@ public final class BackupFirst {
       return null;
     }
     List<Step> steps = steps(guest.vmid(), request);
+    // A keeper is empty once it has returned the disks.
+    if (DiskKeeper.ownerVmid(guest) != 0
+        && steps.stream().anyMatch(step -> step.operation() instanceof Operation.HandOver)) {
+      return null;
+    }
     boolean destroysGuest = destroys(steps);
     if (steps.stream().anyMatch(step -> step.operation() instanceof Operation.Backup)
         || (!destroysGuest && !deletesDisk(steps))) {

@@ -68,7 +68,7 @@ final class AccessChanges {
         .changes()
         .forEach((change, holders) -> {
           if (change.wider()) {
-            found.add(line(change, holders, fresh).asking(null));
+            found.add(line(change, holders, fresh, false).asking(null));
           }
         });
     var objects =
@@ -145,7 +145,8 @@ final class AccessChanges {
   private Consequence judged(
       AccessChange change, List<AccessHolder> holders, AccessObjects objects, BitSet changed) {
     List<String> guests = objects.paths(AccessObjects.both(change.objects(), changed));
-    AccessLine line = line(change, holders, objects).causedBy(guests);
+    boolean back = change.wider() && !change.administrator() && plan.onlyGivesBack(guests);
+    AccessLine line = line(change, holders, objects, back).causedBy(guests);
     if (!change.administrator()) {
       line.with(AccessLine.DEPENDS_ON, AccessLine.texts(plan.related(holders)));
     }
@@ -197,12 +198,18 @@ final class AccessChanges {
         .about(wider ? "wider-access" : "own-access", administrator, digest.hex(16));
   }
 
+  /**
+   * @param back true if a replaced guest gets its permissions back in a later run
+   */
   private static AccessLine line(
-      AccessChange change, List<AccessHolder> holders, AccessObjects objects) {
+      AccessChange change, List<AccessHolder> holders, AccessObjects objects, boolean back) {
     return AccessLine.about(
             holders,
-            change.wider() ? Consequence.Direction.WIDER : Consequence.Direction.NARROWER,
-            change.text() + (change.reason().isEmpty() ? "" : " (" + change.reason() + ")"))
+            back
+                ? Consequence.Direction.CHANGED
+                : change.wider() ? Consequence.Direction.WIDER : Consequence.Direction.NARROWER,
+            (back ? "regains the access from before the interrupted run" : change.text())
+                + (change.reason().isEmpty() ? "" : " (" + change.reason() + ")"))
         .with("administrator", Json.of(change.administrator()))
         .with("reason", Json.of(change.reason()))
         .with(

@@ -123,7 +123,7 @@ public final class AccessComparison implements ClusterComparison {
         .difference(objects)
         .changes(holders(one))
         .forEach((change, holders) -> {
-          if (change.wider() == (one.direction() == Consequence.Direction.WIDER)) {
+          if (change.wider() == (one.direction() != Consequence.Direction.NARROWER)) {
             Set<String> what =
                 new HashSet<>(change.administrator() ? Set.of(ADMINISTRATOR) : Set.of());
             change
@@ -165,7 +165,7 @@ public final class AccessComparison implements ClusterComparison {
           change.asObject().list("paths").stream().map(Json::asText).toList());
     }
     return AccessChanges.approval(
-        one.direction() == Consequence.Direction.WIDER,
+        one.direction() != Consequence.Direction.NARROWER,
         data(one).flag(ADMINISTRATOR),
         holders(one),
         gains);

@@ -10,6 +10,7 @@ import pivm.engine.model.access.AccessPaths;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.prediction.AccessEffects;
@@ -60,6 +61,21 @@ record AccessPlan(
         .sorted()
         .map(AccessPaths::guest)
         .toList();
+  }
+
+  /** True if the steps only give these guests the permissions that they had before. */
+  boolean onlyGivesBack(List<String> guestPaths) {
+    return !guestPaths.isEmpty()
+        && !writesAccess()
+        && moved().isEmpty()
+        && guestPaths.stream()
+            .map(AccessPaths::vmid)
+            .allMatch(vmid ->
+                steps.stream()
+                    .anyMatch(step ->
+                        step.vmid() == vmid
+                            && step.operation() instanceof ReattachOperation
+                            && !AccessEffects.calls(step).isEmpty()));
   }
 
   /** Returns the words for the holders, their users, their groups and their roles. */

@@ -36,7 +36,9 @@ public record PersonalSteps(Set<String> writes, Set<String> moves) {
             .filter(one ->
                 one.topic() == Consequence.Topic.ACCESS
                     && (one.direction() == Consequence.Direction.WIDER
-                        || one.direction() == Consequence.Direction.UNKNOWN))
+                        || one.direction() == Consequence.Direction.UNKNOWN
+                        || (one.direction() == Consequence.Direction.CHANGED
+                            && one.approval() != null)))
             .flatMap(one -> consequences.causes(one).stream())
             .map(Step::id)
             .collect(Collectors.toSet());
