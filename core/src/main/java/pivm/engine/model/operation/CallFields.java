@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DiskSetting;
@@ -92,7 +94,7 @@ public final class CallFields {
         .set()
         .forEach((key, setting) -> {
           switch (setting) {
-            case Setting.Value(String text) -> add(key, next(key), text);
+            case Setting.Value(String text) -> value(key, text);
             case Setting.Secret secret ->
                 add(key, HIDDEN, "(secret " + secret.reference().shown() + ")");
             case Setting.Unset _ -> add(key, next(key), null);
@@ -109,6 +111,21 @@ public final class CallFields {
       if (order != null) {
         add(boot, next(boot), order);
       }
+    }
+  }
+
+  /** A value that only corrects a disk's size can no more be undone than its growth. */
+  private void value(String key, String text) {
+    if (GuestDisk.isDisk(before.type(), key)
+        && disk(key) instanceof DiskSetting.Attach was
+        && GuestDisk.read(before.type(), key, text).setting() instanceof DiskSetting.Attach will
+        && will.bytes() != null
+        && !Objects.equals(was.bytes(), will.bytes())
+        && was.volume().equals(will.volume())
+        && was.options().equals(will.options())) {
+      add(key + ".size", size(was), size(will));
+    } else {
+      add(key, next(key), text);
     }
   }
 

@@ -2,6 +2,7 @@ package pivm.engine.kinds.guest.change;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import pivm.engine.kinds.guest.compare.KeyDifference;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
@@ -132,12 +134,52 @@ final class ConfigSteps {
               == differences.stream()
                   .anyMatch(other ->
                       other instanceof KeyDifference.Set set && set.key().equals(grow.key()))) {
-        chain.add(
-            "grow-" + grow.key(),
-            new Operation.Resize(desired.type(), desired.vmid(), grow.key(), grow.bytes()),
-            running ? grow.effect() : ChangeEffect.NONE);
+        chain.add("grow-" + grow.key(), growth(grow), running ? grow.effect() : ChangeEffect.NONE);
       }
     }
+  }
+
+  /**
+   * Proxmox doesn't update the config if the volume already has the size (qemu-server,
+   * src/PVE/API2/Qemu.pm {@code resize_vm}).
+   */
+  private Operation growth(KeyDifference.Grow grow) {
+    String value = config.next(grow.key());
+    if (value != null
+        && storedSize(grow.key()) == grow.bytes()
+        && GuestDisk.read(desired.type(), grow.key(), value).setting()
+            instanceof DiskSetting.Attach(String volume, Long _, var options)) {
+      String sized = new DiskSetting.Attach(volume, grow.bytes(), options).text();
+      return new Operation.Configure(
+          desired.type(),
+          desired.vmid(),
+          new TreeMap<>(Map.of(grow.key(), Setting.of(sized))),
+          new TreeSet<>());
+    }
+    return new Operation.Resize(desired.type(), desired.vmid(), grow.key(), grow.bytes());
+  }
+
+  /** Refuses a growth that would shrink the volume. Returns any other difference unchanged. */
+  KeyDifference checked(KeyDifference difference) {
+    return difference instanceof KeyDifference.Grow grow && storedSize(grow.key()) > grow.bytes()
+        ? KeyDifference.Impossible.shrinking(grow.key(), grow.bytes(), storedSize(grow.key()))
+        : difference;
+  }
+
+  /**
+   * Returns the size of a VM's disk as its storage lists it, in bytes; 0 if it isn't known. The
+   * config has an outdated one after another guest or a tool has enlarged the volume.
+   */
+  private long storedSize(String key) {
+    String value = config.value(key);
+    if (value == null || desired.type() != GuestType.QEMU) {
+      return 0;
+    }
+    GuestDisk disk = GuestDisk.read(desired.type(), key, value);
+    String id = disk.storage();
+    Storage storage = id == null ? null : inventory.storage(id);
+    Storage.Volume volume = storage == null ? null : storage.volume(disk.volume(), chain.node());
+    return volume == null ? 0 : volume.size();
   }
 
   private void optionsOfMoved(List<KeyDifference> differences) {

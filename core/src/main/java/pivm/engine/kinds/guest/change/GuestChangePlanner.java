@@ -141,7 +141,7 @@ public final class GuestChangePlanner {
 
   private List<KeyDifference> differences() {
     return new GuestDiff(desired, config, inventory, options.before(), running && !stops())
-        .differences();
+        .differences().stream().map(steps::checked).toList();
   }
 
   private boolean isStoppedByHa() {

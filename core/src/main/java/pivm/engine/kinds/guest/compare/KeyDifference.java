@@ -10,6 +10,7 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.proxmox.config.ByteSize;
 
 /** A config key that differs from its declaration, and the change that corrects it. */
 public sealed interface KeyDifference {
@@ -102,6 +103,14 @@ public sealed interface KeyDifference {
    * @param message the problem, its reason and an alternative
    */
   record Impossible(String key, String message) implements KeyDifference {
+    /** A disk that is larger than declared; both sizes are in bytes. */
+    public static Impossible shrinking(String key, long wanted, long present) {
+      return new Impossible(
+          key,
+          "disk %s is %s and can't be shrunk (%s declared): Proxmox can only enlarge disks; declare at least %2$s"
+              .formatted(key, new ByteSize(present), new ByteSize(wanted)));
+    }
+
     @Override
     public List<FieldChange> fields() {
       return List.of();

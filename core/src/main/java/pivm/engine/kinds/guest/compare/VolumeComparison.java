@@ -135,7 +135,7 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
       return;
     }
     if (wanted < currentBytes) {
-      found.add(tooSmall(name, wanted, currentBytes));
+      found.add(KeyDifference.Impossible.shrinking(name, wanted, currentBytes));
     } else if (wanted > currentBytes) {
       ChangeEffect effect = running ? ChangeEffect.LIVE : ChangeEffect.NONE;
       found.add(
@@ -146,19 +146,6 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
               List.of(
                   new FieldChange(name + ".size", size(currentBytes), size(wanted), effect, ""))));
     }
-  }
-
-  private static KeyDifference tooSmall(String name, long wanted, long currentBytes) {
-    return new KeyDifference.Impossible(
-        name,
-        "disk "
-            + name
-            + " is "
-            + size(currentBytes)
-            + " and can't be shrunk ("
-            + size(wanted)
-            + " declared): Proxmox can only enlarge disks; declare at least "
-            + size(currentBytes));
   }
 
   private static String size(long bytes) {
