@@ -17,7 +17,8 @@ import pivm.engine.model.inventory.Snapshot;
  * description says what they were taken for, so every manager of the cluster knows it.
  *
  * <p>A new snapshot is called {@link #NAME}. Proxmox can't rename snapshots, so it gets a number
- * instead ({@code pre_automation_backup_2}) while an older snapshot has to keep that name.
+ * instead ({@code pre_automation_backup_2}) while an older snapshot has to keep that name. A guest
+ * that has another guest's volume adds its VMID, so that the names differ in that volume.
  */
 public final class OwnSnapshot {
   /** Ends the name of a step that removes a snapshot because it would prevent a move. */
@@ -34,7 +35,7 @@ public final class OwnSnapshot {
    */
   public static final String MARK = "PIVM ";
 
-  private static final Pattern NAMES = Pattern.compile(NAME + "(?:_new|_\\d+)?");
+  private static final Pattern NAMES = Pattern.compile(NAME + "(?:_new|_\\d+(?:_\\d+)?)?");
   private static final Pattern DESCRIPTION =
       Pattern.compile(
           MARK + "before (.+?) of plan (\\w+)(?: \\((.*)\\))?(?:, run ([\\w-]+))?\\s*",

@@ -83,7 +83,8 @@ final class HostingReading {
                 : new MachineReading(proxmox, unread).completed(known.machines(), guests, nodes),
             known.versions(),
             known.unlistedBridges(),
-            unread.stream().distinct().toList());
+            unread.stream().distinct().toList(),
+            inventory.hosting().sharers());
     return new InventoryDetails(proxmox, with(facts, features).withCluster(cluster))
         .withHardware(nodes);
   }
@@ -100,7 +101,8 @@ final class HostingReading {
             known.machines(),
             known.versions(),
             known.unlistedBridges(),
-            unread.stream().distinct().toList());
+            unread.stream().distinct().toList(),
+            inventory.hosting().sharers());
     return new InventoryDetails(proxmox, with(facts, needs.features())).withHardware(nodes);
   }
 

@@ -4,21 +4,28 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inventory.ExclusiveDisks;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.backup.SharedDisks;
 import pivm.engine.rails.move.EvacuationPlanner;
 import pivm.engine.rails.move.MoveChecker;
 import pivm.engine.rails.move.RebalancingMove;
@@ -81,6 +88,39 @@ public final class MoveReading {
     return observer.details(
         inventory.withGuests(guests),
         PlanningNeeds.snapshotsOf(partners).and(PlanningNeeds.power(partners)));
+  }
+
+  /**
+   * Adds the facts for emptying nodes. A guest takes its local volumes along, so the guests that
+   * stay behind are read too: they may have one of those.
+   */
+  public static Inventory forDrain(
+      Observer observer, Inventory inventory, Set<Integer> vmids, Collection<String> targets) {
+    Set<String> nodes =
+        vmids.stream()
+            .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
+            .filter(guest ->
+                GuestDisk.of(guest).stream()
+                    .anyMatch(disk -> !ExclusiveDisks.isOnAllNodes(disk.volume(), inventory)))
+            .map(ObservedGuest::node)
+            .collect(Collectors.toSet());
+    var staying = new TreeSet<Integer>();
+    inventory.guests().values().stream()
+        .filter(
+            guest -> nodes.contains(guest.node()) && guest.config() == null && !guest.template())
+        .forEach(guest -> staying.add(guest.vmid()));
+    var guests = new TreeMap<>(inventory.guests());
+    if (!staying.isEmpty()) {
+      Inventory more = observer.observe(ObservationRequest.of(staying));
+      staying.stream()
+          .flatMap(vmid -> Stream.ofNullable(more.guest(vmid)))
+          .forEach(
+              one -> guests.computeIfPresent(one.vmid(), (_, was) -> was.withConfig(one.config())));
+    }
+    Inventory read = forGuests(observer, inventory.withGuests(guests), vmids, targets);
+    return read.withHosting(
+        read.hosting()
+            .withSharers(SharedDisks.candidates(vmids, new DesiredState(List.of()), read)));
   }
 
   /**

@@ -29,22 +29,52 @@ public final class GuestVolumes {
   /**
    * Takes a snapshot of each of the guest's disks. Other tools on the node can do this too.
    *
-   * @throws ApiError if a storage has no room for it; then no disk has the snapshot
+   * @throws ApiError if a storage has no room for it, or refuses its name; then no disk has the
+   *     snapshot
    */
   public static void snapshot(Cluster cluster, Guest guest, String name) {
+    List<Volume> done = new ArrayList<>();
     try {
       for (var volume : disks(cluster, guest, guest.config().values())) {
+        checkUnlocked(cluster, guest, volume);
+        if (volume.snapshot(name) != null) {
+          cluster
+              .storages()
+              .get(volume.storage)
+              .rules()
+              .checkSameName(volume, name, guest.isRunning());
+        }
         cluster.storages().snapshot(volume, name);
+        done.add(volume);
       }
     } catch (ApiError e) {
-      deleteSnapshot(cluster, guest, name, guest.config().values());
+      done.forEach(volume -> volume.deleteSnapshot(name));
       throw e;
+    }
+  }
+
+  /**
+   * A stopped VM's images are changed with qemu-img (pve-storage, src/PVE/Storage/Plugin.pm {@code
+   * volume_snapshot}, {@code volume_resize}).
+   *
+   * @throws ApiError if another VM is running with this qcow2 image
+   */
+  public static void checkUnlocked(Cluster cluster, Guest guest, Volume volume) {
+    if (guest.isRunning() || !volume.format.equals("qcow2")) {
+      return;
+    }
+    for (Guest other : cluster.guests()) {
+      if (other.isRunning() && disks(cluster, other, other.config().values()).contains(volume)) {
+        throw ApiError.die(
+            "qemu-img: Could not open '" + volume.name + "': Failed to get \"write\" lock");
+      }
     }
   }
 
   /** Deletes the snapshot of each disk in the given section of the configuration. */
   public static void deleteSnapshot(
       Cluster cluster, Guest guest, String name, Map<String, String> snapshot) {
+    disks(cluster, guest, snapshot).forEach(volume -> checkUnlocked(cluster, guest, volume));
     disks(cluster, guest, snapshot).forEach(volume -> volume.deleteSnapshot(name));
   }
 

@@ -240,7 +240,10 @@ public final class Volume {
   }
 
   public @Nullable Snapshot snapshot(String snapshotName) {
-    return snapshots.stream().filter(one -> one.name().equals(snapshotName)).findAny().orElse(null);
+    return snapshots.stream()
+        .filter(one -> one.name().equals(snapshotName))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Returns the snapshots that are newer than the given one; none if that one doesn't exist. */
@@ -252,7 +255,9 @@ public final class Volume {
    * @param bytes the space that the snapshot takes
    */
   void add(Snapshot snapshot, long bytes) {
-    deleteSnapshot(snapshot.name());
+    if (!format.equals("qcow2")) {
+      deleteSnapshot(snapshot.name());
+    }
     snapshots.add(snapshot);
     if (bytes > 0) {
       held.put(snapshot.name(), bytes);
@@ -261,10 +266,13 @@ public final class Volume {
     }
   }
 
-  /** On ZFS, a later snapshot shares the data, and so keeps the space. */
+  /**
+   * A qcow2 file loses the oldest one of that name. On ZFS, a later snapshot shares the data, and
+   * so keeps the space.
+   */
   public void deleteSnapshot(String snapshotName) {
     List<Snapshot> later = snapshotsAfter(snapshotName);
-    snapshots.removeIf(one -> one.name().equals(snapshotName));
+    snapshots.remove(snapshot(snapshotName));
     Long bytes = held.remove(snapshotName);
     if (bytes == null) {
       return;

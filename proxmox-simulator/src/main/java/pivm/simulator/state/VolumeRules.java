@@ -147,6 +147,27 @@ public record VolumeRules(Storage storage) {
     return storage.isZfs() ? volume.written : isChain(volume.format) ? volume.size : 0;
   }
 
+  /**
+   * Proxmox leaves it to the storage's tool to notice that a volume already has a snapshot of this
+   * name. Only qemu-img accepts a second one.
+   */
+  void checkSameName(Volume volume, String name, boolean running) {
+    if (volume.format.equals("qcow2") && !isChain(volume.format) && !running) {
+      return;
+    }
+    throw ApiError.die(
+        switch (storage.type()) {
+          case "zfspool" ->
+              "zfs error: cannot create snapshot '%s@%s': dataset already exists"
+                  .formatted(dataset(volume.name), name);
+          case "rbd" -> "rbd snapshot '" + volume.name + "' error: (17) File exists";
+          case "lvmthin" ->
+              "lvcreate snapshot error: Logical Volume \"snap_%s_%s\" already exists"
+                  .formatted(volume.name, name);
+          default -> "Snapshot with name '" + name + "' already exists on '" + volume.name + "'";
+        });
+  }
+
   ApiError cannotSnapshot(Volume volume, String name, long available) {
     return storage.isZfs()
         ? ApiError.die(

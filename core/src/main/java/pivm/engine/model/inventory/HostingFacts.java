@@ -23,6 +23,7 @@ import pivm.proxmox.schema.ProxmoxVersion;
  * @param unlistedBridges by node, the bridges that its running guests were seen to use although
  *     Proxmox doesn't list them, such as those in /etc/network/interfaces.d
  * @param unread the facts that Proxmox refused to give
+ * @param sharers for the guests that a plan changes, the others that may have one of their volumes
  */
 public record HostingFacts(
     ClusterVotes votes,
@@ -32,7 +33,8 @@ public record HostingFacts(
     Machines machines,
     Map<String, ProxmoxVersion> versions,
     Map<String, Set<String>> unlistedBridges,
-    List<UnreadPart> unread) {
+    List<UnreadPart> unread,
+    Map<Integer, Set<Integer>> sharers) {
 
   public static final HostingFacts UNREAD =
       new HostingFacts(
@@ -43,7 +45,8 @@ public record HostingFacts(
           new Machines(Map.of(), Map.of()),
           Map.of(),
           Map.of(),
-          List.of());
+          List.of(),
+          Map.of());
 
   public HostingFacts {
     files = Map.copyOf(files);
@@ -52,6 +55,7 @@ public record HostingFacts(
     versions = Map.copyOf(versions);
     unlistedBridges = Map.copyOf(unlistedBridges);
     unread = List.copyOf(unread);
+    sharers = Map.copyOf(sharers);
   }
 
   /**
@@ -98,12 +102,13 @@ public record HostingFacts(
   public HostingFacts withMapping(String name, Mapping mapping) {
     var all = new HashMap<>(mappings);
     all.put(name, mapping);
-    return new HostingFacts(votes, ha, files, all, machines, versions, unlistedBridges, unread);
+    return new HostingFacts(
+        votes, ha, files, all, machines, versions, unlistedBridges, unread, sharers);
   }
 
   public HostingFacts withHa(HaManager other) {
     return new HostingFacts(
-        votes, other, files, mappings, machines, versions, unlistedBridges, unread);
+        votes, other, files, mappings, machines, versions, unlistedBridges, unread, sharers);
   }
 
   /** Forgets the files on a storage, because they are about to change. */
@@ -111,7 +116,7 @@ public record HostingFacts(
     var others = new HashMap<>(files);
     others.keySet().removeIf(listing -> listing.storage().equals(storage));
     return new HostingFacts(
-        votes, ha, others, mappings, machines, versions, unlistedBridges, unread);
+        votes, ha, others, mappings, machines, versions, unlistedBridges, unread, sharers);
   }
 
   public HostingFacts withVersions(Map<String, ProxmoxVersion> read, List<UnreadPart> refused) {
@@ -123,7 +128,8 @@ public record HostingFacts(
         machines,
         read,
         unlistedBridges,
-        Stream.concat(unread.stream(), refused.stream()).distinct().toList());
+        Stream.concat(unread.stream(), refused.stream()).distinct().toList(),
+        sharers);
   }
 
   /** Names a node's version among the unread facts. */
@@ -151,11 +157,17 @@ public record HostingFacts(
   }
 
   public HostingFacts withUnlistedBridges(Map<String, Set<String>> seen) {
-    return new HostingFacts(votes, ha, files, mappings, machines, versions, seen, unread);
+    return new HostingFacts(votes, ha, files, mappings, machines, versions, seen, unread, sharers);
+  }
+
+  public HostingFacts withSharers(Map<Integer, Set<Integer>> found) {
+    return new HostingFacts(
+        votes, ha, files, mappings, machines, versions, unlistedBridges, unread, found);
   }
 
   public HostingFacts withVotes(ClusterVotes read) {
-    return new HostingFacts(read, ha, files, mappings, machines, versions, unlistedBridges, unread);
+    return new HostingFacts(
+        read, ha, files, mappings, machines, versions, unlistedBridges, unread, sharers);
   }
 
   /**

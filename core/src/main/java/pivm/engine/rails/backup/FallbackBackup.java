@@ -160,6 +160,18 @@ sealed interface FallbackBackup {
       @Nullable String wanted,
       Set<String> withdrawn) {
     Inventory inventory = served.inventory();
+    // Proxmox starts a stopped VM, paused, to back it up (qemu-server,
+    // src/PVE/VZDump/QemuServer.pm).
+    SharedDisks.Sharing locked = new SharedDisks(guest, inventory).locked(_ -> true);
+    if (locked != null) {
+      return new None(
+          "a backup can't open "
+              + locked.disk().key()
+              + " while "
+              + locked.other().subject()
+              + " runs",
+          locked.unlock());
+    }
     List<GuestDisk> disks = GuestDisk.of(guest);
     long bytes = 0;
     for (GuestDisk disk : disks) {

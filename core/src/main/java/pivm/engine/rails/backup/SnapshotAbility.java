@@ -57,7 +57,10 @@ public record SnapshotAbility(List<String> obstacles) {
 
   /** Checks volumes and free space for a safety snapshot. */
   static SnapshotAbility forSafety(ObservedGuest guest, Inventory inventory) {
-    return of(guest, inventory).withRoom(guest, inventory, SAFETY_RESERVE);
+    SharedDisks.Sharing locked = new SharedDisks(guest, inventory).locked(_ -> true);
+    return locked != null
+        ? new SnapshotAbility(List.of(locked.lock()))
+        : of(guest, inventory).withRoom(guest, inventory, SAFETY_RESERVE);
   }
 
   /**

@@ -30,6 +30,7 @@ final class SnapshotSteps {
   private final ReviewRequest request;
   private final GuestSafeguards safeguards;
   private final List<Snapshot> all;
+  private final SharedDisks shared;
 
   /** The names of PIVM's snapshots that will exist once the steps created so far have run. */
   private final List<String> own = new ArrayList<>();
@@ -46,6 +47,7 @@ final class SnapshotSteps {
     this.guest = guest;
     this.request = request;
     this.safeguards = safeguards;
+    this.shared = new SharedDisks(guest, request.inventory());
     this.all = SnapshotTree.latestFirst(snapshots);
     all.stream().filter(OwnSnapshot::is).forEach(one -> own.add(one.name()));
   }
@@ -72,14 +74,19 @@ final class SnapshotSteps {
     var chain = new Chain(changes, effect);
     Snapshot holder = SnapshotTree.named(OwnSnapshot.NAME, all);
     String name = OwnSnapshot.NAME;
-    if (holder != null && old.contains(holder) && (!isLatest(holder) || !isCostly(effect))) {
+    if (shared.borrows()) {
+      // The owner may not know of this guest, so it is this guest that keeps out of the way.
+      name = freeName(OwnSnapshot.NAME + "_" + guest.vmid());
+    } else if (shared.taken(name) != null || shared.taken(OwnSnapshot.INTERIM) != null) {
+      name = freeName(name);
+    } else if (holder != null && old.contains(holder) && (!isLatest(holder) || !isCostly(effect))) {
       old.remove(holder);
       if (isLatest(holder)) {
         takeInterim(old, description, chain);
       }
       chain.add("snapshot-remove", delete(OwnSnapshot.NAME, forces(holder)));
     } else if (holder != null) {
-      name = freeName();
+      name = freeName(name);
     }
     chain.add("snapshot", take(name, description));
     for (Snapshot one : old) {
@@ -117,7 +124,10 @@ final class SnapshotSteps {
       }
       Instant until =
           OwnSnapshot.keptUntil(one, request.policy().keepUpdateSnapshot(), request.now());
-      if (until == null) {
+      SharedDisks.Sharing twice = shared.endangered(one.name());
+      if (twice != null) {
+        remarks.add(one.name() + " stays, because " + twice.namesake());
+      } else if (until == null) {
         obsolete.add(one);
       } else {
         remarks.add(
@@ -134,10 +144,10 @@ final class SnapshotSteps {
     return obsolete;
   }
 
-  private String freeName() {
-    for (int number = 2; ; number++) {
-      String name = OwnSnapshot.NAME + "_" + number;
-      if (SnapshotTree.named(name, all) == null) {
+  private String freeName(String stem) {
+    for (int number = 1; ; number++) {
+      String name = number == 1 ? stem : stem + "_" + number;
+      if (SnapshotTree.named(name, all) == null && shared.taken(name) == null) {
         return name;
       }
     }

@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.DiskSetting.CdRom;
+import pivm.engine.rails.backup.SharedDisks;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
@@ -206,6 +207,17 @@ public final class MigrationObstacles {
       found.add(
           new MigrationObstacle(
               key, key + " is " + volume + ", " + why, "move that disk to shared storage first"));
+      return;
+    }
+    // If all guests' volumes were read, the destructive rail names their users.
+    ObservedGuest other =
+        inventory.uses() == null ? new SharedDisks(guest, inventory).otherUser(disk) : null;
+    if (other != null) {
+      found.add(
+          new MigrationObstacle(
+              key,
+              key + " is " + volume + ", which " + other.subject() + " would no longer find",
+              "detach the volume from the other guest first"));
     }
   }
 

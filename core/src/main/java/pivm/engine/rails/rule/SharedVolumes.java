@@ -20,6 +20,8 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.backup.SharedDisks;
+import pivm.engine.rails.backup.WayBack;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -60,7 +62,52 @@ public final class SharedVolumes {
     if (found == null) {
       found = ofAnotherOwner(step, before);
     }
-    return found != null ? found : usedByAnother(step, before);
+    if (found == null) {
+      found = usedByAnother(step, before);
+    }
+    return found != null ? found : inTheWay(step, before);
+  }
+
+  /** Another guest's lock or snapshot can keep Proxmox from working on a volume. */
+  private static @Nullable Verdict inTheWay(Step step, ProjectedCluster before) {
+    ObservedGuest guest = before.inventory().guest(step.vmid());
+    if (guest == null || before.wasDestroyed(step.vmid())) {
+      return null;
+    }
+    var shared = new SharedDisks(guest, before.inventory());
+    SharedDisks.Sharing locked = shared.locked(disk -> opens(step.operation(), disk, guest));
+    if (locked != null) {
+      return Verdict.blocked(
+              Rail.LOCK, step.id(), before.subject(step), "has to wait: its " + locked.lock())
+          .advising(locked.unlock());
+    }
+    if (step.operation() instanceof Operation.TakeSnapshot take) {
+      SharedDisks.Sharing taken = shared.taken(take.name());
+      if (taken != null) {
+        return Verdict.blocked(
+                Rail.SNAPSHOT,
+                step.id(),
+                before.subject(step),
+                "can't get the snapshot " + take.name() + ": " + taken.namesake())
+            .advising("choose another name");
+      }
+    }
+    return null;
+  }
+
+  /** True if an operation on a stopped VM needs the lock on this disk's image. */
+  private static boolean opens(Operation operation, GuestDisk disk, ObservedGuest guest) {
+    return switch (operation) {
+      case Operation.TakeSnapshot _, Operation.Backup _ -> true;
+      case Operation.Resize resize -> resize.disk().equals(disk.key());
+      case Operation.MoveDisk move -> move.disk().equals(disk.key());
+      case Operation.DeleteSnapshot delete -> {
+        List<Snapshot> all = guest.snapshots();
+        Snapshot snapshot = all == null ? null : SnapshotTree.named(delete.name(), all);
+        yield snapshot == null || WayBack.volumes(snapshot, guest).contains(disk.volume());
+      }
+      default -> false;
+    };
   }
 
   /** Proxmox renames all disks of a new template, whoever owns them. */

@@ -15,6 +15,7 @@ import pivm.engine.rails.ProjectedGuest;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.backup.SharedDisks;
 import pivm.engine.rails.backup.SnapshotAbility;
 import pivm.engine.rails.backup.WayBack;
 
@@ -33,6 +34,17 @@ final class SnapshotActions {
     String loss = loss(delete, before);
     if (!loss.isEmpty()) {
       actions.add(new DestructiveAction(Kind.DELETE_SNAPSHOT, loss).about(wayBack(delete, before)));
+    }
+    ObservedGuest guest = before.inventory().guest(delete.vmid());
+    SharedDisks.Sharing twice =
+        guest == null ? null : new SharedDisks(guest, before.inventory()).endangered(delete.name());
+    if (twice != null) {
+      actions.add(
+          new DestructiveAction(
+                  Kind.DELETE_SNAPSHOT,
+                  "delete %s from %s (which may destroy the snapshot of that name of %s)"
+                      .formatted(delete.name(), twice.disk().volume(), twice.other().subject()))
+              .about(delete.name(), twice.other().vmid(), twice.disk().volume()));
     }
     actions.addAll(pause(true, delete.name(), delete.vmid(), before));
     return actions;

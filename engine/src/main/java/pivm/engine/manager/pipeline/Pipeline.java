@@ -410,6 +410,7 @@ public final class Pipeline {
             ? context.observer().withUses(detailed)
             : detailed;
     List<UnreadPart> unread = inventory.unknown();
+    inventory = SharerReading.forSteps(context.observer(), inventory, desired, orderedPlan.steps());
     inventory =
         new AddressFactsReader(context.proxmox(), inventory)
             .forPlan(

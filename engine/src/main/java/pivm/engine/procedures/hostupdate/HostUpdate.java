@@ -276,7 +276,7 @@ public final class HostUpdate {
     }
     var nodes = new TreeSet<>(detailed.nodes().keySet());
     var needs = new PlanningNeeds(running, new TreeSet<>(), new TreeMap<>(), nodes);
-    return MoveReading.forGuests(observer, observer.details(detailed, needs), running, nodes);
+    return MoveReading.forDrain(observer, observer.details(detailed, needs), running, nodes);
   }
 
   /** The reason why a node's package lists could not be updated; null on success. */

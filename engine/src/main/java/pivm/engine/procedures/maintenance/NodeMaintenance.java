@@ -419,6 +419,6 @@ public record NodeMaintenance(
     Inventory seen = MoveReading.withStorageUsers(observer, vmids);
     var nodes = new TreeSet<>(seen.nodes().keySet());
     var needs = new PlanningNeeds(vmids, fresh ? vmids : new TreeSet<>(), new TreeMap<>(), nodes);
-    return MoveReading.forGuests(observer, observer.details(seen, needs), vmids, nodes);
+    return MoveReading.forDrain(observer, observer.details(seen, needs), vmids, nodes);
   }
 }

@@ -12,6 +12,7 @@ import pivm.simulator.config.Kind;
 import pivm.simulator.config.Sizes;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Guest;
+import pivm.simulator.state.GuestVolumes;
 import pivm.simulator.state.Storages;
 import pivm.simulator.state.Task;
 
@@ -53,6 +54,7 @@ public final class QemuDiskApi {
             throw ApiError.die("shrinking disks is not supported");
           }
           if (wanted > volume.size()) {
+            GuestVolumes.checkUnlocked(call.cluster(), guest, volume);
             task.after(
                 Pace.QUICK,
                 t -> {

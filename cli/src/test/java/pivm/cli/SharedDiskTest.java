@@ -1,0 +1,121 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.simulator.config.Kind;
+import pivm.simulator.shape.Shape;
+import pivm.simulator.state.GuestVolumes;
+import pivm.simulator.state.Volume;
+
+/** A stopped VM owns a qcow2 image that a worker has too. */
+class SharedDiskTest {
+  private static final String VOLUME = "files:204/vm-204-disk-0.qcow2";
+  private static final String OWN = "pre_automation_backup";
+
+  private RestoreScene scene;
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws IOException {
+    scene = new RestoreScene(Shape.SINGLE, folder);
+    scene.api("PUT", "/cluster/backup/nightly", "schedule=2099-01-01");
+    scene.api("POST", "/storage", "storage=files", "type=dir", "path=/mnt/f", "content=images");
+    String disk = VOLUME + ",size=1G\n";
+    scene
+        .simulation
+        .cluster()
+        .addGuest(Kind.QEMU, 204, "pve-1", "name: data\nscsi0: " + disk, false);
+    scene
+        .simulation
+        .cluster()
+        .addGuest(Kind.QEMU, 205, "pve-1", "name: worker\nscsi1: " + disk, false);
+    scene.run("import 204 205");
+  }
+
+  @AfterEach
+  void stop() {
+    scene.close();
+  }
+
+  private String change(int vmid, String field) {
+    scene.run("guest set " + vmid + " " + field);
+    return scene.run("apply " + vmid + " --yes");
+  }
+
+  private List<String> inVolume() {
+    return scene
+        .simulation
+        .cluster()
+        .with(cluster ->
+            Objects.requireNonNull(cluster.storages().find("pve-1", VOLUME)).snapshots().stream()
+                .map(Volume.Snapshot::name)
+                .toList());
+  }
+
+  private void snapshotByHand(int vmid, String name) {
+    scene
+        .simulation
+        .cluster()
+        .change(cluster -> {
+          var guest = cluster.guest(Kind.QEMU, "pve-1", vmid);
+          var section = new TreeMap<>(guest.config().values());
+          section.put("snaptime", "1000");
+          section.put("description", "PIVM before a change of plan 1a (human)");
+          GuestVolumes.snapshot(cluster, guest, name);
+          guest.config().putSnapshot(name, section);
+          cluster.changed();
+        });
+  }
+
+  @Test
+  void eachGuestReplacesOnlyItsOwnSafetySnapshot() {
+    for (int cores = 2; cores <= 4; cores++) {
+      assertThat(change(205, "cores=" + cores)).endsWith("exit DONE");
+      assertThat(change(204, "cores=" + cores)).endsWith("exit DONE");
+    }
+    assertThat(inVolume()).containsExactly(OWN + "_205", OWN);
+  }
+
+  @Test
+  void snapshotsThatAlreadyShareANameOnlyGoWithAnApproval() {
+    snapshotByHand(205, OWN);
+    snapshotByHand(204, OWN);
+    assertThat(change(204, "cores=2")).endsWith("exit DONE");
+    assertThat(change(205, "cores=2")).endsWith("exit DONE");
+    assertThat(inVolume()).containsExactly(OWN, OWN, OWN + "_2", OWN + "_205");
+    assertThat(scene.run("snapshot 204 " + OWN + " --delete --yes"))
+        .contains("snapshot of that name of vm 205 worker", "--confirm");
+  }
+
+  @Test
+  void aNameIsOnlyGivenOnce() {
+    assertThat(scene.run("snapshot 205 mine --yes")).endsWith("exit DONE");
+    assertThat(scene.run("snapshot 204 mine --yes"))
+        .contains("vm 205 worker has a snapshot of that name", "choose another name");
+    assertThat(inVolume()).containsExactly("mine");
+  }
+
+  @Test
+  void theOwnerWaitsWhileTheWorkerHoldsTheLock() {
+    scene.run("guest start 205 --yes");
+    assertThat(change(204, "storage=files:2"))
+        .contains("locked by vm 205 worker", "pivm guest stop 205")
+        .doesNotContain("Failed to get");
+  }
+
+  @Test
+  void theOwnerTakesOverTheSizeThatTheWorkerGaveIt() {
+    assertThat(change(205, "scsi1.size=3G")).endsWith("exit DONE");
+    assertThat(change(204, "storage=files:2")).contains("declare at least 3G");
+    assertThat(change(204, "storage=files:3")).endsWith("exit DONE");
+    assertThat(scene.config(204)).contains("size=3G");
+  }
+}

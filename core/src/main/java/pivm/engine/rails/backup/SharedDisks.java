@@ -1,0 +1,194 @@
+package pivm.engine.rails.backup;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ExclusiveDisks;
+import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.inventory.VolumeUses;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Advice;
+import pivm.engine.rails.SnapshotTree;
+import pivm.proxmox.GuestType;
+
+/**
+ * The disks of a guest that other guests have too. A snapshot is stored in each volume under the
+ * name that the guest gave it, and Proxmox only checks that name against the guest's own snapshots
+ * (pve-guest-common, src/PVE/AbstractConfig.pm {@code __snapshot_prepare}). ZFS, Ceph and LVM-thin
+ * refuse a second snapshot of that name; a qcow2 file accepts it, and later deletes the older one.
+ */
+public record SharedDisks(ObservedGuest guest, Inventory inventory) {
+
+  /** A disk of the guest, and another guest that has its volume. */
+  public record Sharing(GuestDisk disk, ObservedGuest other) {
+    /** {@code vm 205 worker has a snapshot of that name on local:204/vm-204-disk-0.qcow2}. */
+    public String namesake() {
+      return other.subject() + " has a snapshot of that name on " + disk.volume();
+    }
+
+    public String lock() {
+      return disk.key() + " is locked by " + other.subject() + ", which is running with it";
+    }
+
+    public Advice unlock() {
+      return Advice.command(
+          "shut " + other.subject() + " down first", "pivm guest stop " + other.vmid());
+    }
+  }
+
+  /**
+   * Finds the guests that may share a volume with the given ones, from what is known without
+   * another call: the owner in a volume's name, the entries, and the configurations and snapshots
+   * that were read.
+   *
+   * @return the other guests, for each of the given ones that has any
+   */
+  public static Map<Integer, Set<Integer>> candidates(
+      Set<Integer> vmids, DesiredState desired, Inventory inventory) {
+    Map<String, Set<Integer>> borrowers = borrowers(desired, inventory);
+    Map<Integer, Set<Integer>> found = new HashMap<>();
+    for (int vmid : vmids) {
+      ObservedGuest guest = inventory.guest(vmid);
+      if (guest == null) {
+        continue;
+      }
+      SortedSet<Integer> others = new TreeSet<>();
+      for (String volume : volumes(guest)) {
+        Stream.concat(
+                borrowers.getOrDefault(volume, Set.of()).stream(),
+                Stream.of(new VolumeName(volume, "").diskOwner()))
+            .filter(other -> other != vmid)
+            .flatMap(other -> Stream.ofNullable(inventory.guest(other)))
+            .filter(other -> new SharedDisks(guest, inventory).reaches(other, volume))
+            .forEach(other -> others.add(other.vmid()));
+      }
+      if (!others.isEmpty()) {
+        found.put(vmid, others);
+      }
+    }
+    return found;
+  }
+
+  /** The guests that have a volume without owning it, by volume. */
+  private static Map<String, Set<Integer>> borrowers(DesiredState desired, Inventory inventory) {
+    Map<String, Set<Integer>> borrowers = new HashMap<>();
+    for (ObservedGuest guest : inventory.guests().values()) {
+      volumes(guest).forEach(volume -> add(borrowers, volume, guest.vmid()));
+    }
+    for (DesiredGuest entry : desired.guests()) {
+      Setting.values(entry.settings())
+          .forEach((key, value) -> {
+            if (GuestDisk.isDisk(entry.type(), key)) {
+              add(borrowers, GuestDisk.read(entry.type(), key, value).volume(), entry.vmid());
+            }
+          });
+    }
+    VolumeUses uses = inventory.uses();
+    if (uses != null) {
+      uses.uses().forEach(use -> add(borrowers, use.volume(), use.vmid()));
+    }
+    return borrowers;
+  }
+
+  private static void add(Map<String, Set<Integer>> borrowers, String volume, int vmid) {
+    if (new VolumeName(volume, "").isForeignTo(vmid)) {
+      borrowers.computeIfAbsent(volume, _ -> new TreeSet<>()).add(vmid);
+    }
+  }
+
+  private static List<String> volumes(ObservedGuest guest) {
+    return Stream.concat(
+            GuestDisk.of(guest).stream(),
+            snapshots(guest).stream().flatMap(one -> WayBack.disks(one, guest).stream()))
+        .map(GuestDisk::volume)
+        .distinct()
+        .toList();
+  }
+
+  private static List<Snapshot> snapshots(ObservedGuest guest) {
+    List<Snapshot> all = guest.snapshots();
+    return all == null ? List.of() : all;
+  }
+
+  private boolean reaches(ObservedGuest other, String volume) {
+    return other.node().equals(guest.node()) || ExclusiveDisks.isOnAllNodes(volume, inventory);
+  }
+
+  private Stream<Sharing> among(List<GuestDisk> disks) {
+    return inventory.hosting().sharers().getOrDefault(guest.vmid(), Set.of()).stream()
+        .sorted()
+        .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
+        .flatMap(other ->
+            disks.stream()
+                .filter(disk -> reaches(other, disk.volume()))
+                .map(disk -> new Sharing(disk, other)));
+  }
+
+  /** True if the guest has a volume that it doesn't own, and that another guest may snapshot. */
+  boolean borrows() {
+    return among(GuestDisk.of(guest))
+        .filter(one -> one.disk().isForeignTo(guest.vmid()))
+        .anyMatch(one ->
+            new VolumeName(one.disk().volume(), "").diskOwner() == one.other().vmid()
+                || volumes(one.other()).contains(one.disk().volume()));
+  }
+
+  /** Returns another guest that has this disk's volume; null if none is known. */
+  public @Nullable ObservedGuest otherUser(GuestDisk disk) {
+    return among(List.of(disk))
+        .map(Sharing::other)
+        .filter(other -> volumes(other).contains(disk.volume()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns where a new snapshot would meet another guest's of that name; null if nowhere. */
+  public @Nullable Sharing taken(String name) {
+    return namesake(name, GuestDisk.of(guest));
+  }
+
+  /** Returns where deleting a snapshot may delete another guest's instead; null if nowhere. */
+  public @Nullable Sharing endangered(String name) {
+    Snapshot own = SnapshotTree.named(name, snapshots(guest));
+    return own == null ? null : namesake(name, WayBack.disks(own, guest));
+  }
+
+  private @Nullable Sharing namesake(String name, List<GuestDisk> disks) {
+    return among(disks)
+        .filter(one -> {
+          Snapshot theirs = SnapshotTree.named(name, snapshots(one.other()));
+          return theirs != null
+              && WayBack.volumes(theirs, one.other()).contains(one.disk().volume());
+        })
+        .findFirst()
+        .orElse(null);
+  }
+
+  /**
+   * Returns a disk that Proxmox can't write to while the VM is off, because the QEMU process of
+   * another VM holds the lock on its qcow2 image; null if there is none.
+   */
+  public @Nullable Sharing locked(Predicate<GuestDisk> which) {
+    return guest.running() || guest.type() != GuestType.QEMU
+        ? null
+        : among(GuestDisk.of(guest))
+            .filter(one -> one.disk().format().equals("qcow2") && which.test(one.disk()))
+            .filter(one ->
+                one.other().running()
+                    && ExclusiveDisks.of(one.other()).containsValue(one.disk().volume()))
+            .findFirst()
+            .orElse(null);
+  }
+}

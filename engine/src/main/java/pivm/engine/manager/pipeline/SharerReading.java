@@ -1,0 +1,64 @@
+package pivm.engine.manager.pipeline;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.Step;
+import pivm.engine.observe.Observer;
+import pivm.engine.rails.backup.SharedDisks;
+import pivm.proxmox.ProxmoxException;
+
+/** Reads the guests that share a volume with those that a plan changes. Usually there are none. */
+final class SharerReading {
+
+  private SharerReading() {}
+
+  static Inventory forSteps(
+      Observer observer, Inventory inventory, DesiredState desired, List<Step> steps) {
+    Set<Integer> changed =
+        steps.stream().filter(Step::onGuest).map(Step::vmid).collect(Collectors.toSet());
+    Map<Integer, Set<Integer>> sharers =
+        changed.isEmpty() ? Map.of() : SharedDisks.candidates(changed, desired, inventory);
+    if (sharers.isEmpty()) {
+      return inventory;
+    }
+    var others = new TreeSet<Integer>();
+    sharers.values().forEach(others::addAll);
+    var guests = new TreeMap<>(inventory.guests());
+    var unread = new TreeSet<Integer>();
+    for (int vmid : others) {
+      ObservedGuest listed = guests.get(vmid);
+      if (listed != null && listed.snapshots() == null && inventory.online(listed.node())) {
+        unread.add(vmid);
+        guests.put(vmid, listed.config() == null ? withConfig(listed, observer) : listed);
+      }
+    }
+    Inventory read = inventory.withGuests(guests);
+    if (!unread.isEmpty()) {
+      read =
+          observer.details(
+              read, PlanningNeeds.snapshotsOf(unread).and(PlanningNeeds.power(unread)));
+    }
+    return read.withHosting(read.hosting().withSharers(sharers));
+  }
+
+  /** The reading of its snapshots reports a guest that doesn't answer. */
+  private static ObservedGuest withConfig(ObservedGuest listed, Observer observer) {
+    try {
+      ObservedGuest read = observer.guest(listed.vmid());
+      return read == null ? listed : listed.withConfig(read.config());
+    } catch (ProxmoxException unread) {
+      if (unread.concernsAllCalls()) {
+        throw unread;
+      }
+      return listed;
+    }
+  }
+}
