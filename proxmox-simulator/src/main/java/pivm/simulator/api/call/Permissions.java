@@ -69,6 +69,14 @@ public final class Permissions {
     }
   }
 
+  /**
+   * Checks that the user may set a guest's tags. The pool that a new guest will join doesn't count
+   * (pve-guest-common, {@code assert_tag_permissions}).
+   */
+  public void checkTags(int vmid) {
+    check("/vms/" + vmid, "VM.Config.Options");
+  }
+
   /** Checks that the user satisfies the call's permission rule. */
   public void checkCall(Method method, Map<String, Object> parameters) {
     switch (method.permissions()) {

@@ -245,7 +245,8 @@ final class LxcCreation {
           guest.config().replaceWith(config.values());
           if (restore) {
             guest.restored(source);
-            if (call.permissions().may("/vms/" + vmid, "VM.Allocate") || pool != null) {
+            if (call.permissions().may("/vms/" + vmid, "VM.Allocate")
+                || (pool != null && call.permissions().may("/pool/" + pool, "VM.Allocate"))) {
               cluster.firewall().restore(vmid, archive);
             }
           }

@@ -56,7 +56,7 @@ final class LxcRights {
       case "hookscript" ->
           throw ApiError.denied("changing the hookscript is only allowed for root@pam");
       case "features" -> features(value);
-      case "tags" -> need("VM.Config.Options");
+      case "tags" -> call.permissions().checkTags(vmid);
       default -> family(key, value);
     }
   }

@@ -189,6 +189,9 @@ final class QemuCreation {
         }
       }
     }
+    if (keys.containsKey("tags")) {
+      call.permissions().checkTags(vmid);
+    }
     QemuConfig.normalize(config);
     long now = cluster.time().seconds();
     config.put("meta", "creation-qemu=10.0.13,ctime=" + now);
