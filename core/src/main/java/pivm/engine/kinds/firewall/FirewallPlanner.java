@@ -36,6 +36,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.reach.ConnectionWords;
+import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.prediction.PredictedState;
 
 /**
@@ -197,6 +198,18 @@ public final class FirewallPlanner {
     return Objects.requireNonNull(inventory.firewall());
   }
 
+  private SetMembers setMembers() {
+    Set<Integer> restored = new HashSet<>();
+    for (Step step : plan.steps()) {
+      if (step.operation() instanceof Operation.Create create
+          && create.restores()
+          && Objects.equals(BackupName.owner(create.backup()), step.vmid())) {
+        restored.add(step.vmid());
+      }
+    }
+    return new SetMembers(then, state(), restored);
+  }
+
   private boolean exists(FirewallScope owner) {
     return owner.vmid() == 0 || then.guest(owner.vmid()) != null;
   }
@@ -231,7 +244,7 @@ public final class FirewallPlanner {
         .forEach(owners::add);
     inventory = facts.withConfigs(inventory, owners);
     if (!sets.isEmpty()) {
-      Set<Integer> named = new SetMembers(then, state()).guests(sets);
+      Set<Integer> named = setMembers().guests(sets);
       inventory = facts.withAddresses(inventory, guest -> named.contains(guest.vmid()));
       then = predicted(inventory, plan);
     }
@@ -293,7 +306,7 @@ public final class FirewallPlanner {
   }
 
   private void fill(Set<FirewallScope> keepers, Map<FirewallScope, Set<MaintainedSet>> requested) {
-    var addresses = new SetMembers(then, state());
+    SetMembers addresses = setMembers();
     for (FirewallScope keeper : keepers) {
       OwnerDraft draft = draft(keeper);
       if (draft == null) {

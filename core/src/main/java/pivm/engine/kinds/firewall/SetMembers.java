@@ -34,6 +34,7 @@ final class SetMembers {
 
   private final Inventory inventory;
   private final FirewallState state;
+  private final Set<Integer> restored;
   private final Map<String, List<ObservedGuest>> byName;
   private final Map<MaintainedSet, Members> known = new HashMap<>();
   private final Map<MaintainedSet, List<ObservedGuest>> selections = new HashMap<>();
@@ -50,8 +51,10 @@ final class SetMembers {
 
   /**
    * @param inventory as it is after the plan
+   * @param restored the guests that the plan restores; only their backups know their tags and names
    */
-  SetMembers(Inventory inventory, FirewallState state) {
+  SetMembers(Inventory inventory, FirewallState state, Set<Integer> restored) {
+    this.restored = restored;
     this.inventory = inventory;
     this.state = state;
     byName =
@@ -75,6 +78,7 @@ final class SetMembers {
                   String member = one.comment().replace(LEASED, "");
                   return members.unread.contains(member)
                       || isHidden(one)
+                      || restored.contains(vmid(one))
                       || (one.comment().endsWith(LEASED) && members.automatic.contains(member));
                 }))
         .toList();
