@@ -43,11 +43,11 @@ public sealed interface NodeMemory {
 
     /**
      * True if the node would be no fuller than it once was. Its total may differ slightly, because
-     * each kernel reserves a different amount for itself.
+     * each kernel reserves a different amount for itself. If the user may not see the total, only
+     * the guests count.
      */
     public boolean fitsAsBefore(long added, long formerlyAllocated, long formerTotal) {
-      return formerTotal > 0
-          && total >= formerTotal / 100 * 98
+      return (total == 0 || (formerTotal > 0 && total >= formerTotal / 100 * 98))
           && committed() + added <= formerlyAllocated;
     }
 
@@ -70,8 +70,14 @@ public sealed interface NodeMemory {
    * A node whose memory is unknown, so that no more memory can be allocated on it.
    *
    * @param reason such as {@code the memory of vm 105 is unknown}
+   * @param allocations the running guests, with a total and a use of 0, if the user only lacks the
+   *     privilege to see the node's own figures; otherwise null
    */
-  record Unknown(String node, String reason) implements NodeMemory {}
+  record Unknown(String node, String reason, @Nullable Known allocations) implements NodeMemory {
+    public Unknown(String node, String reason) {
+      this(node, reason, null);
+    }
+  }
 
   /** Returns the memory of a node in an inventory. */
   static NodeMemory of(Inventory inventory, String name) {
@@ -103,12 +109,23 @@ public sealed interface NodeMemory {
     Long used = node.memoryUsed();
     if (total == null || total <= 0 || used == null) {
       String path = "/nodes/" + name;
+      boolean allowed = inventory.rights().has(path, "Sys.Audit");
       String cause =
-          inventory.rights().has(path, "Sys.Audit")
+          allowed
               ? "the node doesn't report it; run there: systemctl status pvestatd"
               : "this requires Sys.Audit on " + path;
-      return new Unknown(name, "its memory could not be read (" + cause + ")");
+      return new Unknown(
+          name,
+          "its memory could not be read (" + cause + ")",
+          !allowed && inventory.rights().hasBelow("/vms", "VM.Audit")
+              ? of(name, 0, 0, guests).known()
+              : null);
     }
+    return of(name, total, Math.max(0, used - node.reclaimable()), guests);
+  }
+
+  private static NodeMemory of(
+      String name, long total, long used, Collection<ObservedGuest> guests) {
     var running = new TreeMap<Integer, Long>();
     for (ObservedGuest guest : guests) {
       if (!guest.node().equals(name) || !countsAsRunning(guest)) {
@@ -121,13 +138,18 @@ public sealed interface NodeMemory {
       }
       running.put(guest.vmid(), memory);
     }
-    return new Known(name, total, Math.max(0, used - node.reclaimable()), running);
+    return new Known(name, total, used, running);
   }
 
   /** If a guest's power state is unknown, the guest may be running. */
   private static boolean countsAsRunning(ObservedGuest guest) {
     return !guest.template()
         && (guest.power() == PowerState.RUNNING || guest.power() == PowerState.UNKNOWN);
+  }
+
+  /** Returns what the node's running guests have; null if that is unknown. */
+  default @Nullable Known allocations() {
+    return known();
   }
 
   /** Returns the memory if it is known, otherwise null. */

@@ -77,14 +77,15 @@ public final class MemoryLedger {
   public synchronized @Nullable String reserve(
       Claim claim, NodeMemory reading, Instant begun, RailPolicy policy) {
     release(claim.step());
-    if (!(reading instanceof NodeMemory.Known known)) {
+    NodeMemory.Known known = reading.allocations();
+    long inFlight = known == null ? 0 : inFlight(known, begun);
+    if (known == null || (reading.known() == null && !claim.isReturn(known, inFlight))) {
       return RamRail.unknown(reading);
     }
-    long inFlight = inFlight(known, begun);
     long promised = known.promised(policy.ramBasis()) + inFlight;
     if (claim.bytes() > 0
-        && !known.holds(promised + claim.bytes(), policy)
-        && !claim.isReturn(known, inFlight)) {
+        && !claim.isReturn(known, inFlight)
+        && !known.holds(promised + claim.bytes(), policy)) {
       return RamRail.refusal(claim.step(), known, promised, claim.bytes(), policy).message();
     }
     byNode.computeIfAbsent(claim.node(), _ -> new ArrayList<>()).add(new Reservation(claim));

@@ -112,7 +112,7 @@ final class OperationPrivileges {
     all.add(RequiredPrivileges.on("/vms", "see every guest and its memory", "VM.Audit"));
     MemoryEffect memory = MemoryEffect.of(step, before);
     Long bytes = memory.bytes();
-    if (bytes == null || bytes > 0) {
+    if ((bytes == null || bytes > 0) && !RamRail.isReturn(step, memory, before)) {
       all.add(RequiredPrivileges.on("/nodes/" + memory.node(), "see its memory", "Sys.Audit"));
     }
     String target = target(step, before);

@@ -82,7 +82,10 @@ public final class RamRail implements RailRule {
       Step step, MemoryEffect effect, long bytes, ProjectedCluster before) {
     String node = effect.node();
     return switch (before.memory(node)) {
-      case NodeMemory.Unknown unknown -> Verdict.blocked(Rail.RAM, step.id(), unknown(unknown));
+      case NodeMemory.Unknown unknown ->
+          isReturn(step, effect, before)
+              ? asBefore(step, node)
+              : Verdict.blocked(Rail.RAM, step.id(), unknown(unknown));
       case NodeMemory.Known memory -> {
         RailPolicy policy = before.request().policy();
         long promised = memory.promised(policy.ramBasis()) + before.added(node);
@@ -90,13 +93,10 @@ public final class RamRail implements RailRule {
           yield Verdict.allowed(Rail.RAM, step.id(), left(memory, promised + bytes, policy))
               .with(new VerdictDetail.Headroom(node));
         }
-        long credit = credit(node, before);
-        FormerMemory former = before.request().background().memory().get(step.vmid());
-        if (former != null
-            && former.covers(memory, effect.afterwards(), before.added(node) - credit + bytes)) {
-          yield Verdict.allowed(Rail.RAM, step.id(), node + " gets no fuller than it was before")
-              .with(new VerdictDetail.Headroom(node));
+        if (isReturn(step, effect, before)) {
+          yield asBefore(step, node);
         }
+        long credit = credit(node, before);
         yield memory.holds(promised - credit + bytes, policy)
             ? Verdict.allowed(
                     Rail.RAM,
@@ -109,6 +109,24 @@ public final class RamRail implements RailRule {
             : refusal(step.id(), memory, promised - credit, bytes, policy);
       }
     };
+  }
+
+  /** True if the step only gives a guest the memory back that an earlier run took from it. */
+  static boolean isReturn(Step step, MemoryEffect effect, ProjectedCluster before) {
+    String node = effect.node();
+    Long bytes = effect.bytes();
+    FormerMemory former = before.request().background().memory().get(step.vmid());
+    NodeMemory.Known memory = former == null ? null : before.memory(node).allocations();
+    return former != null
+        && memory != null
+        && bytes != null
+        && former.covers(
+            memory, effect.afterwards(), before.added(node) - credit(node, before) + bytes);
+  }
+
+  private static Verdict asBefore(Step step, String node) {
+    return Verdict.allowed(Rail.RAM, step.id(), node + " gets no fuller than it was before")
+        .with(new VerdictDetail.Headroom(node));
   }
 
   /**

@@ -68,7 +68,8 @@ public record FormerMemories(Store store) {
     }
     List<FormerMemory> found = new ArrayList<>();
     for (NodeMemory memory : NodeMemory.all(inventory).values()) {
-      if (memory instanceof NodeMemory.Known node) {
+      NodeMemory.Known node = memory.allocations();
+      if (node != null) {
         long allocated = node.committed();
         node.running()
             .forEach((vmid, bytes) -> {

@@ -51,7 +51,7 @@ public record RehearsalCapacity(RailPolicy policy, int storagePercent) {
 
   /** Returns why copies don't fit on a node; null if they do. */
   @Nullable String shortage(Inventory seen, String node, long memory, Map<String, Long> disks) {
-    if (NodeMemory.of(seen, node) instanceof NodeMemory.Unknown(_, String reason)) {
+    if (NodeMemory.of(seen, node) instanceof NodeMemory.Unknown(_, String reason, _)) {
       return "nothing can be started on " + node + ": " + reason;
     }
     if (memory > memory(seen, node)) {
