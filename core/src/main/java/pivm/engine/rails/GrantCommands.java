@@ -61,7 +61,7 @@ public record GrantCommands(
     return principal == null || !principal.contains("!") || owner != null
         ? commands
         : commands
-            + " (its user needs the same privileges there; to check: pveum user permissions "
+            + " (its user needs the same privileges there, and without privilege separation, only those count; to check: pveum user permissions "
             + user()
             + " --path "
             + missing.firstKey()

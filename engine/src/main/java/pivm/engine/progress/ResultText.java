@@ -74,9 +74,10 @@ final class ResultText {
    *
    * @param down duration of the downtime; null if there was none
    * @param backup created during the run; null if there is none
+   * @param restorable false if the user's privileges on the guest go with it
    */
   static List<String> facts(
-      List<Operation> done, @Nullable Duration down, @Nullable String backup) {
+      List<Operation> done, @Nullable Duration down, @Nullable String backup, boolean restorable) {
     List<String> facts = new ArrayList<>();
     if (down != null) {
       facts.add("down for " + SpelledNumbers.took(down));
@@ -88,7 +89,7 @@ final class ResultText {
     boolean images = any(done, Operation.Create.class::isInstance);
     for (Operation one : done) {
       if (backup != null && one.destroysGuest()) {
-        facts.add("backup " + backup + (created ? "" : back(one.vmid())));
+        facts.add("backup " + backup + (created ? "" : back(one.vmid(), restorable)));
         break;
       }
     }
@@ -107,8 +108,10 @@ final class ResultText {
     return facts;
   }
 
-  private static String back(int vmid) {
-    return "; to restore it: pivm guest restore " + vmid;
+  private static String back(int vmid, boolean restorable) {
+    return restorable
+        ? "; to restore it: pivm guest restore " + vmid
+        : "; an administrator can restore it";
   }
 
   /** A VM keeps running while it is moved, whereas a container is restarted. */

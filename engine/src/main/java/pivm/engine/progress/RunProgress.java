@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,8 @@ import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.Verdict;
+import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.plan.PlanItem;
@@ -29,6 +32,7 @@ public final class RunProgress {
   private final List<PlanItem.BlockedChange> blocked;
   private final List<PlanItem.BlockedChange> waiting;
   private final Set<String> later = new HashSet<>();
+  private final Set<String> irreversible = new HashSet<>();
   private StepIds ids = StepIds.NONE;
   private @Nullable Instant began;
 
@@ -42,6 +46,11 @@ public final class RunProgress {
       plan.steps().stream()
           .filter(line -> line.state() == PlanReport.StepState.BLOCKED)
           .forEach(line -> later.add(line.id()));
+      plan.verdicts().stream()
+          .filter(RightsRail::losesWayBack)
+          .map(Verdict::step)
+          .filter(Objects::nonNull)
+          .forEach(irreversible::add);
       PlanItem.of(plan).stream()
           .filter(item -> !item.blocked())
           .forEach(item -> track(item, lastDown(item, plan)));
@@ -54,7 +63,11 @@ public final class RunProgress {
   }
 
   private TrackedObject track(PlanItem item, @Nullable Duration lastDown) {
-    var tracked = new TrackedObject(item, lastDown);
+    var tracked =
+        new TrackedObject(
+            item,
+            lastDown,
+            item.steps().stream().noneMatch(step -> irreversible.contains(step.id())));
     items.add(tracked);
     item.steps().forEach(step -> ofStep.put(step.id(), tracked));
     return tracked;

@@ -34,6 +34,7 @@ import pivm.engine.run.progress.StepResult;
 final class TrackedObject {
   private final PlanItem item;
   private final @Nullable Duration lastDown;
+  private final boolean restorable;
   private final Map<String, Step> steps = new HashMap<>();
   private final Set<String> open = new HashSet<>();
   private final SequencedMap<String, Running> running = new LinkedHashMap<>();
@@ -48,8 +49,10 @@ final class TrackedObject {
 
   /**
    * @param lastDown downtime of its last restart; null if unknown
+   * @param restorable false if the user's privileges on the guest go with it
    */
-  TrackedObject(PlanItem item, @Nullable Duration lastDown) {
+  TrackedObject(PlanItem item, @Nullable Duration lastDown, boolean restorable) {
+    this.restorable = restorable;
     this.item = item;
     this.lastDown = lastDown;
     for (Step step : item.steps()) {
@@ -172,7 +175,8 @@ final class TrackedObject {
     List<RunSummary.Line> lines = new ArrayList<>();
     if (done()) {
       List<String> facts =
-          new ArrayList<>(ResultText.facts(done, wasDown, backup == null ? null : backup.named()));
+          new ArrayList<>(
+              ResultText.facts(done, wasDown, backup == null ? null : backup.named(), restorable));
       if ((gotDisksBack || ResultText.isNotable(done)) && !isOnlyObject) {
         facts.addFirst(ResultText.word(done));
       }

@@ -2,10 +2,13 @@ package pivm.engine.model.inventory;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The permissions of the connected user or token.
@@ -110,6 +113,38 @@ public record AccessRights(
       below.putIfAbsent(path, Collections.emptySortedSet());
     }
     return new AccessRights(everything, here, below);
+  }
+
+  /**
+   * Returns the permissions once a guest has changed its pool. Privileges from a pool never
+   * propagate, so those that do are the guest's own (pve-access-control,
+   * src/PVE/RPCEnvironment.pm).
+   *
+   * @param from null if it was in no pool, or didn't exist
+   * @param to null if it joins no pool
+   */
+  public AccessRights afterMove(int vmid, @Nullable String from, @Nullable String to) {
+    if (Objects.equals(from, to)) {
+      return this;
+    }
+    String path = "/vms/" + vmid;
+    var privileges = new TreeSet<>(on(path));
+    if (from != null && byPath.containsKey(path)) {
+      privileges.removeAll(on("/pool/" + from));
+      privileges.addAll(inherited.getOrDefault(path, new TreeSet<>()));
+    }
+    if (to != null) {
+      privileges.addAll(on("/pool/" + to));
+    }
+    var here = new TreeMap<>(byPath);
+    here.put(path, privileges);
+    return new AccessRights(everything, here, inherited);
+  }
+
+  /** True if a new guest has to join a pool for the user to have some privilege on it. */
+  public boolean needsPool(int vmid, String pool, String... privileges) {
+    return Stream.of(privileges)
+        .anyMatch(one -> !has("/vms/" + vmid, one) && has("/pool/" + pool, one));
   }
 
   /** Returns the privileges on a path; empty if the user may do everything. */

@@ -1,12 +1,13 @@
 package pivm.engine.rails.restore;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.Step;
 
 /**
@@ -28,13 +29,32 @@ public final class RightsAfterDestruction {
     byPath.remove(path);
     inherited.remove(path);
     var without = new AccessRights(rights.everything(), byPath, inherited);
-    if (pool == null) {
-      return without;
+    return without.afterMove(vmid, null, pool);
+  }
+
+  /**
+   * Returns the privileges that the user would lack to restore a guest once it is destroyed.
+   * Proxmox only shows a backup to those with VM.Backup on its VMID, whatever pool the guest was in
+   * (pve-storage, src/PVE/Storage.pm {@code check_volume_access}).
+   *
+   * @param pool the pool that the restore puts the guest in; null for none
+   */
+  public static List<RequiredPrivileges> lackingToRestore(
+      AccessRights rights, int vmid, @Nullable String pool) {
+    String path = "/vms/" + vmid;
+    List<RequiredPrivileges> lacking = new ArrayList<>();
+    if (!of(rights, vmid, null).has(path, "VM.Backup")) {
+      lacking.add(
+          RequiredPrivileges.on("/vms", "read its backups once it is destroyed", "VM.Backup"));
     }
-    var privileges = new TreeSet<>(without.on(path));
-    privileges.addAll(without.on("/pool/" + pool));
-    byPath.put(path, privileges);
-    return new AccessRights(rights.everything(), byPath, inherited);
+    if (!of(rights, vmid, pool).has(path, "VM.Allocate")) {
+      lacking.add(
+          RequiredPrivileges.on(
+              pool == null ? "/vms" : "/pool/" + pool,
+              "restore it once it is destroyed",
+              "VM.Allocate"));
+    }
+    return lacking;
   }
 
   /** Returns the pool into which steps put a new guest as they create it; null for none. */

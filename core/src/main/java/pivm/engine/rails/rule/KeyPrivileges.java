@@ -101,18 +101,28 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<RootOnly> rootO
         rootOnly.add(
             new RootOnly(name + ": " + needed.rootOnly(), remedy(operation.type(), key, present)));
       }
-      needed.needs().forEach(need -> requirements.add(requirement(need, name, guest, pool)));
+      // Proxmox only checks the storages of a new VM's drives.
+      boolean free =
+          operation instanceof Operation.Create
+              && operation.type() == GuestType.QEMU
+              && key.authority() == KeyAuthority.DRIVE;
+      needed.needs().stream()
+          .filter(need -> !(free && need.path().equals(guest)))
+          .forEach(need -> requirements.add(requirement(need, name, guest, pool)));
     } catch (PropertyString.Malformed malformed) {
       requirements.add(RequiredPrivileges.on(guest, "set " + name, key.authority().privilege()));
     }
   }
 
-  /** To create a guest, it is also enough to have the privileges on the guest's pool. */
+  /**
+   * To create a guest, it is also enough to have the privileges on the guest's pool, except for its
+   * tags (pve-guest-common, src/PVE/GuestHelpers.pm {@code assert_tag_permissions}).
+   */
   private static RequiredPrivileges requirement(
       KeyPermissions.Need need, String name, String guest, @Nullable String pool) {
     List<String> paths = new ArrayList<>();
     paths.add(need.path());
-    if (pool != null && need.path().equals(guest)) {
+    if (pool != null && need.path().equals(guest) && !name.equals("tags")) {
       paths.add("/pool/" + pool);
     }
     return new RequiredPrivileges(paths, need.anyOf(), "set " + name);

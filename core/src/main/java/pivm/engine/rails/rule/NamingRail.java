@@ -39,7 +39,9 @@ public final class NamingRail implements RailRule {
           checkNewGuest(
               step,
               ProjectedCluster.name(create.type(), create.parameters(), ""),
-              tags(create.parameters().get("tags")),
+              create.parameters().containsKey("tags")
+                  ? tags(create.parameters().get("tags"))
+                  : laterTags(step, before),
               before);
       case Operation.Clone clone ->
           checkNewGuest(step, clone.name(), laterTags(step, before), before);
@@ -115,7 +117,7 @@ public final class NamingRail implements RailRule {
             + AutoName.closest(name, step.vmid()));
   }
 
-  /** Returns the tags that later steps of the plan give to a clone. */
+  /** Returns the tags that later steps of the plan give to a new guest. */
   private static SortedSet<String> laterTags(Step step, ProjectedCluster before) {
     SortedSet<String> tags = new TreeSet<>();
     for (Step later : before.plan().steps()) {

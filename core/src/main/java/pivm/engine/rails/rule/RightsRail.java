@@ -29,7 +29,6 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
-import pivm.engine.rails.restore.RightsAfterDestruction;
 
 /**
  * Reports missing privileges before anything is changed, and shows the command that grants them.
@@ -96,21 +95,23 @@ public final class RightsRail implements RailRule {
     if (seen.everything() || (!ofPerson && AccessSteps.isWrite(step))) {
       return verdicts;
     }
-    int vmid = step.vmid();
-    AccessRights rights =
-        before.wasDestroyed(vmid)
-            ? RightsAfterDestruction.of(
-                seen, vmid, RightsAfterDestruction.pool(vmid, before.plan().steps()))
-            : seen;
+    var rights = new ProjectedRights(step, before);
     Set<RequiredPrivileges> missing = new LinkedHashSet<>();
     KeyPrivileges keys = KeyPrivileges.of(step, before);
     List<RequiredPrivileges> all = new ArrayList<>(OperationPrivileges.of(step, before));
     all.addAll(keys.requirements());
-    for (RequiredPrivileges one : all) {
-      if (!one.holds(rights)
-          && (!readOnly || one.privileges().stream().anyMatch(AccessRights::isReadPrivilege))) {
-        missing.add(one);
-      }
+    all.stream().filter(one -> !rights.meet(one)).map(rights::grantable).forEach(missing::add);
+    missing.addAll(rights.lackingToRecover());
+    missing.removeIf(
+        one -> readOnly && one.privileges().stream().noneMatch(AccessRights::isReadPrivilege));
+    if (!readOnly && missing.isEmpty() && rights.isIrreversible()) {
+      verdicts.add(
+          Verdict.allowed(
+              Rail.RIGHTS,
+              step.id(),
+              "your privileges on "
+                  + before.subject(step)
+                  + " go with it, so only an administrator can restore it"));
     }
     for (KeyPrivileges.RootOnly key : keys.rootOnly()) {
       verdicts.add(Verdict.blocked(Rail.RIGHTS, step.id(), key.finding()).advising(key.advice()));
@@ -214,6 +215,11 @@ public final class RightsRail implements RailRule {
   /** True if the verdict is about a missing root shell, which no privilege can replace. */
   public static boolean lacksShell(Verdict verdict) {
     return verdict.advice().equals(Advice.of(AS_ROOT));
+  }
+
+  /** True if the verdict warns that the user can't restore the guest that its step destroys. */
+  public static boolean losesWayBack(Verdict verdict) {
+    return verdict.rail() == Rail.RIGHTS && verdict.result() == Verdict.Result.ALLOWED;
   }
 
   /** Returns all privileges that a step needs. */

@@ -38,7 +38,8 @@ record PlanFooter(PlanReport report) {
       rest.add("Grant all missing privileges: " + report.grant());
     }
     for (Verdict verdict : report.verdicts()) {
-      if (verdict.rail() == Rail.MANAGERS && !report.steps().isEmpty()) {
+      if ((verdict.rail() == Rail.MANAGERS || RightsRail.losesWayBack(verdict))
+          && !report.steps().isEmpty()) {
         rest.add("Note: " + verdict.message());
       }
     }

@@ -72,7 +72,6 @@ class OperationPrivilegesTest {
             new Operation.Create(VM, 400, settings("name=new", "memory=0", "scsi0=thin:8")),
             "/vms/400 VM.Allocate",
             "/vms/400 VM.Config.Memory",
-            "/vms/400 VM.Config.Disk",
             "/vms/400 VM.Config.Options",
             "/storage/thin Datastore.AllocateSpace"),
         of(
@@ -92,7 +91,6 @@ class OperationPrivilegesTest {
                 VM, 400, settings("memory=0", "scsi0=nfs:0,import-from=iso:import/a.qcow2")),
             "/vms/400 VM.Allocate",
             "/vms/400 VM.Config.Memory",
-            "/vms/400 VM.Config.Disk",
             "/storage/nfs Datastore.AllocateSpace"),
         of(
             new Operation.Configure(VM, 310, settings("scsi1=nfs:8"), new TreeSet<>()),

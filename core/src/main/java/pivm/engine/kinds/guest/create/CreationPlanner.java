@@ -58,6 +58,8 @@ public final class CreationPlanner {
   private static final List<String> GENERATED_KEYS =
       List.of("boot", "machine", "smbios1", "vmgenid", "swap");
 
+  private static final String TAGS = "tags";
+
   private final Inventory inventory;
   private final PlanOptions options;
   private final NodeLimits limits;
@@ -216,6 +218,9 @@ public final class CreationPlanner {
     var parameters =
         new CreationParameters(guest, inventory, settings)
             .parameters(pull == null ? volume : pull.archive());
+    if (tagsLater(guest)) {
+      parameters.remove(TAGS);
+    }
     SortedMap<String, String> later = new TreeMap<>();
     if (pull != null) {
       chain.add("pull", pull, ChangeEffect.NONE);
@@ -260,7 +265,7 @@ public final class CreationPlanner {
    * password in clear text if it is passed at creation, but as a hash if it is set later
    * (qemu-server, src/PVE/API2/Qemu.pm update_vm_api).
    */
-  private static void complete(DesiredGuest guest, Map<String, Setting> settings, StepChain chain) {
+  private void complete(DesiredGuest guest, Map<String, Setting> settings, StepChain chain) {
     var generatedKeys = new TreeSet<String>();
     for (String key : GENERATED_KEYS) {
       if (guest.settings().get(key) instanceof Setting.Unset) {
@@ -272,12 +277,22 @@ public final class CreationPlanner {
     if (password != null) {
       set.put(CreationParameters.PASSWORD, password);
     }
+    Setting tags = settings.get(TAGS);
+    if (tags != null && tagsLater(guest)) {
+      set.put(TAGS, tags);
+    }
     if (!generatedKeys.isEmpty() || !set.isEmpty()) {
       chain.add(
           "configure",
           new Operation.Configure(guest.type(), guest.vmid(), set, generatedKeys),
           ChangeEffect.NONE);
     }
+  }
+
+  /** Privileges on a pool only count for a guest's tags once the guest is in that pool. */
+  private boolean tagsLater(DesiredGuest guest) {
+    return !inventory.rights().has("/vms/" + guest.vmid(), "VM.Config.Options")
+        && inventory.rights().hasOnAny("/pool", "VM.Config.Options");
   }
 
   /** An imported disk has the size of its image, so it is grown to the declared size afterwards. */

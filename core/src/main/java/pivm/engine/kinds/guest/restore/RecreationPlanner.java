@@ -315,8 +315,11 @@ public final class RecreationPlanner {
 
   private Inventory without(int gone) {
     var others = new TreeMap<>(inventory.guests());
-    others.remove(gone);
-    return inventory.withGuests(others);
+    return others.remove(gone) == null
+        ? inventory
+        : inventory
+            .withGuests(others)
+            .withRights(RightsAfterDestruction.of(inventory.rights(), gone, null));
   }
 
   private Step add(
@@ -366,7 +369,7 @@ public final class RecreationPlanner {
       }
     }
     if (!dataDisks.isEmpty()) {
-      Operation.Create createKeeper = keeper == null ? keeper(entry, dataDisks) : null;
+      Operation.Create createKeeper = keeper == null ? keeper(entry, old.pool(), dataDisks) : null;
       if (keeper == null && createKeeper == null) {
         return "its data disks "
             + String.join(", ", dataDisks.keySet())
@@ -403,8 +406,13 @@ public final class RecreationPlanner {
    * Returns null if the keeper must be a container and no template file is available.
    */
   private Operation.@Nullable Create keeper(
-      DesiredGuest entry, Map<String, DiskSetting.Attach> dataDisks) {
+      DesiredGuest entry, @Nullable String pool, Map<String, DiskSetting.Attach> dataDisks) {
     var parameters = new TreeMap<String, Setting>();
+    String naming = entry.type() == GuestType.QEMU ? "VM.Config.Options" : "VM.Config.Network";
+    if (pool != null
+        && inventory.rights().needsPool(spare, pool, "VM.Allocate", "VM.Config.Disk", naming)) {
+      parameters.put("pool", Setting.of(pool));
+    }
     String template = entry.origin() instanceof Origin.ContainerTemplate(String file) ? file : null;
     if (options.images().of(vmid) instanceof ImageOffers.Current current) {
       template = options.images().pull(vmid, current).archive();

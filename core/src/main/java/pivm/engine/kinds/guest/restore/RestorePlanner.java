@@ -194,7 +194,22 @@ public record RestorePlanner(
         old == null && desired.guest(vmid) == null
             ? Subject.guest(kind, vmid, Objects.toString(saved.value(GuestDiff.nameKey(kind)), ""))
             : subject(desired, inventory),
+        pool(old, desired.guest(vmid), inventory),
         inventory);
+  }
+
+  /** A guest that is gone joins the pool in its entry, if the user's privileges depend on that. */
+  private @Nullable String pool(
+      @Nullable ObservedGuest old, @Nullable DesiredGuest entry, Inventory inventory) {
+    String former = ties.pool(old);
+    String declared = entry == null ? null : entry.pool();
+    return former == null
+            && old == null
+            && declared != null
+            && !declared.isEmpty()
+            && inventory.rights().needsPool(vmid, declared, "VM.Allocate", "VM.PowerMgmt")
+        ? declared
+        : former;
   }
 
   /** A guest that has only lost its configuration has newer data than any backup. */
@@ -255,12 +270,12 @@ public record RestorePlanner(
       StepChain chain,
       List<String> notes,
       Subject subject,
+      @Nullable String pool,
       Inventory inventory) {
     ObservedGuest old = restore.replaced();
     GuestType type = restore.saved().type();
     boolean overwrite = restore.manner() == IntendedRestore.Manner.OVERWRITE;
     TreeMap<String, Setting> parameters = parameters(type, backup, disks.parameters());
-    String pool = ties.pool(old);
     if (overwrite) {
       parameters.put("force", Setting.of("1"));
     }
@@ -398,6 +413,16 @@ public record RestorePlanner(
           subject,
           "it has no backup from that date or earlier",
           Advice.command("to list its backups", "pivm guest show " + vmid));
+    }
+    if (!inventory.rights().has("/vms/" + vmid, "VM.Backup")) {
+      return new Obstacle(
+          subject,
+          "Proxmox only shows its backups to those with VM.Backup on /vms/"
+              + vmid
+              + (inventory.guest(vmid) == null
+                  ? ", and a pool grants nothing on a guest that is gone"
+                  : ""),
+          Advice.of("have that granted, or ask an administrator to restore it"));
     }
     return new Obstacle(
         subject,
