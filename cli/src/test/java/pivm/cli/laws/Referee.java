@@ -47,8 +47,12 @@ final class Referee {
     Run run = judged(order, manner, random);
     refused =
         (run.plan().isBlocked() || run.exit() == ExitCode.BAD_MANIFEST) && !run.changedAnything();
+    boolean waits =
+        manner == Manner.UNDONE
+            && run.exit() == ExitCode.PARTLY_DONE
+            && run.text().contains("for a restart. Nothing else in this plan differs");
     // With git, a command that edits the manifests only makes a proposal.
-    if (run.exit() != ExitCode.DONE
+    if ((run.exit() != ExitCode.DONE && !waits)
         || run.text().contains("Left out:")
         || (scene.followsGit() && !run.plan().exists())) {
       return false;
@@ -78,7 +82,7 @@ final class Referee {
       checkSync(
           undo,
           wasInSync
-              && scene.inSync
+              && (scene.inSync || waits)
               && undo.exit() == ExitCode.DONE
               && !undo.text().matches("(?is).*can't be undone.*"));
     }

@@ -41,7 +41,9 @@ final class Words {
 
   /** True if the word is in the text, and isn't part of a longer word there. */
   static boolean has(String text, String word) {
-    for (int at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1)) {
+    for (int at = word.isEmpty() ? -1 : text.indexOf(word);
+        at >= 0;
+        at = text.indexOf(word, at + 1)) {
       int end = at + word.length();
       if ((at == 0 || !Character.isLetterOrDigit(text.charAt(at - 1)))
           && (end == text.length() || !Character.isLetterOrDigit(text.charAt(end)))) {
