@@ -1,16 +1,24 @@
 package pivm.engine.kinds.guest;
 
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.outage.PciDevice;
+import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.NodeMemory;
+import pivm.proxmox.config.GuestConfig;
 
 /** Adds dependencies between the steps of different guests. */
 final class StepOrdering {
@@ -39,8 +47,20 @@ final class StepOrdering {
       }
     }
     Map<String, SortedSet<String>> freeing = stopsThatFreeMemory(steps);
+    Map<Integer, Set<String>> gained = gainedPciDevices(steps);
+    List<Step> all = gained.isEmpty() ? List.of() : List.copyOf(steps);
     steps.replaceAll(step -> {
       var after = new TreeSet<>(step.after());
+      Set<String> wanted = step.boots() ? gained.get(step.vmid()) : null;
+      if (wanted != null) {
+        // VMs that swap their devices would wait for each other.
+        all.stream()
+            .filter(other -> PciDevice.releases(other.operation()))
+            .filter(other -> other.operation().stopsGuest() || !gained.containsKey(other.vmid()))
+            .filter(other -> other.node().equals(step.node()))
+            .filter(other -> !Collections.disjoint(held(other.vmid()), wanted))
+            .forEach(other -> after.add(other.id()));
+      }
       if (step.operation() instanceof Operation.Clone clone && last.containsKey(clone.source())) {
         after.add(last.get(clone.source()));
       }
@@ -55,16 +75,48 @@ final class StepOrdering {
     });
   }
 
+  /** Returns the PCI devices that VMs would start with, and aren't running with now. */
+  private Map<Integer, Set<String>> gainedPciDevices(List<Step> steps) {
+    Map<Integer, Set<String>> gained = new HashMap<>();
+    for (Step step : steps) {
+      Set<String> names = pciDevices(Setting.values(settings(step)));
+      ObservedGuest guest = step.boots() ? inventory.guest(step.vmid()) : null;
+      GuestConfig config = guest == null ? null : guest.config();
+      if (config != null) {
+        names.addAll(pciDevices(config.nextValues()));
+      }
+      if (!names.isEmpty()) {
+        names.removeAll(held(step.vmid()));
+        names.forEach(name -> gained.computeIfAbsent(step.vmid(), _ -> new HashSet<>()).add(name));
+      }
+    }
+    return gained;
+  }
+
+  private Set<String> held(int vmid) {
+    ObservedGuest guest = inventory.guest(vmid);
+    GuestConfig config = guest == null || !guest.running() ? null : guest.config();
+    return config == null ? Set.of() : pciDevices(config.values());
+  }
+
+  private static Set<String> pciDevices(Map<String, String> config) {
+    return PciDevice.named(config).stream()
+        .map(StartNeeds.Item::name)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static Map<String, Setting> settings(Step step) {
+    return switch (step.operation()) {
+      case Operation.Create create -> create.parameters();
+      case Operation.Configure configure -> configure.set();
+      default -> Map.of();
+    };
+  }
+
   /** The steps that download the image or template used by this step. */
   private SortedSet<String> images(Step step) {
-    Map<String, Setting> settings =
-        switch (step.operation()) {
-          case Operation.Create create -> create.parameters();
-          case Operation.Configure configure -> configure.set();
-          default -> Map.of();
-        };
     var steps = new TreeSet<String>();
-    for (Setting setting : settings.values()) {
+    for (Setting setting : settings(step).values()) {
       if (setting instanceof Setting.Value(String text)) {
         steps.addAll(options.incoming().steps(text, step.node()));
       }

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.HostingFacts;
+import pivm.engine.model.operation.Operation;
 import pivm.proxmox.GuestType;
 
 /**
@@ -14,26 +15,35 @@ import pivm.proxmox.GuestType;
  * @param choices the node's devices from which Proxmox takes a free one, each as its addresses
  */
 public record PciDevice(String key, List<String> choices) {
-  public static boolean isKey(String key) {
-    return key.startsWith("hostpci");
+
+  /** Returns the addresses and mappings in a VM's config, except for mediated devices. */
+  public static List<StartNeeds.Item> named(Map<String, String> config) {
+    return config.entrySet().stream()
+        .filter(one -> one.getKey().startsWith("hostpci") && !one.getValue().contains("mdev="))
+        .flatMap(one -> StartNeeds.of(GuestType.QEMU, Map.ofEntries(one)).items().stream())
+        .toList();
   }
 
-  /** Leaves out mediated devices, which VMs share, and mappings that weren't read. */
+  /** True if a VM may give its devices up with this operation. */
+  public static boolean releases(Operation operation) {
+    return operation.stopsGuest()
+        || operation instanceof Operation.Reboot
+        || operation instanceof Operation.Migrate
+        || (operation instanceof Operation.SetHa ha && ha.stops());
+  }
+
+  /** Leaves out the mappings that weren't read. */
   public static List<PciDevice> in(Map<String, String> config, String node, HostingFacts facts) {
     List<PciDevice> devices = new ArrayList<>();
-    config.forEach((key, value) -> {
-      if (isKey(key) && !value.contains("mdev=")) {
-        for (StartNeeds.Item item : StartNeeds.of(GuestType.QEMU, Map.of(key, value)).items()) {
-          HostingFacts.Mapping mapping = facts.mappings().get(item.name());
-          devices.add(
-              new PciDevice(
-                  key,
-                  item.sort() == StartNeeds.Kind.HOST_DEVICE
-                      ? List.of(item.name())
-                      : mapping == null ? List.of() : mapping.pathsOn(node)));
-        }
-      }
-    });
+    for (StartNeeds.Item item : named(config)) {
+      HostingFacts.Mapping mapping = facts.mappings().get(item.name());
+      devices.add(
+          new PciDevice(
+              item.key(),
+              item.sort() == StartNeeds.Kind.HOST_DEVICE
+                  ? List.of(item.name())
+                  : mapping == null ? List.of() : mapping.pathsOn(node)));
+    }
     devices.removeIf(device -> device.choices.isEmpty());
     return devices;
   }

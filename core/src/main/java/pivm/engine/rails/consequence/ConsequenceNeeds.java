@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -22,6 +23,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -42,14 +44,10 @@ public final class ConsequenceNeeds {
     this.affected = consequences.affected();
   }
 
-  /**
-   * True if a storage or network interface goes away, or a VM takes a PCI device: any guest may be
-   * using those.
-   */
+  /** True if a storage or network interface goes away, which any guest may be using. */
   public boolean allConfigs() {
     return before.storages().values().stream().anyMatch(this::narrows)
         || steps.stream().anyMatch(this::concernsUnreadGuests)
-        || steps.stream().anyMatch(this::takesPciDevice)
         || steps.stream()
             .anyMatch(step ->
                 step.operation() instanceof NetworkOperation.Stage stage
@@ -57,10 +55,24 @@ public final class ConsequenceNeeds {
                         .anyMatch(call -> call.method() == ApiCall.Method.DELETE));
   }
 
+  /** Returns the unread VMs that may be running with a PCI device which the plan needs. */
+  public SortedMap<Integer, ObservedGuest> pciHolders() {
+    Set<String> nodes =
+        steps.stream().filter(this::takesPciDevice).map(Step::node).collect(Collectors.toSet());
+    var holders = new TreeMap<Integer, ObservedGuest>();
+    if (!nodes.isEmpty()) {
+      before.guests().values().stream()
+          .filter(guest -> guest.type() == GuestType.QEMU && guest.running())
+          .filter(guest -> guest.config() == null && nodes.contains(guest.node()))
+          .forEach(guest -> holders.put(guest.vmid(), guest));
+    }
+    return holders;
+  }
+
   private boolean takesPciDevice(Step step) {
     ObservedGuest guest = step.boots() ? after.guest(step.vmid()) : null;
     GuestConfig config = guest == null ? null : guest.config();
-    return config != null && config.nextValues().keySet().stream().anyMatch(PciDevice::isKey);
+    return config != null && !PciDevice.named(config.nextValues()).isEmpty();
   }
 
   private boolean concernsUnreadGuests(Step step) {

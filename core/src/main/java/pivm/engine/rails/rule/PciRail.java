@@ -47,7 +47,7 @@ public final class PciRail implements RailRule {
     for (PciDevice device : wanted(step, before)) {
       before.plan().steps().stream()
           .takeWhile(one -> !one.id().equals(step.id()))
-          .filter(one -> one.operation().stopsGuest())
+          .filter(one -> PciDevice.releases(one.operation()))
           .filter(one -> {
             ObservedGuest other = before.inventory().guest(one.vmid());
             return other != null && holds(other, device, step, before);

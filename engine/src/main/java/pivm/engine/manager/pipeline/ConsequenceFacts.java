@@ -1,7 +1,9 @@
 package pivm.engine.manager.pipeline;
 
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.ConntrackState;
@@ -37,6 +39,13 @@ final class ConsequenceFacts {
     Observer observer = context.observer();
     if (needs.allConfigs()) {
       use(observer.withAddresses(inventory));
+    }
+    SortedMap<Integer, ObservedGuest> holders = needs.pciHolders();
+    if (!holders.isEmpty()) {
+      Inventory read = observer.withAddresses(inventory.withGuests(holders));
+      var all = new TreeMap<>(inventory.guests());
+      all.putAll(read.guests());
+      use(read.withGuests(all));
     }
     SortedSet<String> nodes = needs.backupNodes();
     if (!nodes.isEmpty()) {
