@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
@@ -62,8 +63,11 @@ final class UnrelatedPendingChanges {
     }
   }
 
+  /** Proxmox changes an undeclared boot order by itself, along with the devices. */
   private boolean isCompared(String key) {
-    return desired.others() != DesiredGuest.Others.IGNORE && !desired.ignored().contains(key);
+    return desired.others() != DesiredGuest.Others.IGNORE
+        && !desired.ignored().contains(key)
+        && (!key.equals(BootDevices.KEY) || desired.settings().containsKey(key));
   }
 
   private static boolean isNew(FieldChange field, String key, List<FieldChange> known) {
