@@ -267,6 +267,11 @@ public final class PlanningWorld {
     return guest(GuestType.LXC, vmid, "pve-01", PowerState.STOPPED, null, config);
   }
 
+  public PlanningWorld withoutRoot() {
+    rights = new AccessRights(false, new TreeMap<>());
+    return this;
+  }
+
   public Inventory inventory() {
     var cluster =
         new Cluster(

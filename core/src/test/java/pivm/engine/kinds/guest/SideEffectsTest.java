@@ -173,17 +173,19 @@ class SideEffectsTest {
 
   @Test
   void aBindMountIsKeptByACallThatDoesNotNeedRoot() {
-    Plan plan =
+    PlanningWorld world =
         PlanningWorld.standard()
             .runningContainer(
                 210,
-                "hostname: proxy\nrootfs: local-lvm:vm-210-disk-0,size=8G\nmp0: /srv,mp=/srv\nmp0>\n")
-            .plan(
-                """
-                [{"type": "lxc", "vmid": 210, "template": "EXISTING", "hostname": "proxy",
-                  "options": {"mp0": "/srv,mp=/srv"}}]
-                """);
+                "hostname: proxy\nrootfs: local-lvm:vm-210-disk-0,size=8G\nmp0: /srv,mp=/srv\nmp0>\n");
+    String manifest =
+        """
+        [{"type": "lxc", "vmid": 210, "template": "EXISTING", "hostname": "proxy",
+          "options": {"mp0": "/srv,mp=/srv"}}]
+        """;
+    assertThat(stepIds(world.plan(manifest))).containsExactly("210/configure");
 
+    Plan plan = world.withoutRoot().plan(manifest);
     assertThat(stepIds(plan)).containsExactly("210/keep");
     assertThat(configure(plan, "210/keep").revert()).containsExactly("mp0");
   }

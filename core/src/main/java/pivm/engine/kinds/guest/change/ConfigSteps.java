@@ -56,15 +56,17 @@ final class ConfigSteps {
 
   /**
    * Cancels pending removals before the guest stops, since Proxmox would carry them out when it
-   * stops. Only root may send a host's path again, but anyone who may remove it may revert that.
-   * Other disks are sent again, because their plans' ids must stay the same.
+   * stops. A disk is sent again, because the ids of such plans must stay the same. Only root may do
+   * that with a bind mount, so for others its removal is reverted.
    */
   void keep(List<KeyDifference> differences) {
     var retained = new TreeMap<String, Setting>();
     var paths = new TreeSet<String>();
     for (KeyDifference difference : differences) {
       if (difference instanceof KeyDifference.Keep(String key, String text, var _)) {
-        if (GuestDisk.read(desired.type(), key, text).isPath()) {
+        if (desired.type() == GuestType.LXC
+            && !inventory.rights().everything()
+            && GuestDisk.read(desired.type(), key, text).isPath()) {
           paths.add(key);
         } else {
           retained.put(key, Setting.of(text));

@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestPlanner;
@@ -132,11 +131,7 @@ public final class UndoPlanner {
     }
     Plan plan = plans.size() == 1 ? plans.getFirst() : Planner.together(plans);
     List<Step> steps =
-        plan.steps().stream()
-            .map(this::withFurtherHa)
-            .map(this::inFormerFormat)
-            .map(this::byRevert)
-            .toList();
+        plan.steps().stream().map(this::withFurtherHa).map(this::inFormerFormat).toList();
     return new Result(
         steps.equals(plan.steps()) ? plan : Planner.revised(plan, plan.changes(), steps),
         remains,
@@ -172,30 +167,6 @@ public final class UndoPlanner {
         ? step.with(
             new Operation.MoveDisk(
                 move.type(), move.vmid(), move.disk(), move.storage(), formats.getFirst()))
-        : step;
-  }
-
-  /** Disks whose removal is only pending are kept by taking that back, and aren't set again. */
-  private Step byRevert(Step step) {
-    ObservedGuest guest = inventory.guest(step.vmid());
-    GuestConfig config = guest == null ? null : guest.config();
-    if (config == null
-        || !(step.operation() instanceof Operation.Configure call)
-        || call.set().isEmpty()
-        || !call.delete().isEmpty()) {
-      return step;
-    }
-    boolean keeps =
-        call.set().entrySet().stream()
-            .allMatch(one ->
-                GuestDisk.isDisk(call.type(), one.getKey())
-                    && one.getValue() instanceof Setting.Value(String text)
-                    && text.equals(config.value(one.getKey()))
-                    && config.next(one.getKey()) == null);
-    return keeps
-        ? step.with(
-            Operation.Configure.reverting(
-                call.type(), call.vmid(), new TreeSet<>(call.set().keySet())))
         : step;
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.kinds.guest.PlanningWorld;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.operation.Operation;
@@ -128,14 +130,18 @@ class UndoPlanTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"local-lvm:vm-210-disk-2,mp=/data,size=8G", "/srv/media,mp=/data"})
-  void aRemovalThatIsOnlyPendingIsReverted(String disk) {
+  void aDiskWhoseRemovalIsOnlyPendingIsSentAgain(String disk) {
     world.runningContainer(210, CONFIG + "mp0: " + disk + "\nmp0>\n");
     UndoPlanner.Result back = changed("mp0", disk, null).back();
     assertThat(back.remains()).isEmpty();
     assertThat(back.plan().steps())
         .map(Step::operation)
         .containsExactly(
-            Operation.Configure.reverting(GuestType.LXC, 210, new TreeSet<>(List.of("mp0"))));
+            new Operation.Configure(
+                GuestType.LXC,
+                210,
+                new TreeMap<>(Map.of("mp0", Setting.of(disk))),
+                new TreeSet<>()));
   }
 
   @Test
