@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
@@ -19,6 +20,7 @@ import pivm.proxmox.GuestType;
 
 /** Changes to one key that Proxmox applies to others, or rejects because of them. */
 class SideEffectsTest {
+  private static final String DATA = "local-lvm:vm-310-disk-1";
   private static final String VM =
       """
       name: worker-01
@@ -188,6 +190,31 @@ class SideEffectsTest {
     Plan plan = world.withoutRoot().plan(manifest);
     assertThat(stepIds(plan)).containsExactly("210/keep");
     assertThat(configure(plan, "210/keep").revert()).containsExactly("mp0");
+  }
+
+  /** A running VM with an 8 GiB disk that has a pending value. */
+  private static PlanningWorld withPendingDisk(String pending) {
+    return PlanningWorld.standard()
+        .runningVm(310, "name: worker-01\nscsi1: " + DATA + ",size=8G\nscsi1> " + pending + "\n");
+  }
+
+  private static String declaring(String disk, String restart) {
+    return """
+    [{"type": "vm", "vmid": 310, "template": "EXISTING", "restart": "%s",
+      "options": {"scsi1": "%s"}}]
+    """
+        .formatted(restart, disk);
+  }
+
+  @Test
+  void aCorrectedSizeDoesNotBringBackACancelledReplacement() {
+    Plan plan =
+        withPendingDisk("local-lvm:vm-310-disk-7,size=2G")
+            .holds("pve-01", new Storage.Volume(DATA, "images", 310, 9L << 30, "raw", 0))
+            .plan(declaring(DATA + ",size=9G", "never"));
+
+    assertThat(configure(plan, "310/grow-scsi1").set())
+        .containsEntry("scsi1", Setting.of(DATA + ",size=9G"));
   }
 
   @Test

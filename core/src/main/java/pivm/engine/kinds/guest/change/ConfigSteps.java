@@ -132,11 +132,11 @@ final class ConfigSteps {
   private void grow(List<KeyDifference> differences, boolean withOptions) {
     for (KeyDifference difference : differences) {
       if (difference instanceof KeyDifference.Grow grow
-          && withOptions
-              == differences.stream()
-                  .anyMatch(other ->
-                      other instanceof KeyDifference.Set set && set.key().equals(grow.key()))) {
-        chain.add("grow-" + grow.key(), growth(grow), running ? grow.effect() : ChangeEffect.NONE);
+          && withOptions == has(differences, KeyDifference.Set.class, grow.key())) {
+        chain.add(
+            "grow-" + grow.key(),
+            growth(grow, differences),
+            running ? grow.effect() : ChangeEffect.NONE);
       }
     }
   }
@@ -145,20 +145,44 @@ final class ConfigSteps {
    * Proxmox doesn't update the config if the volume already has the size (qemu-server,
    * src/PVE/API2/Qemu.pm {@code resize_vm}).
    */
-  private Operation growth(KeyDifference.Grow grow) {
-    String value = config.next(grow.key());
-    if (value != null
-        && storedSize(grow.key()) == grow.bytes()
-        && GuestDisk.read(desired.type(), grow.key(), value).setting()
-            instanceof DiskSetting.Attach(String volume, Long _, var options)) {
-      String sized = new DiskSetting.Attach(volume, grow.bytes(), options).text();
-      return new Operation.Configure(
-          desired.type(),
-          desired.vmid(),
-          new TreeMap<>(Map.of(grow.key(), Setting.of(sized))),
-          new TreeSet<>());
-    }
-    return new Operation.Resize(desired.type(), desired.vmid(), grow.key(), grow.bytes());
+  private Operation growth(KeyDifference.Grow grow, List<KeyDifference> differences) {
+    String key = grow.key();
+    DiskSetting.Attach disk =
+        has(differences, KeyDifference.Keep.class, key)
+            ? attached(key, config.value(key))
+            : nextOfSameVolume(key);
+    return disk != null && storedSize(key) == grow.bytes()
+        ? sizing(key, disk, grow.bytes())
+        : new Operation.Resize(desired.type(), desired.vmid(), key, grow.bytes());
+  }
+
+  private Operation sizing(String key, DiskSetting.Attach disk, long bytes) {
+    String sized = new DiskSetting.Attach(disk.volume(), bytes, disk.options()).text();
+    return new Operation.Configure(
+        desired.type(),
+        desired.vmid(),
+        new TreeMap<>(Map.of(key, Setting.of(sized))),
+        new TreeSet<>());
+  }
+
+  /** Returns a disk as it is after the next stop; null if it then lacks its present volume. */
+  private DiskSetting.@Nullable Attach nextOfSameVolume(String key) {
+    DiskSetting.Attach now = attached(key, config.value(key));
+    DiskSetting.Attach next = attached(key, config.next(key));
+    return now != null && next != null && now.volume().equals(next.volume()) ? next : null;
+  }
+
+  private DiskSetting.@Nullable Attach attached(String key, @Nullable String value) {
+    return value != null
+            && GuestDisk.read(desired.type(), key, value).setting()
+                instanceof DiskSetting.Attach disk
+        ? disk
+        : null;
+  }
+
+  private static boolean has(
+      List<KeyDifference> differences, Class<? extends KeyDifference> kind, String key) {
+    return differences.stream().anyMatch(one -> kind.isInstance(one) && one.key().equals(key));
   }
 
   /** Refuses a growth that would shrink the volume. Returns any other difference unchanged. */
@@ -258,7 +282,7 @@ final class ConfigSteps {
           GuestDisk.withUnused(config).stream()
               .filter(disk -> GuestDisk.isUnused(disk.key()) && storage.equals(disk.storage()))
               .filter(disk -> !spokenFor.contains(disk.volume()))
-              .filter(disk -> differences.stream().noneMatch(one -> isPurge(one, disk.key())))
+              .filter(disk -> !has(differences, KeyDifference.Purge.class, disk.key()))
               .map(disk -> disk.volume() + " (" + disk.key() + ")")
               .toList();
       if (!unused.isEmpty()) {
@@ -270,10 +294,6 @@ final class ConfigSteps {
                 MarkedNote.Mark.PROMINENT));
       }
     });
-  }
-
-  private static boolean isPurge(KeyDifference difference, String key) {
-    return difference instanceof KeyDifference.Purge && difference.key().equals(key);
   }
 
   /**
