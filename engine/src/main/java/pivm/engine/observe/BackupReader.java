@@ -113,7 +113,8 @@ public final class BackupReader {
         null,
         false,
         one.damaged(),
-        one.key());
+        one.key(),
+        false);
   }
 
   private Inventory withDefaults(Inventory seen, @Nullable List<JobContent> jobs) {

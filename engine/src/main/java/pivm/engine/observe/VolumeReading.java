@@ -20,6 +20,7 @@ public final class VolumeReading {
         row.text("notes"),
         row.flag("protected"),
         "failed".equals(row.get("verification").asObject().text("state")),
-        row.text("encrypted"));
+        row.text("encrypted"),
+        !row.has("size") && row.has("approximate-size"));
   }
 }

@@ -92,6 +92,8 @@ public record Storage(
    * @param damaged true if a backup server's verification of this backup has failed
    * @param key fingerprint of the key that encrypts this backup, or {@code 1} if the server doesn't
    *     report it; null if it isn't encrypted
+   * @param approximate true if the size is only an upper limit, as for an inactive qcow2 volume on
+   *     LVM (pve-storage, src/PVE/Storage/LVMPlugin.pm {@code list_images})
    */
   public record Volume(
       String id,
@@ -104,7 +106,8 @@ public record Storage(
       @Nullable String notes,
       boolean guarded,
       boolean damaged,
-      @Nullable String key) {
+      @Nullable String key,
+      boolean approximate) {
 
     public Volume(
         String id,
@@ -116,7 +119,7 @@ public record Storage(
         @Nullable String parent,
         @Nullable String notes,
         boolean guarded) {
-      this(id, content, owner, size, format, created, parent, notes, guarded, false, null);
+      this(id, content, owner, size, format, created, parent, notes, guarded, false, null, false);
     }
 
     public Volume(

@@ -218,6 +218,20 @@ class SideEffectsTest {
   }
 
   @Test
+  void anApproximateSizeDoesNotRefuseAGrowth() {
+    var listed =
+        new Storage.Volume(
+            DATA, "images", 310, 10L << 30, "qcow2", 0, null, null, false, false, null, true);
+    Plan plan =
+        PlanningWorld.standard()
+            .stoppedVm(310, "name: worker-01\nscsi1: " + DATA + ",size=8G\n")
+            .holds("pve-01", listed)
+            .plan(declaring(DATA + ",size=9G", "never"));
+
+    assertThat(stepIds(plan)).containsExactly("310/grow-scsi1");
+  }
+
+  @Test
   void aNewDiskNamesTheUnusedVolumesOnItsStorage() {
     PlanningWorld world =
         PlanningWorld.standard().stoppedVm(310, VM + "unused0: local-lvm:vm-310-disk-2\n");

@@ -205,7 +205,7 @@ final class ConfigSteps {
     String id = disk.storage();
     Storage storage = id == null ? null : inventory.storage(id);
     Storage.Volume volume = storage == null ? null : storage.volume(disk.volume(), chain.node());
-    return volume == null ? 0 : volume.size();
+    return volume == null || volume.approximate() ? 0 : volume.size();
   }
 
   private void optionsOfMoved(List<KeyDifference> differences) {
