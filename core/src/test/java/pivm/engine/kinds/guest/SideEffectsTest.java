@@ -232,6 +232,27 @@ class SideEffectsTest {
   }
 
   @Test
+  void aPendingValueGrowsWithItsDisk() {
+    Plan plan =
+        withPendingDisk(DATA + ",iothread=1,size=8G")
+            .plan(declaring("local-lvm:9,iothread=1", "never"));
+
+    assertThat(stepIds(plan)).containsExactly("310/grow-scsi1", "310/size-scsi1");
+    assertThat(configure(plan, "310/size-scsi1").set().toString()).contains("iothread=1", "9G");
+  }
+
+  @Test
+  void aRestartDoesNotBringBackTheSizeInAPendingValue() {
+    PlanningWorld world = withPendingDisk(DATA + ",iothread=1,size=7G");
+
+    assertThat(stepIds(world.plan(declaring("local-lvm:8,iothread=1", "never")))).isEmpty();
+    assertThat(stepIds(world.plan(declaring("local-lvm:8,iothread=1", "allowed"))))
+        .containsExactly("310/size-scsi1", "310/reboot");
+    Plan other = world.plan(declaring("local-lvm:8,iothread=1,ssd=1", "never"));
+    assertThat(configure(other, "310/configure").set().toString()).contains("size=8G");
+  }
+
+  @Test
   void aNewDiskNamesTheUnusedVolumesOnItsStorage() {
     PlanningWorld world =
         PlanningWorld.standard().stoppedVm(310, VM + "unused0: local-lvm:vm-310-disk-2\n");

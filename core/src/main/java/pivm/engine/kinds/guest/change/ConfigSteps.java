@@ -41,6 +41,9 @@ final class ConfigSteps {
   /** True if the guest is running when the steps are applied. */
   private boolean running;
 
+  /** False once a shutdown has applied the pending values. */
+  private boolean stillPending = true;
+
   ConfigSteps(
       DesiredGuest desired,
       GuestConfig config,
@@ -137,7 +140,51 @@ final class ConfigSteps {
             "grow-" + grow.key(),
             growth(grow, differences),
             running ? grow.effect() : ChangeEffect.NONE);
+        if (stillPending && growth(grow, differences) instanceof Operation.Resize) {
+          sizePending(grow.key(), grow.bytes(), differences);
+        }
       }
+    }
+  }
+
+  /** Call this after adding a step that shuts the guest down. */
+  void afterShutdown() {
+    stillPending = false;
+  }
+
+  /**
+   * Keeps a stop from bringing back the size that a declared disk had when its options were
+   * changed.
+   */
+  void keepSizes(List<KeyDifference> differences) {
+    for (String key : config.pending().keySet()) {
+      DiskSetting.Attach now =
+          GuestDisk.isDisk(desired.type(), key) ? attached(key, config.value(key)) : null;
+      Long bytes = now == null ? null : now.bytes();
+      if (bytes != null
+          && desired.settings().get(key) instanceof Setting.Value(String text)
+          && DiskSetting.parse(desired.type(), key, text).bytes() != null
+          && !has(differences, KeyDifference.Grow.class, key)) {
+        sizePending(key, bytes, differences);
+      }
+    }
+  }
+
+  /**
+   * Updates the size in a VM's pending value, unless another step sends that value. Proxmox leaves
+   * it alone when the disk grows (qemu-server, src/PVE/API2/Qemu.pm {@code resize_vm}). For a
+   * container, it reads the size again.
+   */
+  private void sizePending(String key, long bytes, List<KeyDifference> differences) {
+    DiskSetting.Attach next = config.pending().containsKey(key) ? nextOfSameVolume(key) : null;
+    Long stale = next == null ? null : next.bytes();
+    if (desired.type() == GuestType.QEMU
+        && next != null
+        && stale != null
+        && stale < bytes
+        && !has(differences, KeyDifference.Set.class, key)
+        && !has(differences, KeyDifference.Move.class, key)) {
+      chain.add("size-" + key, sizing(key, next, bytes), ChangeEffect.NONE);
     }
   }
 

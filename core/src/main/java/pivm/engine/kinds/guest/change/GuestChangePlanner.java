@@ -103,6 +103,9 @@ public final class GuestChangePlanner {
     }
     protection.giveUpFirst(differences, chain, running ? ChangeEffect.LIVE : ChangeEffect.NONE);
     steps.keep(differences);
+    if (stops() || needsRestart(differences)) {
+      steps.keepSizes(differences);
+    }
     shutDownFirst();
     List<KeyDifference> first = pinned.neededBefore(differences);
     List<KeyDifference> rest = new ArrayList<>(differences);
@@ -223,6 +226,7 @@ public final class GuestChangePlanner {
         ChangeEffect.LIVE,
         -observed.maxMemory(),
         Set.of());
+    steps.afterShutdown();
     running = false;
   }
 
@@ -235,11 +239,7 @@ public final class GuestChangePlanner {
     if (differences.isEmpty()) {
       return false;
     }
-    boolean restart =
-        running
-            && powerKnown()
-            && (updatesImage() || mayRestart(differences))
-            && differences.stream().anyMatch(this::waits);
+    boolean restart = needsRestart(differences);
     boolean stopNeeded =
         restart && differences.stream().anyMatch(KeyDifference.NeedsStop.class::isInstance);
     if (stopNeeded) {
@@ -249,6 +249,13 @@ public final class GuestChangePlanner {
     differences.forEach(
         difference -> fields.addAll(withRestartPolicy(difference.fields(), restart)));
     return restart;
+  }
+
+  private boolean needsRestart(List<KeyDifference> differences) {
+    return running
+        && powerKnown()
+        && (updatesImage() || mayRestart(differences))
+        && differences.stream().anyMatch(this::waits);
   }
 
   private boolean waits(KeyDifference difference) {

@@ -279,6 +279,13 @@ final class DiskComparison {
     for (var option : declared.options().entrySet()) {
       merged = merged.with(option.getKey(), option.getValue());
     }
+    if (type == GuestType.QEMU
+        && now != null
+        && present instanceof DiskSetting.Attach pending
+        && pending.bytes() != null
+        && !Objects.equals(pending.bytes(), held(name, pending).bytes())) {
+      merged = merged.with("size", PropertyString.parseLeniently(key, now).get("size"));
+    }
     EffectRules.Outcome outcome = effects.of(key, name, now, merged.print());
     return List.of(
         new KeyDifference.Set(
