@@ -10,6 +10,7 @@ import pivm.simulator.config.Drive;
 import pivm.simulator.config.GuestConfig;
 import pivm.simulator.config.Keys;
 import pivm.simulator.config.Kind;
+import pivm.simulator.config.Sizes;
 import pivm.simulator.schema.ApiTable;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
@@ -49,9 +50,33 @@ public final class CloudInitDrive {
     if (network == null) {
       network = network(config, cluster.node(guest.node()).dns());
     }
+    allocateIfMissing(cluster, guest);
     guest.cloudInit(
         new Guest.CloudInit(
             meta == null ? meta(user, network) : meta, Objects.requireNonNullElse(vendor, "")));
+  }
+
+  /** A rollback can bring back a drive whose volume is gone ({@code commit_cloudinit_disk}). */
+  private static void allocateIfMissing(Cluster cluster, Guest guest) {
+    for (Map.Entry<String, String> entry : guest.config().values().entrySet()) {
+      Drive drive = Keys.isDrive(Kind.QEMU, entry.getKey()) ? Drive.parse(entry.getValue()) : null;
+      String id = drive == null ? null : drive.storage();
+      if (drive != null
+          && id != null
+          && drive.isCloudInit()
+          && cluster.storages().find(guest.node(), drive.volume()) == null) {
+        cluster
+            .storages()
+            .put(
+                cluster.storages().enabled(id, guest.node()),
+                guest.node(),
+                Kind.QEMU,
+                guest.vmid(),
+                "vm-" + guest.vmid() + "-cloudinit",
+                drive.volume().endsWith(".qcow2") ? "qcow2" : "raw",
+                4 * Sizes.MIB);
+      }
+    }
   }
 
   private static boolean present(GuestConfig config) {
