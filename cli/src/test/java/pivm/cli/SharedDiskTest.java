@@ -112,6 +112,15 @@ class SharedDiskTest {
   }
 
   @Test
+  void aScriptGoesOnIfTheBootDiskOnlyLeavesAtTheRestart() {
+    scene.api("PUT", "/nodes/pve-1/qemu/204/config", "boot=order=scsi0");
+    scene.run("guest start 204 --yes");
+    scene.run("guest set 204 storage= scsi0=null sata0=" + VOLUME + " restart=allowed");
+    assertThat(scene.run("apply 204 --commands"))
+        .containsPattern("--delete scsi0 .* \\|\\| qm pending 204 \\| grep -E .*scsi0");
+  }
+
+  @Test
   void theOwnerTakesOverTheSizeThatTheWorkerGaveIt() {
     assertThat(change(205, "scsi1.size=3G")).endsWith("exit DONE");
     assertThat(change(204, "storage=files:2")).contains("declare at least 3G");

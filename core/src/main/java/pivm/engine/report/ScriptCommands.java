@@ -64,6 +64,11 @@ final class ScriptCommands {
           autostart(part.node(), false);
       case MaintenanceOperation.BringBack back ->
           Stream.concat(autostart(back.node(), true).stream(), line.command().lines()).toList();
+      // The command fails, although the change is pending as planned.
+      case Operation.Configure call when !line.unplugged().isEmpty() ->
+          List.of(
+              "%s || qm pending %d | grep -E '^(del|new) (%s):'"
+                  .formatted(line.command(), call.vmid(), String.join("|", line.unplugged())));
       default -> Stream.concat(line.command().lines(), Stream.ofNullable(waitForHa(line))).toList();
     };
   }

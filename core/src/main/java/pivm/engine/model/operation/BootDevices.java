@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * The devices in a VM's boot order. Proxmox drops a removed device from the order, and appends a
@@ -57,5 +59,29 @@ public final class BootDevices {
         && DiskSetting.parse(GuestType.QEMU, key, text)
             instanceof DiskSetting.CdRom(DiskSetting.CdRom.Medium medium, var _)
         && !(medium instanceof DiskSetting.CdRom.CloudInit);
+  }
+
+  /**
+   * Returns the boot disks that a call would unplug from a running VM. Proxmox reports an error for
+   * them, but keeps the change as pending (qemu-server, src/PVE/QemuServer.pm {@code
+   * vm_deviceunplug}).
+   */
+  public static List<String> unplugged(Operation.Configure call, GuestConfig config) {
+    List<String> order = of(config.value(KEY));
+    Map<String, String> set = Setting.values(call.set());
+    return GuestDisk.of(config).stream()
+        .filter(disk -> disk.key().matches("(scsi|virtio)\\d+"))
+        .filter(disk ->
+            order.isEmpty()
+                ? disk.key().equals(config.value("bootdisk"))
+                : order.contains(disk.key()))
+        .filter(disk -> {
+          String next = set.get(disk.key());
+          return next == null
+              ? call.delete().contains(disk.key())
+              : !GuestDisk.read(call.type(), disk.key(), next).volume().equals(disk.volume());
+        })
+        .map(GuestDisk::key)
+        .toList();
   }
 }

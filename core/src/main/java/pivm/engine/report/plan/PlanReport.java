@@ -14,11 +14,14 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.CommitOperation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.StepCommand;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
@@ -29,6 +32,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.rails.review.ReviewedPlan;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.schema.ProxmoxVersion;
 
 /**
@@ -92,11 +96,16 @@ public record PlanReport(
    *
    * @param byHa true if HA manages the step's guest before the run
    * @param versions those of the nodes, as far as they were read
+   * @param unplugged the boot disks that the step removes or replaces while their VM is running
    */
   public record StepLine(
-      Step step, StepState state, boolean byHa, Map<String, ProxmoxVersion> versions) {
+      Step step,
+      StepState state,
+      boolean byHa,
+      Map<String, ProxmoxVersion> versions,
+      List<String> unplugged) {
     public StepLine(Step step, StepState state) {
-      this(step, state, false, Map.of());
+      this(step, state, false, Map.of(), List.of());
     }
 
     public String id() {
@@ -146,7 +155,8 @@ public record PlanReport(
                     step,
                     status(step, reviewed),
                     isByHa(step, inventory),
-                    inventory.hosting().versions()))
+                    inventory.hosting().versions(),
+                    unplugged(step, inventory)))
             .toList();
     List<UnreadPart> unknown = oneEach(reviewed.plan().unknown());
     var summary =
@@ -193,6 +203,16 @@ public record PlanReport(
   private static boolean isByHa(Step step, Inventory inventory) {
     ObservedGuest guest = inventory.guest(step.operation().guest());
     return guest != null && guest.byHa();
+  }
+
+  private static List<String> unplugged(Step step, Inventory inventory) {
+    ObservedGuest guest = inventory.guest(step.vmid());
+    GuestConfig config = guest == null || !guest.running() ? null : guest.config();
+    return config != null
+            && step.effect() != ChangeEffect.NONE
+            && step.operation() instanceof Operation.Configure call
+        ? BootDevices.unplugged(call, config)
+        : List.of();
   }
 
   private static int count(List<Change> changes, ChangeAction action) {
