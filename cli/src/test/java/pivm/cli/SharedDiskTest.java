@@ -121,6 +121,16 @@ class SharedDiskTest {
   }
 
   @Test
+  void aWorkerWhoseVolumeIsGoneIsNotStoppedWithoutAWord() {
+    scene.run("guest start 205 --yes");
+    scene.api("DELETE", "/nodes/pve-1/qemu/204");
+    assertThat(scene.run("guest reboot 205 --yes"))
+        .contains("wouldn't start again: the volume of its scsi1");
+    assertThat(scene.run("node maintenance pve-1"))
+        .contains("vm 205 worker is shut down, and wouldn't start again");
+  }
+
+  @Test
   void theOwnerTakesOverTheSizeThatTheWorkerGaveIt() {
     assertThat(change(205, "scsi1.size=3G")).endsWith("exit DONE");
     assertThat(change(204, "storage=files:2")).contains("declare at least 3G");

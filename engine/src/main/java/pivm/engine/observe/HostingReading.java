@@ -10,12 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.inventory.ExclusiveDisks;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.HostingFacts.Listing;
@@ -25,7 +29,10 @@ import pivm.engine.model.inventory.LocalCloudInit;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.rails.DiskReach;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.GuestConfig;
@@ -84,7 +91,8 @@ final class HostingReading {
             known.versions(),
             known.unlistedBridges(),
             unread.stream().distinct().toList(),
-            inventory.hosting().sharers());
+            inventory.hosting().sharers(),
+            lost(guests));
     return new InventoryDetails(proxmox, with(facts, features).withCluster(cluster))
         .withHardware(nodes);
   }
@@ -102,13 +110,52 @@ final class HostingReading {
             known.versions(),
             known.unlistedBridges(),
             unread.stream().distinct().toList(),
-            inventory.hosting().sharers());
+            inventory.hosting().sharers(),
+            known.lost());
     return new InventoryDetails(proxmox, with(facts, needs.features())).withHardware(nodes);
   }
 
   private Inventory with(HostingFacts facts, List<Feature> features) {
     Inventory read = inventory.withHosting(facts);
     return features.isEmpty() ? read : VersionReading.completed(proxmox, read);
+  }
+
+  /**
+   * Proxmox destroys a volume with its owner, even if another guest has it too. Only observed
+   * configurations count, since a predicted one may name volumes that are yet to be made.
+   */
+  private Set<VolumeName> lost(Collection<ObservedGuest> guests) {
+    List<VolumeName> borrowed =
+        guests.stream()
+            .flatMap(guest -> Stream.ofNullable(inventory.guest(guest.vmid())))
+            .filter(guest -> inventory.online(guest.node()))
+            .flatMap(guest ->
+                GuestDisk.of(guest).stream()
+                    .filter(disk -> disk.isForeignTo(guest.vmid()))
+                    .map(disk -> new VolumeName(disk.volume(), guest.node())))
+            .toList();
+    var unlisted = new TreeMap<String, SortedSet<String>>();
+    var owners = new TreeSet<Integer>();
+    for (VolumeName volume : borrowed) {
+      Storage storage = inventory.storage(volume.storage());
+      owners.add(volume.diskOwner());
+      if (storage != null && !storage.lists(volume.diskOwner(), volume.node())) {
+        unlisted.computeIfAbsent(volume.node(), _ -> new TreeSet<>()).add(storage.id());
+      }
+    }
+    Inventory read =
+        unlisted.isEmpty()
+            ? inventory
+            : new InventoryDetails(proxmox, inventory)
+                .with(PlanningNeeds.listed(unlisted).ofGuests(owners));
+    Set<VolumeName> lost = new HashSet<>(known.lost());
+    for (VolumeName volume : borrowed) {
+      if (DiskReach.isMissing(volume.id(), volume.node(), read)) {
+        boolean shared = ExclusiveDisks.isOnAllNodes(volume.id(), inventory);
+        lost.add(shared ? new VolumeName(volume.id(), "") : volume);
+      }
+    }
+    return lost;
   }
 
   private Cluster withReplication(Collection<ObservedGuest> guests) {

@@ -24,6 +24,8 @@ import pivm.proxmox.schema.ProxmoxVersion;
  *     Proxmox doesn't list them, such as those in /etc/network/interfaces.d
  * @param unread the facts that Proxmox refused to give
  * @param sharers for the guests that a plan changes, the others that may have one of their volumes
+ * @param lost other owners' volumes that guests have although they are gone; without a node if
+ *     their storage is shared
  */
 public record HostingFacts(
     ClusterVotes votes,
@@ -34,7 +36,8 @@ public record HostingFacts(
     Map<String, ProxmoxVersion> versions,
     Map<String, Set<String>> unlistedBridges,
     List<UnreadPart> unread,
-    Map<Integer, Set<Integer>> sharers) {
+    Map<Integer, Set<Integer>> sharers,
+    Set<VolumeName> lost) {
 
   public static final HostingFacts UNREAD =
       new HostingFacts(
@@ -46,7 +49,8 @@ public record HostingFacts(
           Map.of(),
           Map.of(),
           List.of(),
-          Map.of());
+          Map.of(),
+          Set.of());
 
   public HostingFacts {
     files = Map.copyOf(files);
@@ -56,6 +60,7 @@ public record HostingFacts(
     unlistedBridges = Map.copyOf(unlistedBridges);
     unread = List.copyOf(unread);
     sharers = Map.copyOf(sharers);
+    lost = Set.copyOf(lost);
   }
 
   /**
@@ -103,12 +108,12 @@ public record HostingFacts(
     var all = new HashMap<>(mappings);
     all.put(name, mapping);
     return new HostingFacts(
-        votes, ha, files, all, machines, versions, unlistedBridges, unread, sharers);
+        votes, ha, files, all, machines, versions, unlistedBridges, unread, sharers, lost);
   }
 
   public HostingFacts withHa(HaManager other) {
     return new HostingFacts(
-        votes, other, files, mappings, machines, versions, unlistedBridges, unread, sharers);
+        votes, other, files, mappings, machines, versions, unlistedBridges, unread, sharers, lost);
   }
 
   /** Forgets the files on a storage, because they are about to change. */
@@ -116,7 +121,7 @@ public record HostingFacts(
     var others = new HashMap<>(files);
     others.keySet().removeIf(listing -> listing.storage().equals(storage));
     return new HostingFacts(
-        votes, ha, others, mappings, machines, versions, unlistedBridges, unread, sharers);
+        votes, ha, others, mappings, machines, versions, unlistedBridges, unread, sharers, lost);
   }
 
   public HostingFacts withVersions(Map<String, ProxmoxVersion> read, List<UnreadPart> refused) {
@@ -129,7 +134,8 @@ public record HostingFacts(
         read,
         unlistedBridges,
         Stream.concat(unread.stream(), refused.stream()).distinct().toList(),
-        sharers);
+        sharers,
+        lost);
   }
 
   /** Names a node's version among the unread facts. */
@@ -157,17 +163,22 @@ public record HostingFacts(
   }
 
   public HostingFacts withUnlistedBridges(Map<String, Set<String>> seen) {
-    return new HostingFacts(votes, ha, files, mappings, machines, versions, seen, unread, sharers);
+    return new HostingFacts(
+        votes, ha, files, mappings, machines, versions, seen, unread, sharers, lost);
   }
 
   public HostingFacts withSharers(Map<Integer, Set<Integer>> found) {
     return new HostingFacts(
-        votes, ha, files, mappings, machines, versions, unlistedBridges, unread, found);
+        votes, ha, files, mappings, machines, versions, unlistedBridges, unread, found, lost);
+  }
+
+  public boolean isLost(String volume, String node) {
+    return lost.contains(new VolumeName(volume, node)) || lost.contains(new VolumeName(volume, ""));
   }
 
   public HostingFacts withVotes(ClusterVotes read) {
     return new HostingFacts(
-        read, ha, files, mappings, machines, versions, unlistedBridges, unread, sharers);
+        read, ha, files, mappings, machines, versions, unlistedBridges, unread, sharers, lost);
   }
 
   /**

@@ -44,6 +44,8 @@ public record GuestOutcome(
     LOCK,
     LOCAL_DISK,
     STORAGE,
+    /** Another owner's volume that it has attached is gone. */
+    VOLUME,
     ISO,
     /** A hook script or cloud-init file is missing. */
     SNIPPET,

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ExclusiveDisks;
 import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -63,6 +64,23 @@ final class StartAttempt {
       model(needs.cpuType(), host.processor());
     }
     return new StartCheck(findings, dataFrom);
+  }
+
+  /** Also looks for the volumes that the guest has at its next start. */
+  StartAttempt withVolumes(GuestConfig config) {
+    if (!inventory.hosting().lost().isEmpty()) {
+      ExclusiveDisks.in(config.type(), config.nextValues())
+          .forEach((key, volume) -> {
+            if (inventory.hosting().isLost(volume, node)) {
+              fails(
+                  Cause.VOLUME,
+                  key,
+                  "the volume of its " + key + " (" + volume + ") no longer exists",
+                  "restore that volume, or remove " + key);
+            }
+          });
+    }
+    return this;
   }
 
   private boolean atHome() {

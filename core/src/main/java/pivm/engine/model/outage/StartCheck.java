@@ -56,7 +56,9 @@ public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
     GuestConfig config = guest.config();
     return config == null
         ? new StartCheck(List.of(StartAttempt.unread("", "its configuration")), null)
-        : new StartAttempt(inventory, guest, node, false).check(StartNeeds.of(config));
+        : new StartAttempt(inventory, guest, node, false)
+            .withVolumes(config)
+            .check(StartNeeds.of(config));
   }
 
   /**

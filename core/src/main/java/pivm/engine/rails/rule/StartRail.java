@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.GuestOutcome;
@@ -76,7 +77,11 @@ public final class StartRail implements RailRule {
     // The plan itself may provide the bridge or the file.
     StartCheck.Finding obstacle =
         StartCheck.obstacle(
-            before.outcome(), guest, one -> kept && StartCheck.isWorthTrying(one, now, guest));
+            before.outcome(),
+            guest,
+            one ->
+                (kept && StartCheck.isWorthTrying(one, now, guest))
+                    || mayBeMade(one, guest, before));
     // The storages of new disks are checked when their guest is planned.
     if (obstacle == null
         || (now == null
@@ -92,5 +97,15 @@ public final class StartRail implements RailRule {
                 (now != null && now.running() ? "wouldn't start again: " : "can't start: ")
                     + obstacle.reason())
             .advising(obstacle.remedy()));
+  }
+
+  /** True for a missing volume that its owner's steps may create. */
+  private static boolean mayBeMade(
+      StartCheck.Finding finding, ObservedGuest guest, ProjectedCluster before) {
+    return finding.cause() == GuestOutcome.Cause.VOLUME
+        && GuestDisk.of(guest).stream()
+            .filter(disk -> disk.key().equals(finding.key()))
+            .map(disk -> new VolumeName(disk.volume(), "").diskOwner())
+            .anyMatch(owner -> before.plan().steps().stream().anyMatch(one -> one.vmid() == owner));
   }
 }
