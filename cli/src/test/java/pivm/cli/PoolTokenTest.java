@@ -39,9 +39,11 @@ class PoolTokenTest {
   @Test
   void aGuestIsOnlyReplacedIfItsBackupCanBeReadWithoutIt() throws IOException {
     try (var scene = scene()) {
+      scene.run("guest set 300 state=running");
+      scene.api("POST", "/nodes/pve-1/lxc/300/status/start");
       assertThat(scene.run("guest recreate 300 --yes"))
           .contains("VM.Backup on /vms to read its backups", "Nothing was changed")
-          .doesNotContain("/vms/");
+          .doesNotContain("/vms/", "won't be stopped");
       scene.api("POST", "/access/roles", "roleid=Backups", "privs=VM.Backup");
       grant(scene, "/vms", "Backups");
       assertThat(scene.approved("guest recreate 300 --yes")).endsWith("exit DONE");

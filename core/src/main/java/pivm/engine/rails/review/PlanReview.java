@@ -341,6 +341,9 @@ final class PlanReview {
         continue;
       }
       SortedSet<String> before = StepOrder.withAncestors(plan.steps(), start.id());
+      if (followsRefusedReplacement(start, before)) {
+        continue;
+      }
       for (Step stop : plan.steps()) {
         boolean stops = stop.operation().stopsGuest();
         if (stops
@@ -365,6 +368,24 @@ final class PlanReview {
       }
     }
     return found;
+  }
+
+  /**
+   * True if the start belongs to a guest's replacement, and an earlier step of that is refused.
+   * That step is then the reason to give, and {@link #blockPartialChanges} keeps the guest running.
+   */
+  private boolean followsRefusedReplacement(Step start, Set<String> before) {
+    List<Step> earlier =
+        plan.steps().stream()
+            .filter(one -> one.unit().equals(start.unit()) && !one.id().equals(start.id()))
+            .filter(one -> before.contains(one.id()))
+            .toList();
+    return earlier.stream().anyMatch(one -> one.operation().makesGuest())
+        && earlier.stream()
+            .map(Step::id)
+            .filter(id -> !deferred.contains(id))
+            .anyMatch(
+                id -> verdicts.stream().anyMatch(one -> one.isBlocked() && id.equals(one.step())));
   }
 
   /**
