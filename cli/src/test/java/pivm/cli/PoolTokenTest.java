@@ -91,4 +91,23 @@ class PoolTokenTest {
           .contains("10.99.0.15");
     }
   }
+
+  @Test
+  void aBackupThatIsListedButCannotBeReadIsNotCalledDamaged() throws IOException {
+    try (var scene = scene()) {
+      scene.api(
+          "POST", "/access/roles", "roleid=Files", "privs=Datastore.Allocate,Datastore.Audit");
+      grant(scene, "/storage/local", "Files");
+      scene.simulation.cluster().addBackup(300, "local", Duration.ZERO);
+      assertThat(scene.run("guest restore 300 --as 301 --yes"))
+          .doesNotContain("to read a backup there");
+      scene
+          .simulation
+          .cluster()
+          .change(cluster -> cluster.removeGuest(Objects.requireNonNull(cluster.findGuest(300))));
+      assertThat(scene.run("guest restore 300"))
+          .contains("the configuration in local:backup/", "requires VM.Backup on /vms/300")
+          .doesNotContain("may not be restorable");
+    }
+  }
 }

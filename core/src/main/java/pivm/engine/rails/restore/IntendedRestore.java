@@ -16,6 +16,7 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.rails.backup.BackupName;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
@@ -70,6 +71,14 @@ public record IntendedRestore(
     }
     if (saved != null) {
       return null;
+    }
+    Integer owner = BackupName.owner(backup.id());
+    if (owner != null && !inventory.rights().has("/vms/" + owner, "VM.Backup")) {
+      return "reading the configuration in "
+          + backup.id()
+          + " requires VM.Backup on /vms/"
+          + owner
+          + "; have that granted, or restore it in Proxmox";
     }
     String key = UsableBackups.wrongKey(backup, inventory);
     return key != null

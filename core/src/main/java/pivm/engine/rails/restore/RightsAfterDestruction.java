@@ -34,8 +34,9 @@ public final class RightsAfterDestruction {
 
   /**
    * Returns the privileges that the user would lack to restore a guest once it is destroyed.
-   * Proxmox only shows a backup to those with VM.Backup on its VMID, whatever pool the guest was in
-   * (pve-storage, src/PVE/Storage.pm {@code check_volume_access}).
+   * Proxmox only shows the configuration in a backup to those with VM.Backup on its VMID, whatever
+   * pool the guest was in, and even if Datastore.Allocate lets them list the backup (pve-manager,
+   * PVE/API2/VZDump.pm {@code extractconfig}).
    *
    * @param pool the pool that the restore puts the guest in; null for none
    */

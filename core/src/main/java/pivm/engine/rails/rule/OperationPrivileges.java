@@ -156,17 +156,17 @@ final class OperationPrivileges {
   }
 
   /**
-   * Reading a backup requires privileges on the guest that it belongs to (pve-storage,
-   * check_volume_access).
+   * A restore is planned from the configuration in the backup. Reading that takes VM.Backup on its
+   * guest, even with Datastore.Allocate (pve-manager, PVE/API2/VZDump.pm {@code extractconfig}).
    */
   private static void restore(Map<String, String> parameters, List<RequiredPrivileges> all) {
     String backup = parameters.getOrDefault("archive", parameters.getOrDefault("ostemplate", ""));
     Integer owner = BackupName.owner(backup);
     all.add(
-        RequiredPrivileges.on(
-            "/storage/" + backup.replaceFirst(":.*", ""),
-            "read a backup there",
-            owner == null ? "Datastore.Allocate" : SPACE));
+        new RequiredPrivileges(
+            List.of("/storage/" + backup.replaceFirst(":.*", "")),
+            owner == null ? List.of("Datastore.Allocate") : List.of(SPACE, "Datastore.Allocate"),
+            "read a backup there"));
     if (owner != null) {
       all.add(RequiredPrivileges.on("/vms/" + owner, "read its backups", "VM.Backup"));
     }

@@ -43,6 +43,18 @@ public final class RestoreChecks {
   }
 
   /**
+   * Checks that the caller may read the configuration in a backup. Datastore.Allocate isn't enough
+   * for that (pve-manager, PVE/API2/VZDump.pm {@code extractconfig}).
+   */
+  static void accessToConfig(Call call, String archive) {
+    access(call, 0, archive);
+    var owner = OWNER.matcher(archive);
+    if (owner.find()) {
+      call.permissions().check("/vms/" + owner.group(1), "VM.Backup");
+    }
+  }
+
+  /**
    * Checks that the caller may use a card's bridge (pve-guest-common, {@code check_vnet_access}).
    */
   public static void bridge(Call call, String card) {

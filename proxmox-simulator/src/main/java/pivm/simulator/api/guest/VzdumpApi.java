@@ -44,7 +44,7 @@ public final class VzdumpApi {
   }
 
   private static String extract(Call call) {
-    RestoreChecks.access(call, 0, call.need("volume"));
+    RestoreChecks.accessToConfig(call, call.need("volume"));
     var saved = Volumes.need(call.cluster(), call.node(), call.need("volume")).savedConfig();
     return saved == null ? "" : saved;
   }

@@ -417,7 +417,7 @@ public record RestorePlanner(
     if (!inventory.rights().has("/vms/" + vmid, "VM.Backup")) {
       return new Obstacle(
           subject,
-          "Proxmox only shows its backups to those with VM.Backup on /vms/"
+          "reading its backups requires VM.Backup on /vms/"
               + vmid
               + (inventory.guest(vmid) == null
                   ? ", and a pool grants nothing on a guest that is gone"
