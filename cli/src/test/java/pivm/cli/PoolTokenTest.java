@@ -110,4 +110,23 @@ class PoolTokenTest {
           .doesNotContain("may not be restorable");
     }
   }
+
+  @Test
+  void aStartWaitsForTheMemoryThatTheSamePlanFrees() throws IOException {
+    try (var scene = scene()) {
+      scene.run(
+          "guest add 301 type=lxc hostname=store memory=128 storage=local-lvm:1 pool=lab"
+              + " template="
+              + TEMPLATE);
+      assertThat(scene.run("apply 301 --yes")).endsWith("exit DONE");
+      scene.api("POST", "/nodes/pve-1/lxc/300/status/start");
+      grant(scene, "/nodes", "NoAccess");
+      scene.run("guest set 300 state=stopped");
+      assertThat(scene.approved("apply 300 --yes")).endsWith("exit DONE");
+      scene.api("POST", "/nodes/pve-1/lxc/301/status/start");
+      scene.run("guest set 300 state=running");
+      scene.run("guest set 301 state=stopped");
+      assertThat(scene.approved("apply 300 301 --yes")).endsWith("exit DONE");
+    }
+  }
 }

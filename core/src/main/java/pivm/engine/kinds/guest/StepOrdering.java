@@ -67,7 +67,9 @@ final class StepOrdering {
       if (step.operation() instanceof Operation.Destroy) {
         after.addAll(clones.getOrDefault(step.vmid(), new TreeSet<>()));
       }
-      if (step.memory() > 0 && !(step.operation() instanceof Operation.Migrate)) {
+      if (step.memory() > 0
+          && !(step.operation() instanceof Operation.Migrate)
+          && mayLackMemory(step, freeing.keySet())) {
         after.addAll(freeing.getOrDefault(targetNode(step), new TreeSet<>()));
       }
       after.addAll(images(step));
@@ -141,11 +143,23 @@ final class StepOrdering {
     freeing
         .keySet()
         .removeIf(node ->
-            !(NodeMemory.of(inventory, node) instanceof NodeMemory.Known memory)
-                || memory.holds(
-                    memory.promised(options.policy().ramBasis()) + claimed.getOrDefault(node, 0L),
-                    options.policy()));
+            switch (NodeMemory.of(inventory, node)) {
+              case NodeMemory.Known memory ->
+                  memory.holds(
+                      memory.promised(options.policy().ramBasis()) + claimed.getOrDefault(node, 0L),
+                      options.policy());
+              case NodeMemory.Unknown unknown -> unknown.allocations() == null;
+            });
     return freeing;
+  }
+
+  /** If the user may not see a node's memory, a guest that only restarts keeps its own. */
+  private boolean mayLackMemory(Step step, Set<String> tightNodes) {
+    ObservedGuest guest = inventory.guest(step.vmid());
+    return tightNodes.contains(step.node())
+        && (guest == null
+            || !guest.running()
+            || NodeMemory.of(inventory, step.node()).known() != null);
   }
 
   private static String targetNode(Step step) {

@@ -77,7 +77,7 @@ final class StepRecheck {
       situation.keep(step.vmid(), Long.MAX_VALUE);
     }
     List<Verdict> results = new ArrayList<>();
-    var rights = new RightsRail(false);
+    var rights = RightsRail.forRecheck();
     for (RailRule rule : step.onGuest() ? Rails.rules(rights, true) : Rails.workRules(rights)) {
       results.addAll(rule.check(situation));
       results.addAll(rule.check(step, situation));

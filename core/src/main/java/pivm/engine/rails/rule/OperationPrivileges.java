@@ -40,7 +40,14 @@ import pivm.proxmox.schema.GuestKeys;
 final class OperationPrivileges {
   private static final String SPACE = "Datastore.AllocateSpace";
 
+  private static final String SEE_MEMORY = "see its memory";
+
   private OperationPrivileges() {}
+
+  /** True if only the check of a node's memory has this requirement. */
+  static boolean isForMemory(RequiredPrivileges needed) {
+    return needed.what().equals(SEE_MEMORY);
+  }
 
   static List<RequiredPrivileges> of(Step step, ProjectedCluster before) {
     List<RequiredPrivileges> all = new ArrayList<>();
@@ -113,7 +120,7 @@ final class OperationPrivileges {
     MemoryEffect memory = MemoryEffect.of(step, before);
     Long bytes = memory.bytes();
     if ((bytes == null || bytes > 0) && !RamRail.isReturn(step, memory, before)) {
-      all.add(RequiredPrivileges.on("/nodes/" + memory.node(), "see its memory", "Sys.Audit"));
+      all.add(RequiredPrivileges.on("/nodes/" + memory.node(), SEE_MEMORY, "Sys.Audit"));
     }
     String target = target(step, before);
     if (target == null) {

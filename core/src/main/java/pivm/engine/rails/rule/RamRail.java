@@ -113,6 +113,11 @@ public final class RamRail implements RailRule {
 
   /** True if the step only gives a guest the memory back that an earlier run took from it. */
   static boolean isReturn(Step step, MemoryEffect effect, ProjectedCluster before) {
+    return isReturn(step, effect, before, credit(effect.node(), before));
+  }
+
+  private static boolean isReturn(
+      Step step, MemoryEffect effect, ProjectedCluster before, long credit) {
     String node = effect.node();
     Long bytes = effect.bytes();
     FormerMemory former = before.request().background().memory().get(step.vmid());
@@ -120,8 +125,7 @@ public final class RamRail implements RailRule {
     return former != null
         && memory != null
         && bytes != null
-        && former.covers(
-            memory, effect.afterwards(), before.added(node) - credit(node, before) + bytes);
+        && former.covers(memory, effect.afterwards(), before.added(node) - credit + bytes);
   }
 
   private static Verdict asBefore(Step step, String node) {
@@ -172,14 +176,17 @@ public final class RamRail implements RailRule {
     MemoryEffect effect = MemoryEffect.of(step, before);
     Long bytes = effect.bytes();
     var steps = new TreeSet<String>();
-    NodeMemory.Known memory =
-        bytes == null || bytes <= 0 ? null : before.memory(effect.node()).known();
-    if (bytes == null || memory == null) {
+    if (bytes == null || bytes <= 0) {
       return steps;
     }
+    NodeMemory.Known memory = before.memory(effect.node()).known();
     RailPolicy policy = before.request().policy();
-    long promised = memory.promised(policy.ramBasis()) + before.added(effect.node());
-    if (!memory.holds(promised + bytes, policy)) {
+    boolean fits =
+        memory == null
+            ? isReturn(step, effect, before, 0)
+            : memory.holds(
+                memory.promised(policy.ramBasis()) + before.added(effect.node()) + bytes, policy);
+    if (!fits) {
       before.freed(effect.node()).forEach(freed -> steps.add(freed.step()));
     }
     return steps;

@@ -49,6 +49,7 @@ public final class RightsRail implements RailRule {
 
   private final boolean readOnly;
   private final boolean ofPerson;
+  private final boolean atOnce;
   private final Map<Verdict, List<RequiredPrivileges>> lacking = new HashMap<>();
 
   /**
@@ -56,12 +57,13 @@ public final class RightsRail implements RailRule {
    *     privileges are not a problem
    */
   public RightsRail(boolean readOnly) {
-    this(readOnly, false);
+    this(readOnly, false, false);
   }
 
-  private RightsRail(boolean readOnly, boolean ofPerson) {
+  private RightsRail(boolean readOnly, boolean ofPerson, boolean atOnce) {
     this.readOnly = readOnly;
     this.ofPerson = ofPerson;
+    this.atOnce = atOnce;
   }
 
   /**
@@ -69,7 +71,15 @@ public final class RightsRail implements RailRule {
    * them.
    */
   public static RightsRail ofPerson() {
-    return new RightsRail(false, true);
+    return new RightsRail(false, true, false);
+  }
+
+  /**
+   * Checks a step right before it runs. Memory is then left to the {@link MemoryLedger}, whose
+   * refusal is tried again while a stopped guest's memory is still being released.
+   */
+  public static RightsRail forRecheck() {
+    return new RightsRail(false, false, true);
   }
 
   public boolean isReadOnly() {
@@ -99,6 +109,7 @@ public final class RightsRail implements RailRule {
     Set<RequiredPrivileges> missing = new LinkedHashSet<>();
     KeyPrivileges keys = KeyPrivileges.of(step, before);
     List<RequiredPrivileges> all = new ArrayList<>(OperationPrivileges.of(step, before));
+    all.removeIf(one -> atOnce && OperationPrivileges.isForMemory(one));
     all.addAll(keys.requirements());
     all.stream().filter(one -> !rights.meet(one)).map(rights::grantable).forEach(missing::add);
     missing.addAll(rights.lackingToRecover());
