@@ -116,10 +116,12 @@ public sealed interface HostOperation extends Work {
               ? List.of(
                   RequiredPrivileges.on("/nodes/" + node, "update its packages", "Sys.Modify"))
               : List.of();
-      case Drain _ ->
-          List.of(RequiredPrivileges.on("/vms", "move guests", "VM.Migrate", "VM.PowerMgmt"));
-      case Reboot _ ->
-          List.of(RequiredPrivileges.on("/nodes/" + node, "restart it", "Sys.PowerMgmt"));
+      case Drain drain ->
+          List.of(
+              drain.shutDown() != null || drain.mode().equals("shutdown")
+                  ? RequiredPrivileges.on("/vms", "shut down and start guests", "VM.PowerMgmt")
+                  : RequiredPrivileges.on("/vms", "move guests", "VM.Migrate", "VM.PowerMgmt"));
+      case Reboot _ -> RequiredPrivileges.toRestart(node);
     };
   }
 

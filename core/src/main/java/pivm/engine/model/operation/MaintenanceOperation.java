@@ -102,8 +102,7 @@ public sealed interface MaintenanceOperation extends Work {
       all.add(RequiredPrivileges.on("/", "switch Ceph's flag noout", "Sys.Modify"));
     }
     if (this instanceof Reboot) {
-      all.add(RequiredPrivileges.on("/nodes/" + node, "restart it", "Sys.PowerMgmt"));
-      all.add(RequiredPrivileges.on("/nodes/" + node, "see when it is back", "Sys.Audit"));
+      all.addAll(RequiredPrivileges.toRestart(node));
     }
     if (ha() && byCommit) {
       all.add(RequiredPrivileges.on("/", "switch HA's maintenance mode", "Sys.Console"));

@@ -20,6 +20,14 @@ public record RequiredPrivileges(List<String> paths, List<String> privileges, St
     return new RequiredPrivileges(List.of(path), Arrays.asList(anyOf), purpose);
   }
 
+  /** Returns what a node's restart needs. Proxmox won't even say that there is no Ceph for less. */
+  static List<RequiredPrivileges> toRestart(String node) {
+    return List.of(
+        on("/nodes/" + node, "restart it", "Sys.PowerMgmt"),
+        on("/nodes/" + node, "see when it is back", "Sys.Audit"),
+        on("/", "see if Ceph depends on it", "Sys.Audit", "Datastore.Audit"));
+  }
+
   public boolean holds(AccessRights rights) {
     return paths.stream()
         .anyMatch(path -> privileges.stream().anyMatch(one -> holds(rights, path, one)));

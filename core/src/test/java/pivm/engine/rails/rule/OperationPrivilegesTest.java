@@ -160,7 +160,9 @@ class OperationPrivilegesTest {
             "/vms VM.PowerMgmt"),
         of(
             new HostOperation.Reboot("pve-01", true, null, List.of(), 60, false),
-            "/nodes/pve-01 Sys.PowerMgmt"),
+            "/nodes/pve-01 Sys.PowerMgmt",
+            "/nodes/pve-01 Sys.Audit",
+            "/ Datastore.Audit"),
         of(new NetworkOperation.Stage("pve-01", List.of(), ""), "/nodes/pve-01 Sys.Modify"),
         of(
             new ImageOperation.Pull("nfs", "a.tar", origin),
