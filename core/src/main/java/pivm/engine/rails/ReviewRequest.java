@@ -70,7 +70,13 @@ public record ReviewRequest(
         new GuestOverrides(
             new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), List.of(), new TreeSet<>()),
         new GuestBackground(
-            new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), Map.of(), Set.of()),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            Map.of(),
+            Set.of(),
+            Set.of()),
         new ConnectionAccess(null, null, new TreeSet<>(), null),
         new ReviewTime(now, WindowState.NONE));
   }
@@ -104,7 +110,8 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 background.memory(),
-                background.staleLocks()));
+                background.staleLocks(),
+                background.halfMade()));
   }
 
   public ReviewRequest withGiven(List<Answer> confirmations) {
@@ -200,7 +207,8 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 background.memory(),
-                background.staleLocks()));
+                background.staleLocks(),
+                background.halfMade()));
   }
 
   public ReviewRequest withBackupTimes(SortedMap<Integer, Duration> known) {
@@ -212,7 +220,8 @@ public record ReviewRequest(
                 known,
                 background.made(),
                 background.memory(),
-                background.staleLocks()));
+                background.staleLocks(),
+                background.halfMade()));
   }
 
   public ReviewRequest withMade(SortedMap<Integer, Instant> known) {
@@ -224,7 +233,8 @@ public record ReviewRequest(
                 background.backupTimes(),
                 known,
                 background.memory(),
-                background.staleLocks()));
+                background.staleLocks(),
+                background.halfMade()));
   }
 
   public ReviewRequest withFormerMemory(Map<Integer, FormerMemory> known) {
@@ -236,7 +246,8 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 known,
-                background.staleLocks()));
+                background.staleLocks(),
+                background.halfMade()));
   }
 
   public ReviewRequest withStaleLocks(Set<Integer> vmids) {
@@ -248,6 +259,20 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 background.memory(),
+                vmids,
+                background.halfMade()));
+  }
+
+  public ReviewRequest withHalfMade(Set<Integer> vmids) {
+    return with(draft ->
+        draft.background =
+            new GuestBackground(
+                preflights(),
+                background.former(),
+                background.backupTimes(),
+                background.made(),
+                background.memory(),
+                background.staleLocks(),
                 vmids));
   }
 

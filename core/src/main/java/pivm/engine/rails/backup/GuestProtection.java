@@ -67,6 +67,11 @@ public final class GuestProtection {
       return;
     }
     List<Snapshot> snapshots = guest.snapshots();
+    if (snapshots != null
+        && snapshots.isEmpty()
+        && request.background().halfMade().contains(vmid)) {
+      return;
+    }
     if (snapshots == null) {
       unread(guest, moves);
     } else {

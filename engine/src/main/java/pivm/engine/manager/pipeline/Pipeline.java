@@ -530,6 +530,10 @@ public final class Pipeline {
                 ? new FormerMemories(context.store())
                     .read(inventory, context.policy(), context.time().now())
                 : Map.of())
+        .withHalfMade(
+            new HalfMadeGuests(
+                    new History(context.store()), context.proxmox(), context.time().now())
+                .among(plan.steps(), inventory))
         .withStaleLocks(
             new StaleLocks(context.proxmox(), context.observer())
                 .among(
