@@ -203,7 +203,9 @@ record StatusTool(ToolContext context) {
     Boolean quorate = health.quorate();
     int risks = health.nodesAtRisk().size();
     String name = health.cluster();
-    return (name == null ? "Standalone node" : "Cluster " + UntrustedText.name(name))
+    return (name != null
+            ? "Cluster " + UntrustedText.name(name)
+            : health.nodesTotal() > 1 ? "Cluster" : "Standalone node")
         + ": "
         + health.nodesOnline()
         + " of "
