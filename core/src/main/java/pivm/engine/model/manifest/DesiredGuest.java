@@ -283,7 +283,7 @@ public record DesiredGuest(
 
   /** Returns a copy with the setup replaced. */
   public DesiredGuest withSetup(GuestSetup other) {
-    return with(settings, other, node);
+    return with(settings, other, node, power);
   }
 
   /**
@@ -305,15 +305,22 @@ public record DesiredGuest(
   }
 
   public DesiredGuest withSettings(SequencedMap<String, Setting> values) {
-    return with(values, setup, node);
+    return with(values, setup, node, power);
   }
 
   public DesiredGuest on(String home) {
-    return with(settings, setup, home);
+    return with(settings, setup, home, power);
+  }
+
+  public DesiredGuest withPower(Power wanted) {
+    return with(settings, setup, node, wanted);
   }
 
   private DesiredGuest with(
-      SequencedMap<String, Setting> values, @Nullable GuestSetup other, @Nullable String home) {
+      SequencedMap<String, Setting> values,
+      @Nullable GuestSetup other,
+      @Nullable String home,
+      Power wanted) {
     return new DesiredGuest(
         place,
         type,
@@ -327,7 +334,7 @@ public record DesiredGuest(
         defaultStorage,
         cloudInitDrive,
         surplusDrive,
-        power,
+        wanted,
         home,
         nodePolicy,
         pool,

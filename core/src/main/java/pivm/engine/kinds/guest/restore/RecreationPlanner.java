@@ -116,6 +116,9 @@ public final class RecreationPlanner {
       }
       fresh = fresh.on(home);
     }
+    if (entry.power() == DesiredGuest.Power.UNMANAGED && entry.ha() == null && ran(old, earlier)) {
+      fresh = fresh.withPower(DesiredGuest.Power.RUNNING);
+    }
     String refusal = foreign.refusal(inventory.rights());
     if (refusal != null) {
       return refused(refusal);
@@ -311,6 +314,11 @@ public final class RecreationPlanner {
         inventory.unknown(),
         new TreeMap<>(),
         List.of());
+  }
+
+  /** True if the guest runs, or an interrupted re-creation was going to start it again. */
+  private static boolean ran(@Nullable ObservedGuest old, @Nullable UnfinishedRestore earlier) {
+    return (old != null && old.running()) || (earlier != null && earlier.starts());
   }
 
   private Inventory without(int gone) {
