@@ -37,8 +37,33 @@ public final class DiskReachRail implements RailRule {
                     "needs the disk " + disk.key() + ", and that " + problem)
                 .advising("see pvesm status on " + node));
       }
+      if (isRenamed(disk, step, before)) {
+        return List.of(
+            Verdict.blocked(
+                    Rail.PLAN,
+                    step.id(),
+                    before.subject(step),
+                    "can't get %s as %s: %s has no such volume"
+                        .formatted(disk.volume(), disk.key(), node))
+                .advising(
+                    "a restore or a move may have renamed it; correct %s in this guest's entry"
+                        .formatted(disk.key())));
+      }
     }
     return List.of();
+  }
+
+  /** True if a step attaches one of the guest's own volumes that isn't there, and won't be. */
+  private static boolean isRenamed(GuestDisk disk, Step step, ProjectedCluster before) {
+    return step.operation() instanceof Operation.Configure
+        && disk.belongsTo(step.vmid())
+        && DiskReach.isMissing(disk.volume(), before.node(step), before.inventory())
+        && disks(before.inventory().guest(step.vmid()), _ -> true).stream()
+            .noneMatch(held -> held.volume().equals(disk.volume()))
+        && before.plan().steps().stream()
+            .filter(one -> one.vmid() == step.vmid())
+            .noneMatch(one ->
+                one.operation().makesGuest() || one.operation() instanceof Operation.Migrate);
   }
 
   private static List<GuestDisk> needed(Step step, ProjectedCluster before) {

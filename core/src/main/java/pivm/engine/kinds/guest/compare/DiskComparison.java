@@ -104,12 +104,24 @@ final class DiskComparison {
     if (!isReadable(name, next) || (next == null && !held)) {
       return unreadable(name);
     }
-    List<KeyDifference> differences = readable(key, name, declared, next);
+    List<KeyDifference> differences = readable(key, name, asBase(declared, name, next), next);
     // An unreadable value that will be replaced at the next stop is only a problem if something
     // else has to change.
     return held || differences.stream().allMatch(KeyDifference.Waiting.class::isInstance)
         ? differences
         : unreadable(name);
+  }
+
+  /** A declared volume is still the same one after a template has made it a base volume. */
+  private DiskSetting asBase(DiskSetting declared, String name, @Nullable String next) {
+    if (next == null || !(declared instanceof DiskSetting.Attach wanted)) {
+      return declared;
+    }
+    String present = parseDisk(name, next).volume();
+    String before = present.replace("basevol-", "subvol-").replace("base-", "vm-");
+    return before.equals(wanted.volume())
+        ? new DiskSetting.Attach(present, wanted.bytes(), wanted.options())
+        : declared;
   }
 
   private static List<KeyDifference> unreadable(String name) {
