@@ -237,7 +237,7 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     }
     if (key.holdsVolume()) {
       return then == null
-              && (old.value(name) == null || isUnlisted(GuestDisk.read(old.type(), name, value)))
+              && (isOnlyPending(name) || isUnlisted(GuestDisk.read(old.type(), name, value)))
           ? List.of(name)
           : List.of();
     }
@@ -252,6 +252,11 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
       parts.forEach(part -> lost.add(name + "." + part));
     }
     return lost.isEmpty() ? List.of(name) : lost;
+  }
+
+  private boolean isOnlyPending(String name) {
+    GuestConfig config = old.config();
+    return config != null && config.value(name) == null;
   }
 
   private boolean isInitial(String name, String value) {
