@@ -409,7 +409,9 @@ final class CallSender {
   private static String notOurs(Operation.Call operation) {
     return operation.makesGuest()
         ? "; it was not created by this run: import it, or choose another VMID"
-        : "; it was created by someone else; plan again";
+        : operation instanceof Operation.TakeSnapshot
+            ? "; another guest or tool has a snapshot of that name on the volume: choose another name"
+            : "; it was created by someone else; plan again";
   }
 
   /**
