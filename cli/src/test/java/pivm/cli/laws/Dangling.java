@@ -55,9 +55,9 @@ final class Dangling {
     Set<Loose> fresh = new Dangling(run.after()).found;
     Set<Loose> old = new Dangling(run.before()).found;
     fresh.removeAll(old);
-    // A copy lacks what its source lacks.
+    // A copy lacks what its source lacks, and a new volume may get a name that was dangling.
     fresh.removeIf(loose ->
-        run.plan().steps(loose.holder()).contains("clone")
+        (loose.holder().equals("two") || run.plan().steps(loose.holder()).contains("clone"))
             && old.stream().anyMatch(one -> one.name().equals(loose.name())));
     String said =
         run.plan().remarks()

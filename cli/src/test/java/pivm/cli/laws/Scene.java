@@ -68,6 +68,7 @@ final class Scene {
       case "ct" -> Integer.toString(first + 1);
       case "other" -> Integer.toString(first + 20);
       case "twin" -> Integer.toString(first + (target == Target.VM ? 21 : 22));
+      case "base" -> Integer.toString(first + (target == Target.VM ? 23 : 24));
       case "new" -> Integer.toString(first + 30);
       case "owner" -> Integer.toString(first + 39);
       case "guests" ->
