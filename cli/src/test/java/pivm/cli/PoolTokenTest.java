@@ -112,6 +112,18 @@ class PoolTokenTest {
   }
 
   @Test
+  void aRecreationSaysThatItCannotSeeHa() throws IOException {
+    try (var scene = scene()) {
+      scene.api("POST", "/access/roles", "roleid=Backups", "privs=VM.Backup");
+      grant(scene, "/vms", "Backups");
+      grant(scene, "/nodes", "PVEAuditor");
+      grant(scene, "/storage", "PIVM");
+      grant(scene, "/", "NoAccess");
+      assertThat(scene.run("guest recreate 300")).contains("may lose HA settings");
+    }
+  }
+
+  @Test
   void aStartWaitsForTheMemoryThatTheSamePlanFrees() throws IOException {
     try (var scene = scene()) {
       scene.run(

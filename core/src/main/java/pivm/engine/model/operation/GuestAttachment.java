@@ -62,6 +62,15 @@ public record GuestAttachment(Kind kind, String id, SortedMap<String, String> fi
       all = List.copyOf(all);
       unread = List.copyOf(unread);
     }
+
+    /**
+     * Returns all that is unread. If HA can't be read, a guest doesn't even show that HA has it.
+     */
+    public List<String> unread(boolean haSeen) {
+      return haSeen
+          ? unread
+          : Stream.concat(unread.stream(), Stream.of("HA settings, which can't be read")).toList();
+    }
   }
 
   /** The field of an access rule that lists its role's privileges. It isn't a parameter. */

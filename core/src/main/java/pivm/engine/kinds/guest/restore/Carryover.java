@@ -179,7 +179,9 @@ final class Carryover {
     groups.forEach((step, all) -> operations.put(step, new Reattach(old.type(), vmid, all)));
     lost.forEach((privilege, all) ->
         notes.add("it loses " + SpelledNumbers.list(all) + ": keeping that needs " + privilege));
-    found.unread().forEach(unread -> notes.add("it may lose " + unread));
+    found
+        .unread(inventory.cluster().haSeen())
+        .forEach(unread -> notes.add("it may lose " + unread));
   }
 
   /**
