@@ -16,6 +16,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.Verdict;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
 /** Blocks a step that needs an existing volume which its node can't get at. */
 public final class DiskReachRail implements RailRule {
@@ -37,6 +38,17 @@ public final class DiskReachRail implements RailRule {
                     "needs the disk " + disk.key() + ", and that " + problem)
                 .advising("see pvesm status on " + node));
       }
+      if (isDestroyed(disk, step, before)) {
+        return List.of(
+            Verdict.blocked(
+                    Rail.PLAN,
+                    step.id(),
+                    before.subject(step),
+                    "can't get %s as %s: that volume is destroyed with the old guest"
+                        .formatted(disk.volume(), disk.key()))
+                .advising(
+                    "in its entry, declare " + disk.key() + " by storage and size, or remove it"));
+      }
       if (isRenamed(disk, step, before)) {
         return List.of(
             Verdict.blocked(
@@ -51,6 +63,18 @@ public final class DiskReachRail implements RailRule {
       }
     }
     return List.of();
+  }
+
+  private static boolean isDestroyed(GuestDisk disk, Step step, ProjectedCluster before) {
+    ObservedGuest old = before.inventory().guest(step.vmid());
+    GuestConfig config = old == null ? null : old.config();
+    return step.operation() instanceof Operation.Create
+        && before.wasDestroyed(step.vmid())
+        && disk.belongsTo(step.vmid())
+        && config != null
+        && (DiskReach.isMissing(disk.volume(), before.node(step), before.inventory())
+            || GuestDisk.withUnused(config).stream()
+                .anyMatch(held -> held.volume().equals(disk.volume())));
   }
 
   /** True if a step attaches one of the guest's own volumes that isn't there, and won't be. */
