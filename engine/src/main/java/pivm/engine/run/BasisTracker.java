@@ -9,8 +9,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ConfigFingerprint;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.PlanBasis;
@@ -127,11 +129,23 @@ final class BasisTracker {
     for (String key : keys) {
       String was = before.get(key);
       String is = after.get(key);
-      if (!java.util.Objects.equals(was, is) && !ours(tracked.since(), key, is)) {
+      if (!java.util.Objects.equals(was, is)
+          && !ours(tracked.since(), key, is)
+          && !isAllocated(guest, key, was, is)) {
         return "somebody changed " + key;
       }
     }
     return null;
+  }
+
+  /** A container's pending mount point only gets its volume when the container stops. */
+  private static boolean isAllocated(
+      ObservedGuest guest, String key, @Nullable String was, @Nullable String is) {
+    return was != null
+        && is != null
+        && GuestDisk.isDisk(guest.type(), key)
+        && GuestDisk.read(guest.type(), key, was).setting() instanceof DiskSetting.Allocate wanted
+        && wanted.storage().equals(GuestDisk.read(guest.type(), key, is).storage());
   }
 
   private static boolean ours(List<Operation.Call> since, String key, @Nullable String value) {
