@@ -165,7 +165,9 @@ public final class ResumeCommand implements Command {
             || manager.source() != null
             || Workspace.MANIFESTS.stream().anyMatch(call.workspace().options()::containsKey);
     Workspace workspace =
-        sameManifests ? call.workspace() : call.workspace().at(begun.directory(), begun.options());
+        sameManifests
+            ? manager.workspace()
+            : call.workspace().at(begun.directory(), begun.options());
     try (ClusterManager own = ClusterManager.open(workspace, call.caller())) {
       Consumer<@Nullable PlanningResult> stillOpen =
           plan -> {
