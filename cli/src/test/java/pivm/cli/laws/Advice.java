@@ -111,8 +111,11 @@ final class Advice {
                     : Stream.of(one))
             .toList()) {
       String error = scene.asRoot(scene.fill("{first-node}"), Words.split(command));
+      if (error.contains("no quorum")) {
+        return false;
+      }
       // Several plans print the same role, joined with ";".
-      if (!error.isEmpty() && !error.contains("already exists") && !error.contains("no quorum")) {
+      if (!error.isEmpty() && !error.contains("already exists")) {
         breaches.add(Law.ADVICE_WORKS.broken(command + " fails: " + error));
       }
     }

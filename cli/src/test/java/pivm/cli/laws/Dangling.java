@@ -169,7 +169,9 @@ final class Dangling {
     need(guest, "storages", storage);
     String id = dump.has(Dump.VOLUMES, volume) ? volume : volume + "@" + node;
     if (dump.value(new Item("mounts", storage + "@" + node), "usable").equals("true")
-        && !dump.has(Dump.VOLUMES, id)) {
+        && !dump.has(Dump.VOLUMES, id)
+        // The next start makes it again.
+        && !volume.contains("cloudinit")) {
       found.add(new Loose(guest.id(), "lacks the volume", volume.replaceFirst(".*[:/]", "")));
     }
     if (exclusive) {

@@ -13,6 +13,7 @@ record Script(List<String> lines) {
   private static final String COMMAND =
       "(qm|pct|pvesh|pvesm|vzdump) (?!exec|guest)([^$&|<#']|'[^']*')*|rm -f /etc/pve/firewall/\\d+\\.fw";
   private static final String UNLESS = " >/dev/null 2>&1 || ";
+  private static final String OR_PENDING = " \\|\\| qm pending .*";
   private static final Duration WAIT = Duration.ofMinutes(10);
 
   /** Returns null if the text has none, or one that needs more of a shell than the nodes have. */
@@ -35,6 +36,7 @@ record Script(List<String> lines) {
     }
     return lines.stream().anyMatch(line -> line.matches(COMMAND))
             && lines.stream()
+                .map(line -> line.replaceFirst(OR_PENDING, ""))
                 .flatMap(line -> Stream.of(line.split(Pattern.quote(UNLESS), 2)))
                 .allMatch(line -> line.matches("#.*|[()]|set -e.*|until .*|" + COMMAND))
         ? new Script(lines)
@@ -51,7 +53,8 @@ record Script(List<String> lines) {
         // A node may have to come back first, or HA may have to stop a guest.
         scene.testbed.pass(WAIT);
         node = line.startsWith(ON) ? line.substring(ON.length()).strip() : node;
-      } else if (line.replace(UNLESS, " ").matches(COMMAND) && (failure.isEmpty() || !stops)) {
+      } else if (line.replace(UNLESS, " ").replaceFirst(OR_PENDING, "").matches(COMMAND)
+          && (failure.isEmpty() || !stops)) {
         String error = run(scene, node.isEmpty() ? scene.fill("{first-node}") : node, line);
         failure = failure.isEmpty() && !error.isEmpty() ? line + ": " + error : failure;
       }
@@ -61,8 +64,12 @@ record Script(List<String> lines) {
   }
 
   private static String run(Scene scene, String node, String line) {
-    String[] either = line.split(Pattern.quote(UNLESS), 2);
+    String command = line.replaceFirst(OR_PENDING, "");
+    String[] either = command.split(Pattern.quote(UNLESS), 2);
     String error = scene.asRoot(node, Words.split(either[0]));
+    if (!command.equals(line) && error.contains("hotplug problem")) {
+      return "";
+    }
     return error.isEmpty() || either.length == 1
         ? error
         : scene.asRoot(node, Words.split(either[1]));
