@@ -10,6 +10,7 @@ import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.SpelledNumbers;
@@ -40,6 +41,13 @@ final class RollbackNotes {
       notes.add("changed since then: " + String.join(", ", keys));
     }
     notes.addAll(way.costs());
+    for (GuestDisk disk : WayBack.detachedSince(way.snapshot(), guest)) {
+      var name = new VolumeName(disk.volume(), "");
+      if (disk.isForeignTo(guest.vmid())
+          && !inventory.rights().reachesDisks(name.storage(), name.diskOwner())) {
+        notes.add("it may not start: PIVM isn't allowed to see whether " + name.id() + " exists");
+      }
+    }
     if (way.snapshot().withMemory() && !guest.running()) {
       notes.add("Proxmox starts it, because the snapshot includes its memory");
     }

@@ -123,7 +123,8 @@ public record WayBack(
     return PlanningNeeds.listed(storages);
   }
 
-  private static List<GuestDisk> detachedSince(Snapshot snapshot, ObservedGuest guest) {
+  /** Returns the snapshot's disks that the guest no longer has. */
+  public static List<GuestDisk> detachedSince(Snapshot snapshot, ObservedGuest guest) {
     List<String> attached = GuestDisk.of(guest).stream().map(GuestDisk::volume).toList();
     return disks(snapshot, guest).stream()
         .filter(disk -> !attached.contains(disk.volume()))
