@@ -53,6 +53,7 @@ class RecommendedCommandsTest {
           Map.entry("pct migrate", Set.of("--target-storage", "--restart")),
           Map.entry("pvesm status", Set.of()),
           Map.entry("qm config", Set.of()),
+          Map.entry("qm pending", Set.of()),
           Map.entry("qm unlock", Set.of()),
           Map.entry("qm destroy", Set.of("--purge", "--skiplock")),
           Map.entry("qm guest exec", Set.of("--timeout", "--pass-stdin")),

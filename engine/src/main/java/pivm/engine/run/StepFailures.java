@@ -50,13 +50,15 @@ final class StepFailures {
     } catch (ProxmoxException unread) {
       return end;
     }
+    if (guest == null) {
+      return end;
+    }
     List<String> folders =
-        Stream.ofNullable(guest)
-            .flatMap(one -> GuestDisk.of(one).stream())
+        GuestDisk.of(guest).stream()
             .filter(GuestDisk::isPath)
             .map(disk -> disk.volume() + " (" + disk.key() + ")")
             .toList();
-    return guest == null || folders.isEmpty()
+    return folders.isEmpty()
         ? end
         : StepAttempt.failed(
             "%s; a likely cause is a bind mount whose folder is missing: before you start it again, check %s on %s"

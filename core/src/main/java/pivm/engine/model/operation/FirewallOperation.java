@@ -215,7 +215,7 @@ public record FirewallOperation(
       commands.add(removal(vmid()));
     }
     boolean unknown = fresh && !only.isEmpty();
-    if (unknown) {
+    if (unknown && !edits.isEmpty()) {
       commands.add("# its backup may bring some of the following, so run only what is missing:");
     }
     for (FirewallEdit edit : edits) {

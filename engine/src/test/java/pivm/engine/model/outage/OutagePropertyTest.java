@@ -44,6 +44,7 @@ final class OutagePropertyTest {
           .as("causes that never occurred")
           .isSubsetOf(
               Cause.DEVICE,
+              Cause.VOLUME,
               Cause.MEMORY,
               Cause.UNREAD,
               Cause.PENDING,

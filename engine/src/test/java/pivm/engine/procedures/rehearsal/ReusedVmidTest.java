@@ -79,7 +79,7 @@ class ReusedVmidTest {
         203,
         other -> other.config().put("net0", "name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:09:09"));
     assertThat(coverage(203).rehearsal()).isNull();
-    assertThat(world.rehearse(203).steps().getFirst().message())
+    assertThat(world.plan(100, 203).planned().plan().obstacles().getFirst().message())
         .contains("belongs to mail, which used to have this VMID");
   }
 
