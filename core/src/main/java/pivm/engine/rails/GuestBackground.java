@@ -16,7 +16,6 @@ import java.util.TreeMap;
  * @param former the history of guests that the plan creates, and of lost ones whose VMID it renames
  * @param backupTimes the duration of a guest's last backup, if known
  * @param made see {@link QuestionBinding#made}
- * @param halfMade guests that an earlier run has made but not finished, and that have never run
  */
 public record GuestBackground(
     SortedMap<Integer, Preflight> preflights,
@@ -24,11 +23,9 @@ public record GuestBackground(
     SortedMap<Integer, Duration> backupTimes,
     SortedMap<Integer, Instant> made,
     Map<Integer, FormerMemory> memory,
-    Set<Integer> staleLocks,
-    Set<Integer> halfMade) {
+    Set<Integer> staleLocks) {
   public GuestBackground {
     memory = Map.copyOf(memory);
-    halfMade = Set.copyOf(halfMade);
     staleLocks = Set.copyOf(staleLocks);
     preflights = Collections.unmodifiableSortedMap(new TreeMap<>(preflights));
     former = Collections.unmodifiableSortedMap(new TreeMap<>(former));

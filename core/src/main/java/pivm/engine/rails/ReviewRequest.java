@@ -70,13 +70,7 @@ public record ReviewRequest(
         new GuestOverrides(
             new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), List.of(), new TreeSet<>()),
         new GuestBackground(
-            new TreeMap<>(),
-            new TreeMap<>(),
-            new TreeMap<>(),
-            new TreeMap<>(),
-            Map.of(),
-            Set.of(),
-            Set.of()),
+            new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), Map.of(), Set.of()),
         new ConnectionAccess(null, null, new TreeSet<>(), null),
         new ReviewTime(now, WindowState.NONE));
   }
@@ -110,8 +104,7 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 background.memory(),
-                background.staleLocks(),
-                background.halfMade()));
+                background.staleLocks()));
   }
 
   public ReviewRequest withGiven(List<Answer> confirmations) {
@@ -207,8 +200,7 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 background.memory(),
-                background.staleLocks(),
-                background.halfMade()));
+                background.staleLocks()));
   }
 
   public ReviewRequest withBackupTimes(SortedMap<Integer, Duration> known) {
@@ -220,8 +212,7 @@ public record ReviewRequest(
                 known,
                 background.made(),
                 background.memory(),
-                background.staleLocks(),
-                background.halfMade()));
+                background.staleLocks()));
   }
 
   public ReviewRequest withMade(SortedMap<Integer, Instant> known) {
@@ -233,8 +224,7 @@ public record ReviewRequest(
                 background.backupTimes(),
                 known,
                 background.memory(),
-                background.staleLocks(),
-                background.halfMade()));
+                background.staleLocks()));
   }
 
   public ReviewRequest withFormerMemory(Map<Integer, FormerMemory> known) {
@@ -246,8 +236,7 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 known,
-                background.staleLocks(),
-                background.halfMade()));
+                background.staleLocks()));
   }
 
   public ReviewRequest withStaleLocks(Set<Integer> vmids) {
@@ -259,20 +248,6 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 background.memory(),
-                vmids,
-                background.halfMade()));
-  }
-
-  public ReviewRequest withHalfMade(Set<Integer> vmids) {
-    return with(draft ->
-        draft.background =
-            new GuestBackground(
-                preflights(),
-                background.former(),
-                background.backupTimes(),
-                background.made(),
-                background.memory(),
-                background.staleLocks(),
                 vmids));
   }
 

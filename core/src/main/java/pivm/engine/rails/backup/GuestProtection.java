@@ -67,11 +67,6 @@ public final class GuestProtection {
       return;
     }
     List<Snapshot> snapshots = guest.snapshots();
-    if (snapshots != null
-        && snapshots.isEmpty()
-        && request.background().halfMade().contains(vmid)) {
-      return;
-    }
     if (snapshots == null) {
       unread(guest, moves);
     } else {

@@ -530,10 +530,6 @@ public final class Pipeline {
                 ? new FormerMemories(context.store())
                     .read(inventory, context.policy(), context.time().now())
                 : Map.of())
-        .withHalfMade(
-            new HalfMadeGuests(
-                    new History(context.store()), context.proxmox(), context.time().now())
-                .among(plan.steps(), inventory))
         .withStaleLocks(
             new StaleLocks(context.proxmox(), context.observer())
                 .among(
