@@ -68,7 +68,8 @@ public final class DiskReachRail implements RailRule {
   private static boolean isDestroyed(GuestDisk disk, Step step, ProjectedCluster before) {
     ObservedGuest old = before.inventory().guest(step.vmid());
     GuestConfig config = old == null ? null : old.config();
-    return step.operation() instanceof Operation.Create
+    return (step.operation() instanceof Operation.Create
+            || step.operation() instanceof Operation.Configure)
         && before.wasDestroyed(step.vmid())
         && disk.belongsTo(step.vmid())
         && config != null

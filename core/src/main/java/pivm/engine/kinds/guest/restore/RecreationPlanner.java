@@ -123,6 +123,23 @@ public final class RecreationPlanner {
     if (refusal != null) {
       return refused(refusal);
     }
+    Map<String, DiskSetting.Attach> own = old == null ? Map.of() : DataDisks.of(old);
+    var dataDisks = new TreeMap<>(keeper == null ? Map.of() : DataDisks.all(keeper));
+    if (entry.origin() instanceof Origin.Clone(int source, _)) {
+      var kept = new TreeSet<>(own.keySet());
+      kept.addAll(dataDisks.keySet());
+      ObservedGuest template = inventory.guest(source);
+      for (String key : kept) {
+        if (template != null && template.value(key) != null) {
+          return refused(
+              "its data disk %s couldn't come back, because a clone of %s has a %1$s of its own; move that disk to another slot, or detach it"
+                  .formatted(key, template.subject()));
+        }
+      }
+      var settings = new TreeMap<>(fresh.settings());
+      settings.keySet().removeAll(kept);
+      fresh = fresh.withSettings(settings);
+    }
     KindPlanner.Fragment creation = creation(fresh, old, earlier);
     if (!creation.obstacles().isEmpty() || creation.steps().isEmpty()) {
       return Planner.assemble(
@@ -133,8 +150,6 @@ public final class RecreationPlanner {
           new TreeMap<>(),
           List.of());
     }
-    Map<String, DiskSetting.Attach> own = old == null ? Map.of() : DataDisks.of(old);
-    var dataDisks = new TreeMap<>(keeper == null ? Map.of() : DataDisks.all(keeper));
     for (String disk : own.keySet()) {
       if (keeper != null && dataDisks.containsKey(disk)) {
         return refused(
