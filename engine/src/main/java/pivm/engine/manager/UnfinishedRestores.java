@@ -10,6 +10,7 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.plan.Change;
@@ -142,10 +143,13 @@ record UnfinishedRestores(Store store, TimeSource time) {
     List<Step> steps = plan.steps().stream().filter(step -> step.vmid() == vmid).toList();
     Step making =
         steps.stream().filter(step -> step.operation().makesGuest()).findFirst().orElse(null);
+    DesiredGuest entry = approved.planned().desired().guest(vmid);
+    boolean hasNoState = entry != null && entry.power() == DesiredGuest.Power.UNMANAGED;
     List<Operation> rest = new ArrayList<>();
     for (Step step : steps.subList(making == null ? 0 : steps.indexOf(making) + 1, steps.size())) {
-      // The manifest describes the remaining steps of a re-creation.
+      // The manifest describes the remaining steps of a re-creation, unless it declares no state.
       if (options != null
+          || (step.operation() instanceof Operation.Start && hasNoState)
           || step.operation() instanceof ReattachOperation
           || step.id().endsWith("/" + UnfinishedRestore.ATTACH)) {
         rest.add(step.operation());
