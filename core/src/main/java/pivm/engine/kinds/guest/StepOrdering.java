@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
@@ -55,7 +56,7 @@ final class StepOrdering {
       if (wanted != null) {
         // VMs that swap their devices would wait for each other.
         all.stream()
-            .filter(other -> PciDevice.releases(other.operation()))
+            .filter(other -> PciDevice.releases(other.operation()) && givesUp(other.vmid(), all))
             .filter(other -> other.operation().stopsGuest() || !gained.containsKey(other.vmid()))
             .filter(other -> other.node().equals(step.node()))
             .filter(other -> !Collections.disjoint(held(other.vmid()), wanted))
@@ -93,6 +94,17 @@ final class StepOrdering {
       }
     }
     return gained;
+  }
+
+  /** False for a VM that the steps only restart with the devices that it has. */
+  private static boolean givesUp(int vmid, List<Step> steps) {
+    List<Step> own = steps.stream().filter(step -> step.vmid() == vmid).toList();
+    return own.stream().noneMatch(Step::boots)
+        || own.stream()
+            .anyMatch(step ->
+                step.operation() instanceof Operation.Configure change
+                    && Stream.concat(change.set().keySet().stream(), change.delete().stream())
+                        .anyMatch(key -> key.startsWith("hostpci")));
   }
 
   private Set<String> held(int vmid) {

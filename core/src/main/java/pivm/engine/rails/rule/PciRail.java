@@ -50,7 +50,10 @@ public final class PciRail implements RailRule {
           .filter(one -> PciDevice.releases(one.operation()))
           .filter(one -> {
             ObservedGuest other = before.inventory().guest(one.vmid());
-            return other != null && holds(other, device, step, before);
+            ObservedGuest then = before.predicted(one.vmid());
+            return other != null
+                && holds(other, device, step, before)
+                && (then == null || !holds(then, device, step, before));
           })
           .forEach(one -> steps.add(one.id()));
     }
