@@ -242,12 +242,10 @@ class SideEffectsTest {
   }
 
   @Test
-  void aRestartDoesNotBringBackTheSizeInAPendingValue() {
+  void aFurtherChangeOfOptionsSendsThePresentSize() {
     PlanningWorld world = withPendingDisk(DATA + ",iothread=1,size=7G");
 
     assertThat(stepIds(world.plan(declaring("local-lvm:8,iothread=1", "never")))).isEmpty();
-    assertThat(stepIds(world.plan(declaring("local-lvm:8,iothread=1", "allowed"))))
-        .containsExactly("310/size-scsi1", "310/reboot");
     Plan other = world.plan(declaring("local-lvm:8,iothread=1,ssd=1", "never"));
     assertThat(configure(other, "310/configure").set().toString()).contains("size=8G");
   }

@@ -153,24 +153,6 @@ final class ConfigSteps {
   }
 
   /**
-   * Keeps a stop from bringing back the size that a declared disk had when its options were
-   * changed.
-   */
-  void keepSizes(List<KeyDifference> differences) {
-    for (String key : config.pending().keySet()) {
-      DiskSetting.Attach now =
-          GuestDisk.isDisk(desired.type(), key) ? attached(key, config.value(key)) : null;
-      Long bytes = now == null ? null : now.bytes();
-      if (bytes != null
-          && desired.settings().get(key) instanceof Setting.Value(String text)
-          && DiskSetting.parse(desired.type(), key, text).bytes() != null
-          && !has(differences, KeyDifference.Grow.class, key)) {
-        sizePending(key, bytes, differences);
-      }
-    }
-  }
-
-  /**
    * Updates the size in a VM's pending value, unless another step sends that value. Proxmox leaves
    * it alone when the disk grows (qemu-server, src/PVE/API2/Qemu.pm {@code resize_vm}). For a
    * container, it reads the size again.
