@@ -118,7 +118,8 @@ final class DiskComparison {
       return declared;
     }
     String present = parseDisk(name, next).volume();
-    String before = present.replace("basevol-", "subvol-").replace("base-", "vm-");
+    String before =
+        present.replaceFirst("(?<=[:/])basevol-", "subvol-").replaceFirst("(?<=[:/])base-", "vm-");
     return before.equals(wanted.volume())
         ? new DiskSetting.Attach(present, wanted.bytes(), wanted.options())
         : declared;
