@@ -1,6 +1,7 @@
 package pivm.cli.laws;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -128,6 +129,11 @@ final class Attempt {
     tally.add("commands killed");
     scene.testbed.pass(Duration.ofSeconds(random.nextBoolean() ? 0 : 600));
     Result offered = scene.pivm(List.of("resume", "--json"));
+    // What is left may need other privileges, such as a snapshot of a guest that is half made.
+    if (ShownPlan.in(offered).lacksPrivileges()
+        && Advice.grant(scene, scene.pivm(List.of("resume")).out(), new ArrayList<>())) {
+      offered = scene.pivm(List.of("resume", "--json"));
+    }
     var beyond = ShownPlan.in(offered).destroyed();
     beyond.removeIf(vmid -> plan.destroyed().contains(vmid) || !before.has(Dump.GUESTS, vmid));
     if (!beyond.isEmpty()) {

@@ -111,6 +111,10 @@ record Dump(
   List<Difference> until(Dump later) {
     List<Difference> differences = new ArrayList<>();
     for (Item item : union(items.keySet(), later.items.keySet())) {
+      // A walk grants the privileges that PIVM asks for, with these roles.
+      if (item.id().matches("(.* )?PIVM-\\w{6}")) {
+        continue;
+      }
       if (!items.containsKey(item) || !later.items.containsKey(item)) {
         boolean went = items.containsKey(item);
         differences.add(new Difference(item, "", went ? "there" : "", went ? "" : "there"));

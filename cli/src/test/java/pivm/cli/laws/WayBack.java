@@ -116,8 +116,6 @@ final class WayBack {
     return Arrays.stream(id.split("/")).anyMatch(listed::contains)
         || listed.contains(undo.before().name(id))
         || (left.item().kind().equals("permissions") && listed.contains("any permissions on it"))
-        // The walk grants the privileges that an undo lacks.
-        || left.item().id().matches("(.* )?PIVM-\\w{6}")
         || (listed.contains("out of service")
             && left.field().matches("node|power|ha|onboot|pending.*|source|target"))
         // What went with a destroyed guest comes back with its restore.

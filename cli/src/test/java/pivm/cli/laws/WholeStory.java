@@ -110,12 +110,6 @@ final class WholeStory {
   private static String ofObject(Run run, Difference difference) {
     String data = run.plan().toString();
     String kind = difference.item().kind();
-    if (kind.equals("permissions")
-        && difference.isLoss()
-        && data.contains("any permissions on it")
-        && run.text().contains("any permissions on it")) {
-      return "";
-    }
     // A permission is named by its holder, and a node's object by its last part.
     String name =
         difference
