@@ -22,6 +22,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.rails.SnapshotTree;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * The disks of a guest that other guests have too. A snapshot is stored in each volume under the
@@ -65,7 +66,7 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
         continue;
       }
       SortedSet<Integer> others = new TreeSet<>();
-      for (String volume : volumes(guest)) {
+      for (String volume : movedWith(guest)) {
         Stream.concat(
                 borrowers.getOrDefault(volume, Set.of()).stream(),
                 Stream.of(new VolumeName(volume, "").diskOwner()))
@@ -115,6 +116,17 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
         .map(GuestDisk::volume)
         .distinct()
         .toList();
+  }
+
+  /** A migration takes the unused volumes along too. */
+  private static List<String> movedWith(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return config == null
+        ? volumes(guest)
+        : Stream.concat(
+                volumes(guest).stream(),
+                GuestDisk.withUnused(config).stream().map(GuestDisk::volume))
+            .toList();
   }
 
   private static List<Snapshot> snapshots(ObservedGuest guest) {
