@@ -45,6 +45,11 @@ final class Referee {
     String edited = scene.lastOutput();
     List<String> expectations = order.all("expect").stream().map(scene::fill).toList();
     Run run = judged(order, manner, random);
+    if (run.plan().destroyed().contains(scene.vmid())
+        && !run.after().has(Dump.GUESTS, scene.vmid())) {
+      // An earlier request may have left an entry that says absent.
+      expectations = expectations.stream().filter(one -> one.startsWith("exists")).toList();
+    }
     refused =
         (run.plan().isBlocked() || run.exit() == ExitCode.BAD_MANIFEST) && !run.changedAnything();
     boolean waits =

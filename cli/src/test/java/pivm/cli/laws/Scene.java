@@ -321,9 +321,10 @@ final class Scene {
     return DumpReader.read(testbed);
   }
 
-  /** What PIVM printed last. */
+  /** What PIVM printed last, and earlier warnings that a repeated edit doesn't repeat. */
   String lastOutput() {
-    return transcript.getLast();
+    return transcript.stream().filter(one -> one.contains(" is ignored ")).findAny().orElse("")
+        + transcript.getLast();
   }
 
   void note(String line) {
