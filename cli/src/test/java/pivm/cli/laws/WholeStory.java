@@ -9,7 +9,7 @@ import pivm.cli.laws.Dump.Difference;
 /** Law 1: every difference and every stop is in the plan's JSON, and visible in its text. */
 final class WholeStory {
   private static final String STOPS =
-      "stop|shut|reboot|restart|rollback|roll back|destroy|power|restore";
+      "stop|shut|reboot|restart|rollback|roll back|destroy|re-create|power|restore";
   private static final String DISK = "(scsi|virtio|sata|ide|mp|efidisk|tpmstate)\\d+|rootfs";
 
   private WholeStory() {}
