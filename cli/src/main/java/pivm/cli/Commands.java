@@ -48,7 +48,9 @@ final class Commands {
     return List.of(
         new CommandCatalogue.Section(
             "Plan and apply",
-            () -> PlanCommands.entries(followed, () -> RebuildFlow.before(new ResumeCommand()))),
+            () ->
+                PlanCommands.entries(
+                    followed, () -> RebuildFlow.before(new ResumeCommand(followed)))),
         new CommandCatalogue.Section("Status and history", InspectionCommands::entries),
         new CommandCatalogue.Section(
             "Guests", () -> withActions(GuestCommands.entries(followed), false)),

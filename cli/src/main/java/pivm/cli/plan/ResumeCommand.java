@@ -37,7 +37,12 @@ import pivm.engine.workspace.Workspace;
  */
 public final class ResumeCommand implements Command {
   private final Set<Integer> warned = new HashSet<>();
+  private final FollowedCluster followed;
   private boolean hasRun;
+
+  public ResumeCommand(FollowedCluster followed) {
+    this.followed = followed;
+  }
 
   @Override
   public void declare(CommandOptions options) {
@@ -165,9 +170,11 @@ public final class ResumeCommand implements Command {
             || manager.source() != null
             || Workspace.MANIFESTS.stream().anyMatch(call.workspace().options()::containsKey);
     Workspace workspace =
-        sameManifests
-            ? manager.workspace()
-            : call.workspace().at(begun.directory(), begun.options());
+        manager.source() != null && begun.request() instanceof Request.Act
+            ? followed.actingWorkspace(call)
+            : sameManifests
+                ? call.workspace()
+                : call.workspace().at(begun.directory(), begun.options());
     try (ClusterManager own = ClusterManager.open(workspace, call.caller())) {
       Consumer<@Nullable PlanningResult> stillOpen =
           plan -> {
