@@ -17,6 +17,7 @@ class MendedWalksTest {
   @ParameterizedTest
   @FieldSource("WALKS")
   void breaksNoLaw(Block walk, @TempDir Path folder) throws IOException {
+    assertThat(walk.lines()).as("the indented walks below this title").isNotEmpty();
     for (String line : walk.lines()) {
       var tally = new Tally();
       Walk.Outcome outcome =
