@@ -55,7 +55,8 @@ abstract class UndoFixture extends GuestsFixture {
       journal =
           files
               .filter(one -> one.toString().endsWith(".jsonl"))
-              .max(Comparator.comparing(one -> one.getFileName().toString()))
+              // The names of one second's runs are in no order.
+              .max(Comparator.comparingLong(one -> one.toFile().lastModified()))
               .orElseThrow();
     }
     List<String> lines = Files.readAllLines(journal);
