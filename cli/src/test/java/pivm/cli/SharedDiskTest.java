@@ -107,7 +107,7 @@ class SharedDiskTest {
   void theOwnerWaitsWhileTheWorkerHoldsTheLock() {
     scene.run("guest start 205 --yes");
     assertThat(change(204, "storage=files:2"))
-        .contains("locked by vm 205 worker", "pivm guest stop 205")
+        .contains("locked by vm 205 worker", "pivm guest shutdown 205")
         .doesNotContain("Failed to get");
   }
 

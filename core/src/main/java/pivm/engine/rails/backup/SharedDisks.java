@@ -45,7 +45,7 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
 
     public Advice unlock() {
       return Advice.command(
-          "shut " + other.subject() + " down first", "pivm guest stop " + other.vmid());
+          "shut " + other.subject() + " down first", "pivm guest shutdown " + other.vmid());
     }
   }
 
