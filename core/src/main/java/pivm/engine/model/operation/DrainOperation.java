@@ -135,6 +135,18 @@ public sealed interface DrainOperation extends Work {
       return Address.guest(guest);
     }
 
+    /** A role on the guest or its pool replaces the one that the opening step asks for on /vms. */
+    @Override
+    public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+      String path = "/vms/" + guest;
+      return switch (action) {
+        case LEAVE, RETURN -> List.of(RequiredPrivileges.on(path, "move it", "VM.Migrate"));
+        case SHUT_DOWN, START ->
+            List.of(RequiredPrivileges.on(path, "start and stop it", "VM.PowerMgmt"));
+        case LEAVE_BY_HA -> List.of();
+      };
+    }
+
     @Override
     public WorkDescription description() {
       return describe(purpose, action.running, action.done);
