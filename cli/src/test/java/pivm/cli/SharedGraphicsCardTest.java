@@ -39,6 +39,15 @@ class SharedGraphicsCardTest {
   }
 
   @Test
+  void norIsHaAskedToStartIt() {
+    scene.run("import 204");
+    scene.run("guest set 204 state= ha.state=started");
+
+    assertThat(scene.run("plan"))
+        .contains("the device of its hostpci0 is in use by vm 205 desktop");
+  }
+
+  @Test
   void oneRunStopsTheHolderAndThenStartsTheOtherVm() {
     scene.run("import 204 205");
     scene.run("guest set 204 state=running");

@@ -120,6 +120,12 @@ public final class ProjectedCluster {
     return state.guest(vmid);
   }
 
+  /** Returns the guest as a step starts it, directly or through HA; null if it starts none. */
+  public @Nullable ObservedGuest started(Step step) {
+    ObservedGuest guest = predicted(step.vmid());
+    return step.boots() ? guest : step.startsByHa(guest) ? outcome().guest(step.vmid()) : null;
+  }
+
   /**
    * Returns a checker that knows the guests' nodes, the bridges and the storages after the steps
    * reviewed so far.

@@ -52,7 +52,7 @@ final class StepOrdering {
     List<Step> all = gained.isEmpty() ? List.of() : List.copyOf(steps);
     steps.replaceAll(step -> {
       var after = new TreeSet<>(step.after());
-      Set<String> wanted = step.boots() ? gained.get(step.vmid()) : null;
+      Set<String> wanted = starts(step) ? gained.get(step.vmid()) : null;
       if (wanted != null) {
         // VMs that swap their devices would wait for each other.
         all.stream()
@@ -83,7 +83,7 @@ final class StepOrdering {
     Map<Integer, Set<String>> gained = new HashMap<>();
     for (Step step : steps) {
       Set<String> names = pciDevices(Setting.values(settings(step)));
-      ObservedGuest guest = step.boots() ? inventory.guest(step.vmid()) : null;
+      ObservedGuest guest = starts(step) ? inventory.guest(step.vmid()) : null;
       GuestConfig config = guest == null ? null : guest.config();
       if (config != null) {
         names.addAll(pciDevices(config.nextValues()));
@@ -94,6 +94,10 @@ final class StepOrdering {
       }
     }
     return gained;
+  }
+
+  private boolean starts(Step step) {
+    return step.starts(inventory.guest(step.vmid()));
   }
 
   /** False for a VM that the steps only restart with the devices that it has. */

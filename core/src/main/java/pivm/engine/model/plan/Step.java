@@ -99,6 +99,15 @@ public record Step(
         && (was == null || !was.running());
   }
 
+  /**
+   * True if the step starts or restarts its guest, directly or through HA.
+   *
+   * @param was the guest before the step; null if it doesn't exist
+   */
+  public boolean starts(@Nullable ObservedGuest was) {
+    return boots() || startsByHa(was);
+  }
+
   /** Returns the id together with what the step acts on. */
   public StepId stepId() {
     return new StepId(id, operation.address(), JournalNames.of(operation));

@@ -70,7 +70,7 @@ public final class ConsequenceNeeds {
   }
 
   private boolean takesPciDevice(Step step) {
-    ObservedGuest guest = step.boots() ? after.guest(step.vmid()) : null;
+    ObservedGuest guest = step.starts(before.guest(step.vmid())) ? after.guest(step.vmid()) : null;
     GuestConfig config = guest == null ? null : guest.config();
     return config != null && !PciDevice.named(config.nextValues()).isEmpty();
   }
@@ -99,7 +99,7 @@ public final class ConsequenceNeeds {
             .anyMatch(will -> HostingChanges.addsLoad(before.guest(will.vmid()), will));
     Set<Integer> started =
         steps.stream()
-            .filter(step -> step.boots() || step.startsByHa(before.guest(step.vmid())))
+            .filter(step -> step.starts(before.guest(step.vmid())))
             .map(Step::vmid)
             .collect(Collectors.toSet());
     Set<Integer> made =

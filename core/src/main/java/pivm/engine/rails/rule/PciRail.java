@@ -61,7 +61,7 @@ public final class PciRail implements RailRule {
   }
 
   private static List<PciDevice> wanted(Step step, ProjectedCluster before) {
-    ObservedGuest guest = step.boots() ? before.predicted(step.vmid()) : null;
+    ObservedGuest guest = before.started(step);
     GuestConfig config = guest == null ? null : guest.config();
     return config == null
         ? List.of()

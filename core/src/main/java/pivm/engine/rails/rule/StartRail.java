@@ -61,12 +61,7 @@ public final class StartRail implements RailRule {
   }
 
   private static List<Verdict> starting(Step step, ProjectedCluster before) {
-    ObservedGuest guest =
-        step.boots()
-            ? before.predicted(step.vmid())
-            : step.startsByHa(before.predicted(step.vmid()))
-                ? before.outcome().guest(step.vmid())
-                : null;
+    ObservedGuest guest = before.started(step);
     if (guest == null || StartCheck.obstacle(before.inventory(), guest) == null) {
       return List.of();
     }
