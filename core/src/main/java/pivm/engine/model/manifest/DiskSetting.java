@@ -240,6 +240,13 @@ public sealed interface DiskSetting {
   }
 
   /**
+   * True for a VM's EFI disk and TPM state, which are part of the machine and have a fixed size.
+   */
+  static boolean isFirmware(String key) {
+    return key.equals("efidisk0") || key.equals("tpmstate0");
+  }
+
+  /**
    * Parses the value of a disk key, from a manifest or a config.
    *
    * @throws IllegalArgumentException if it is invalid; the message gives the reason and a valid

@@ -184,7 +184,7 @@ public final class DiskText {
   }
 
   private DiskSetting allocate(String storage, long bytes) {
-    if (key.equals("efidisk0") || key.equals("tpmstate0")) {
+    if (DiskSetting.isFirmware(key)) {
       // Proxmox ignores the size of these disks, because it is fixed.
       return new DiskSetting.Allocate(storage, null, options);
     }

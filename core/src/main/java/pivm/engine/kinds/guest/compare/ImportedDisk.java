@@ -33,7 +33,7 @@ public final class ImportedDisk {
       return disk;
     }
     String storage = disk.storage();
-    boolean fixedSize = key.equals("efidisk0") || key.equals("tpmstate0");
+    boolean fixedSize = DiskSetting.isFirmware(key);
     if (storage == null || (bytes == null && !fixedSize)) {
       return disk;
     }

@@ -2,7 +2,6 @@ package pivm.engine.kinds.guest.compare;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
@@ -18,7 +17,6 @@ import pivm.proxmox.config.ByteSize;
  * @param running true if the guest will be running when the changes are made
  */
 record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
-  private static final Set<String> FIXED_SIZE = Set.of("efidisk0", "tpmstate0");
 
   /**
    * @param present the volume after the next stop
@@ -127,7 +125,7 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
       String name, DiskSetting declared, DiskSetting.Attach present, List<KeyDifference> found) {
     Long wanted = declared.bytes();
     Long currentBytes = present.bytes();
-    if (wanted == null || currentBytes == null || FIXED_SIZE.contains(name)) {
+    if (wanted == null || currentBytes == null || DiskSetting.isFirmware(name)) {
       return;
     }
     // Proxmox rounds a size such as 0.1 GiB: for a container, down to whole MiB.

@@ -64,7 +64,7 @@ final class CreationParameters {
       return setting;
     }
     DiskSetting disk = DiskSetting.parse(guest.type(), name, text);
-    boolean firmware = name.equals("efidisk0") || name.equals("tpmstate0");
+    boolean firmware = DiskSetting.isFirmware(name);
     return Setting.of(
         DiskParameter.text(
             disk,

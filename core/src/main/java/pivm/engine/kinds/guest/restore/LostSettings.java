@@ -44,9 +44,6 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
   /** Proxmox chooses these for a new guest, but a restore takes them from the backup. */
   private static final Set<String> BOOT = Set.of("boot", "bootdisk");
 
-  /** These volumes are part of the machine, rather than places for data. */
-  private static final Set<String> FIRMWARE = Set.of("efidisk0", "tpmstate0");
-
   /**
    * @param raw the old container's raw lines that the new one doesn't inherit
    */
@@ -269,6 +266,6 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
   private boolean isUnlisted(GuestDisk disk) {
     return disk.setting() instanceof DiskSetting.CdRom drive
         ? !(drive.medium() instanceof DiskSetting.CdRom.CloudInit && CloudInitDrive.present(next))
-        : disk.isPath() || disk.isForeignTo(old.vmid()) || FIRMWARE.contains(disk.key());
+        : disk.isPath() || disk.isForeignTo(old.vmid()) || DiskSetting.isFirmware(disk.key());
   }
 }
