@@ -45,8 +45,8 @@ import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.PatchOperation;
-import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
@@ -81,15 +81,17 @@ record RecoveryRequests(
     if (entry != null && entry.origin() instanceof Origin.Clone(int source, _)) {
       named.add(source);
     }
-    ImageOffers images =
-        pipeline.images(
-            declared.guests().only(new TreeSet<>(List.of(vmid))), RequestedFields.ALL, seen);
+    PlanOptions how = withImage(vmid, seen);
     return directly(
         named,
         answers,
         (inventory, all) ->
-            new RecreationPlanner(vmid, all, inventory, pipeline.options().with(images), spare)
-                .plan(ties(vmid)));
+            new RecreationPlanner(vmid, all, inventory, how, spare).plan(ties(vmid)));
+  }
+
+  private PlanOptions withImage(int vmid, Inventory seen) throws InterruptedException {
+    DesiredState entry = declared.guests().only(new TreeSet<>(List.of(vmid)));
+    return pipeline.options().with(pipeline.images(entry, RequestedFields.ALL, seen));
   }
 
   /**
@@ -103,10 +105,12 @@ record RecoveryRequests(
     }
     Inventory seen = parts.context().observer().observe(ObservationRequest.of(new TreeSet<>()));
     if (open.made() && seen.guest(vmid) != null && DiskKeeper.of(vmid, seen) == null) {
+      PlanOptions how = open.options() == null ? withImage(vmid, seen) : pipeline.options();
       return directly(
           new TreeSet<>(List.of(vmid)),
           answers,
-          (inventory, _) -> open.finish(NamedGuest.in(inventory, vmid), inventory));
+          (inventory, all) ->
+              open.finish(NamedGuest.in(inventory, vmid), all.guest(vmid), inventory, how));
     }
     RestoreOptions options = open.options();
     return options == null

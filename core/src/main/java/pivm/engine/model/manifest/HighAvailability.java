@@ -41,6 +41,11 @@ public record HighAvailability(
     return "stopped".equals(state) || "disabled".equals(state);
   }
 
+  /** True if HA neither starts nor stops the guest. */
+  public boolean leavesAlone() {
+    return equals(NONE) || "ignored".equals(state);
+  }
+
   /** The holds and approvals of earlier releases hash this text. */
   @Override
   public String toString() {

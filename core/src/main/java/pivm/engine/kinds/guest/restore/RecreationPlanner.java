@@ -25,8 +25,10 @@ import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
@@ -67,6 +69,9 @@ public final class RecreationPlanner {
   private final int spare;
   private final List<Step> steps = new ArrayList<>();
   private final TreeMap<Integer, PlanBasis> basis = new TreeMap<>();
+
+  /** The settings that the new guest only gets once it has its data disks. */
+  private final TreeMap<String, Setting> afterReturn = new TreeMap<>();
 
   /**
    * @param inventory includes the configuration and snapshots of the guest and its keeper
@@ -116,7 +121,10 @@ public final class RecreationPlanner {
       }
       fresh = fresh.on(home);
     }
-    if (entry.power() == DesiredGuest.Power.UNMANAGED && entry.ha() == null && ran(old, earlier)) {
+    HighAvailability ha = entry.ha();
+    if (entry.power() == DesiredGuest.Power.UNMANAGED
+        && (ha == null || ha.leavesAlone())
+        && ran(old, earlier)) {
       fresh = fresh.withPower(DesiredGuest.Power.RUNNING);
     }
     String refusal = foreign.refusal(inventory.rights());
@@ -138,6 +146,11 @@ public final class RecreationPlanner {
       }
       var settings = new TreeMap<>(fresh.settings());
       settings.keySet().removeAll(kept);
+      // Proxmox refuses a boot order with a disk that is not back yet.
+      if (settings.get(BootDevices.KEY) instanceof Setting.Value(String order)
+          && BootDevices.of(order).stream().anyMatch(kept::contains)) {
+        afterReturn.put(BootDevices.KEY, settings.remove(BootDevices.KEY));
+      }
       fresh = fresh.withSettings(settings);
     }
     KindPlanner.Fragment creation = creation(fresh, old, earlier);
@@ -503,6 +516,10 @@ public final class RecreationPlanner {
       var reassign = new Operation.HandOver(type, spare, disk, vmid);
       predecessors.add(
           add(spare, "return-" + disk, reassign, node, 0, List.copyOf(predecessors)).id());
+    }
+    if (!afterReturn.isEmpty()) {
+      var boot = new Operation.Configure(type, vmid, afterReturn, new TreeSet<>());
+      predecessors.add(add(vmid, "boot-order", boot, node, 0, List.copyOf(predecessors)).id());
     }
     if (keeper != null || !dataDisks.isEmpty()) {
       add(spare, "destroy", new Operation.Destroy(type, spare), node, 0, List.copyOf(predecessors));

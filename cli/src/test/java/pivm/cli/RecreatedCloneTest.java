@@ -1,0 +1,63 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import pivm.simulator.shape.Shape;
+import pivm.simulator.state.Guest;
+
+/** A clone only gets its own settings after it has been copied from its template. */
+class RecreatedCloneTest {
+  private static final String RECREATE = "guest recreate 300 --yes";
+  private RestoreScene scene;
+
+  @BeforeEach
+  void cloneATemplate(@TempDir Path folder) throws IOException {
+    scene = new RestoreScene(Shape.SINGLE, folder);
+    call("/nodes/pve-1/qemu", "vmid=900", "name=base", "memory=256", "scsi0=local-lvm:1");
+    call("/nodes/pve-1/qemu/900/template");
+    scene.run("guest add 300 type=vm hostname=app template=900 memory=384 state=running");
+    assertThat(scene.run("apply --yes")).endsWith("exit DONE");
+  }
+
+  private void call(String path, String... parameters) {
+    scene.api("POST", path, parameters);
+    scene.simulation.cluster().advance(Duration.ofMinutes(1));
+  }
+
+  @AfterEach
+  void stop() {
+    scene.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"state=running", "state=", "state= ha=null"})
+  void aResumeConfiguresItBeforeItStarts(String power) throws IOException {
+    scene.run("guest set 300 " + power);
+    String approved = RestoreScene.confirming(RECREATE, scene.run(RECREATE));
+    assertThat(scene.killed(approved, call -> call.isWrite() && call.path().endsWith("300/config")))
+        .isTrue();
+
+    assertThat(scene.run("resume --yes")).endsWith("exit DONE");
+    assertThat(scene.<String>guest(300, one -> one.config().get("memory", ""))).isEqualTo("384");
+    assertThat(scene.<Boolean>guest(300, Guest::isRunning)).isTrue();
+    assertThat(scene.run("plan --detailed-exitcode")).endsWith("exit DONE");
+  }
+
+  @Test
+  void itsBootOrderMayNameADataDisk() {
+    scene.run("guest set 300 scsi1=local-lvm:1 boot=order=scsi0;scsi1 restart=allowed");
+    scene.run("apply --yes");
+
+    assertThat(scene.approved(RECREATE)).endsWith("exit DONE");
+    assertThat(scene.config(300)).contains("boot: order=scsi0;scsi1", "scsi1: local-lvm:");
+  }
+}
