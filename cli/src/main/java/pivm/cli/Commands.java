@@ -50,7 +50,10 @@ final class Commands {
             "Plan and apply",
             () ->
                 PlanCommands.entries(
-                    followed, () -> RebuildFlow.before(new ResumeCommand(followed)))),
+                    followed,
+                    () ->
+                        RebuildFlow.before(
+                            new ResumeCommand(followed, UpdateCommands::rootCommands)))),
         new CommandCatalogue.Section("Status and history", InspectionCommands::entries),
         new CommandCatalogue.Section(
             "Guests", () -> withActions(GuestCommands.entries(followed), false)),

@@ -82,7 +82,7 @@ final class UpdateAllCommand implements Command {
     }
   }
 
-  private static List<String> asRoot(Workspace workspace) throws IOException {
+  static List<String> asRoot(Workspace workspace) throws IOException {
     return Stream.concat(
             UpdateGuestsCommand.inside(workspace).stream(),
             UpdateHostsCommand.asRoot(workspace).stream())

@@ -1,7 +1,10 @@
 package pivm.cli.nodes;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.CommandEntry;
+import pivm.engine.manager.request.Request;
 import pivm.proxmox.GuestType;
 
 /** The commands to update guests and nodes. */
@@ -74,4 +77,14 @@ public final class UpdateCommands {
   }
 
   private UpdateCommands() {}
+
+  /** Returns what an update has to check in a commit; null for any other request. */
+  public static FollowedCluster.@Nullable RootCommands rootCommands(Request request) {
+    return switch (request) {
+      case Request.UpdateAll _ -> UpdateAllCommand::asRoot;
+      case Request.UpdateHosts _ -> UpdateHostsCommand::asRoot;
+      case Request.UpdateContainers _, Request.UpdateVms _ -> UpdateGuestsCommand::inside;
+      default -> null;
+    };
+  }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -38,10 +39,18 @@ import pivm.engine.workspace.Workspace;
 public final class ResumeCommand implements Command {
   private final Set<Integer> warned = new HashSet<>();
   private final FollowedCluster followed;
+  private final Function<Request, FollowedCluster.@Nullable RootCommands> rootCommands;
   private boolean hasRun;
 
-  public ResumeCommand(FollowedCluster followed) {
+  /**
+   * @param rootCommands gives the commands that a request's manifests have run as root; null if the
+   *     request is no update
+   */
+  public ResumeCommand(
+      FollowedCluster followed,
+      Function<Request, FollowedCluster.@Nullable RootCommands> rootCommands) {
     this.followed = followed;
+    this.rootCommands = rootCommands;
   }
 
   @Override
@@ -89,6 +98,16 @@ public final class ResumeCommand implements Command {
     if (restores.isEmpty()) {
       return finish(call, manager);
     }
+    if (manager.source() == null) {
+      return finishRestores(call, manager, restores);
+    }
+    try (ClusterManager withEntries = followed.acting(call)) {
+      return finishRestores(call, withEntries, restores);
+    }
+  }
+
+  private ExitCode finishRestores(CommandCall call, ClusterManager manager, List<Integer> restores)
+      throws InterruptedException {
     List<ExitCode> ends = new ArrayList<>();
     for (int vmid : restores) {
       var flow = new ApplyFlow(call, manager, new Request.Resume(vmid));
@@ -165,16 +184,8 @@ public final class ResumeCommand implements Command {
       runs.end(begun);
       return finish(call, manager);
     }
-    boolean sameManifests =
-        begun.directory().equals(PlanRecord.ANYWHERE)
-            || manager.source() != null
-            || Workspace.MANIFESTS.stream().anyMatch(call.workspace().options()::containsKey);
     Workspace workspace =
-        manager.source() != null && begun.request() instanceof Request.Act
-            ? followed.actingWorkspace(call)
-            : sameManifests
-                ? call.workspace()
-                : call.workspace().at(begun.directory(), begun.options());
+        manager.source() == null ? inFolder(call, begun) : inGit(call, begun.request());
     try (ClusterManager own = ClusterManager.open(workspace, call.caller())) {
       Consumer<@Nullable PlanningResult> stillOpen =
           plan -> {
@@ -226,6 +237,31 @@ public final class ResumeCommand implements Command {
       // The run's record has changed, so it is read again.
     }
     return finish(call, manager);
+  }
+
+  private static Workspace inFolder(CommandCall call, UnfinishedRuns.Begun begun) {
+    boolean same =
+        begun.directory().equals(PlanRecord.ANYWHERE)
+            || Workspace.MANIFESTS.stream().anyMatch(call.workspace().options()::containsKey);
+    return same ? call.workspace() : call.workspace().at(begun.directory(), begun.options());
+  }
+
+  /** Returns the manifests that the request's own command takes if the cluster follows git. */
+  private Workspace inGit(CommandCall call, Request request)
+      throws IOException, InterruptedException {
+    FollowedCluster.RootCommands asRoot = rootCommands.apply(request);
+    if (asRoot != null) {
+      return followed.working(call, asRoot);
+    }
+    return switch (request) {
+      case Request.Reconcile _,
+          Request.Rebuild _,
+          Request.RevertNetwork _,
+          Request.ShutDownCluster _,
+          Request.StartCluster _ ->
+          call.workspace();
+      default -> followed.actingWorkspace(call);
+    };
   }
 
   /**

@@ -162,6 +162,10 @@ final class Scene {
         yield "";
       }
       case "follow" -> follow();
+      case "push" -> {
+        push();
+        yield "";
+      }
       case "alter" -> {
         note("# " + Words.join(rest));
         yield testbed.alter(rest) ? "" : "not possible on this cluster";

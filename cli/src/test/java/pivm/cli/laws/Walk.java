@@ -68,11 +68,10 @@ record Walk(List<Trait> traits, List<Step> steps) {
       while (taken < steps.size() && referee.breaches().isEmpty()) {
         take(steps.get(taken++), scene, referee, tally);
       }
-      if (referee.breaches().isEmpty()) {
-        return new Outcome(List.of(), taken, "");
+      if (!referee.breaches().isEmpty()) {
+        scene.note("## what is left");
+        scene.pivm(List.of("plan"));
       }
-      scene.note("## what is left");
-      scene.pivm(List.of("plan"));
       return new Outcome(
           referee.breaches(), taken, scene.transcript(Integer.getInteger("pivm.laws.outputs", 7)));
     }
@@ -174,7 +173,7 @@ record Walk(List<Trait> traits, List<Step> steps) {
         goesOn = !scene.config(scene.fill(line.substring("if it has ".length()))).equals("none");
       } else if (!line.matches(Order.REMARK)) {
         String error = scene.type(line);
-        wasInSync &= line.startsWith("pivm ");
+        wasInSync &= line.startsWith("pivm ") || (line.equals("push") && !scene.followsGit());
         goesOn = error.isEmpty();
         if (!goesOn) {
           tally.skip(step.request().name(), error);
