@@ -52,6 +52,22 @@ class PoolTokenTest {
   }
 
   @Test
+  void aGuestOutsideHaKeepsItsBackupJobAlthoughHaCannotBeRead() throws IOException {
+    try (var scene = scene()) {
+      scene.api("POST", "/cluster/backup", "id=own", "vmid=300", "storage=local", "schedule=1:00");
+      scene.api("POST", "/access/roles", "roleid=Backups", "privs=VM.Backup");
+      grant(scene, "/vms", "Backups");
+      grant(scene, "/storage", "PIVM");
+      grant(scene, "/nodes", "PIVM");
+      scene.api("PUT", "/access/acl", "path=/", "users=ops@pve", "roles=PIVM", "delete=1");
+
+      assertThat(scene.run("guest recreate 300")).doesNotContain("may lose", "Also destroyed");
+      assertThat(scene.approved("guest recreate 300 --yes")).endsWith("exit DONE");
+      assertThat(scene.api("GET", "/cluster/backup/own")).contains("300");
+    }
+  }
+
+  @Test
   void aRemovalSaysWhoCanRestoreTheGuest() throws IOException {
     try (var scene = scene()) {
       assertThat(scene.approved("guest remove 300 --yes"))
@@ -119,6 +135,7 @@ class PoolTokenTest {
       grant(scene, "/nodes", "PVEAuditor");
       grant(scene, "/storage", "PIVM");
       grant(scene, "/", "NoAccess");
+      scene.api("POST", "/cluster/ha/resources", "sid=ct:300", "state=stopped");
       assertThat(scene.run("guest recreate 300")).contains("may lose HA settings");
     }
   }

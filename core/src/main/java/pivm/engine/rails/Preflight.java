@@ -166,6 +166,7 @@ public record Preflight(
     for (Step step : steps.stream().filter(one -> one.vmid() == vmid).toList()) {
       if (step.operation() instanceof Operation.Destroy destroy && !destroy.purges()) {
         jobPlaces.forEach(job -> lost.remove(job.description(vmid)));
+        lost.removeIf(one -> one.startsWith(GuestAttachment.Kind.BACKUP_JOB.unread()));
       } else if (step.operation() instanceof Operation.Create create && create.overwrites()) {
         lost.clear();
       } else if (step.operation() instanceof Operation.SetPool join && join.pool() != null) {

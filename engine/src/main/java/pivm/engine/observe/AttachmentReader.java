@@ -44,7 +44,7 @@ public final class AttachmentReader {
     var reader =
         new AttachmentReader(
             proxmox, new AttachmentCalls(guest.type(), guest.vmid(), guest.node()));
-    reader.read("backup jobs", reader::backupJobs);
+    reader.read(Kind.BACKUP_JOB.noun(), reader::backupJobs);
     reader.read("replication jobs", reader::replication);
     reader.read("access rules", reader::access);
     reader.read("firewall rules", reader::firewall);

@@ -47,7 +47,7 @@ final class ClusterReading {
                 : answers.rows(ClusterQuestion.BACKUPS).stream()
                     .map(job -> BackupJob.of(job.text("id", ""), FieldTexts.of(job)))
                     .toList()),
-        claims.withHaOrReplication(),
+        claims.inHa(),
         answers.get(ClusterQuestion.REPLICATION) == null
             ? null
             : answers.rows(ClusterQuestion.REPLICATION).stream()
@@ -85,11 +85,16 @@ final class ClusterReading {
   private VmidClaims claims(SortedSet<Integer> existing) {
     var claims = new VmidClaims(existing);
     for (Json.Obj job : answers.rows(ClusterQuestion.REPLICATION)) {
-      claims.addHaOrReplication(job.text("guest"), "replication job " + job.text("id", ""));
+      claims.add(job.text("guest"), "replication job " + job.text("id", ""));
     }
     for (String service : ha().keySet()) {
-      claims.addHaOrReplication(
-          service.substring(service.indexOf(':') + 1), "HA resource " + service);
+      claims.addHa(service.substring(service.indexOf(':') + 1), "HA resource " + service);
+    }
+    if (answers.get(ClusterQuestion.HA_RESOURCES) == null) {
+      // VM.Audit is enough to see that HA has a guest (pve-manager, PVE/API2/Cluster.pm).
+      answers.rows(ClusterQuestion.RESOURCES).stream()
+          .filter(row -> row.has("hastate") && row.has("vmid"))
+          .forEach(row -> claims.addHa(row.text("vmid"), "HA resource"));
     }
     for (Json.Obj job : answers.rows(ClusterQuestion.BACKUPS)) {
       for (String vmid : TextSets.of(job.text("vmid"))) {

@@ -94,7 +94,7 @@ final class FilesystemReading {
         false,
         true,
         BackupSetup.of(backupJobs()),
-        claims.withHaOrReplication(),
+        claims.inHa(),
         files.sections("replication.cfg").stream()
             .map(job -> ReplicationJob.of(job.id(), job::value))
             .toList());
@@ -112,11 +112,10 @@ final class FilesystemReading {
   private VmidClaims claims(SortedSet<Integer> existing) {
     var claims = new VmidClaims(existing);
     for (SectionFile job : files.sections("replication.cfg")) {
-      claims.addHaOrReplication(job.id().split("-", 2)[0], "replication job " + job.id());
+      claims.add(job.id().split("-", 2)[0], "replication job " + job.id());
     }
     for (String service : ha().keySet()) {
-      claims.addHaOrReplication(
-          service.substring(service.indexOf(':') + 1), "HA resource " + service);
+      claims.addHa(service.substring(service.indexOf(':') + 1), "HA resource " + service);
     }
     for (SectionFile job : files.sections("jobs.cfg")) {
       for (String vmid : TextSets.of(job.value("vmid"))) {

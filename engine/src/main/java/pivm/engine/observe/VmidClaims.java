@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
 final class VmidClaims {
   private final SortedSet<Integer> existing;
   private final SortedMap<Integer, String> found = new TreeMap<>();
-  private final Set<Integer> withHaOrReplication = new HashSet<>();
+  private final Set<Integer> inHa = new HashSet<>();
 
   VmidClaims(SortedSet<Integer> existing) {
     this.existing = existing;
   }
 
-  void addHaOrReplication(@Nullable String vmid, String claimant) {
+  void addHa(@Nullable String vmid, String claimant) {
     Integer id = TextSets.vmid(vmid);
     if (id != null) {
-      withHaOrReplication.add(id);
+      inHa.add(id);
     }
     add(vmid, claimant);
   }
 
-  /** Returns all VMIDs that HA or replication refers to, including those of existing guests. */
-  Set<Integer> withHaOrReplication() {
-    return withHaOrReplication;
+  /** Returns all VMIDs that HA refers to, including those of existing guests. */
+  Set<Integer> inHa() {
+    return inHa;
   }
 
   void add(@Nullable String vmid, String claimant) {

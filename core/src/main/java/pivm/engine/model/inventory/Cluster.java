@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param haRules the HA rules, by name
  * @param forbiddenTags true if datacenter settings prevent the user from setting arbitrary tags
  * @param haSeen true if the HA configuration could be read
- * @param withHaOrReplication the VMIDs, used or not, that HA or replication refer to
+ * @param inHa the VMIDs, used or not, that HA has. Those of visible guests are known even if the HA
+ *     configuration can't be read
  * @param replication the replication jobs; null if they can't be read
  */
 public record Cluster(
@@ -33,7 +34,7 @@ public record Cluster(
     boolean forbiddenTags,
     boolean haSeen,
     BackupSetup backups,
-    Set<Integer> withHaOrReplication,
+    Set<Integer> inHa,
     @Nullable List<ReplicationJob> replication) {
   /**
    * The name prefix of the resource pool that marks a node as out of service. PIVM reads the pools
@@ -56,7 +57,7 @@ public record Cluster(
     haRules = Collections.unmodifiableSortedMap(new TreeMap<>(haRules));
     pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
 
-    withHaOrReplication = Set.copyOf(withHaOrReplication);
+    inHa = Set.copyOf(inHa);
     replication = replication == null ? null : List.copyOf(replication);
   }
 
@@ -108,23 +109,13 @@ public record Cluster(
         forbiddenTags,
         haSeen,
         backups,
-        withHaOrReplication,
+        inHa,
         replication);
   }
 
   public Cluster withReplication(@Nullable List<ReplicationJob> jobs) {
     return new Cluster(
-        name,
-        version,
-        quorate,
-        claims,
-        haRules,
-        pools,
-        forbiddenTags,
-        haSeen,
-        backups,
-        withHaOrReplication,
-        jobs);
+        name, version, quorate, claims, haRules, pools, forbiddenTags, haSeen, backups, inHa, jobs);
   }
 
   /** Returns a guest's replication jobs; empty if it has none, or if the jobs can't be read. */
@@ -142,9 +133,18 @@ public record Cluster(
         .orElse(null);
   }
 
-  /** True if PIVM has verified that neither HA nor replication refers to the VMID. */
+  public boolean hasHaOrReplication(int vmid) {
+    return inHa.contains(vmid) || !replicationOf(vmid).isEmpty();
+  }
+
+  /** True if PIVM has verified that neither HA nor replication refers to a visible guest. */
   public boolean withoutHaAndReplication(int vmid) {
-    return haSeen && !withHaOrReplication.contains(vmid);
+    return (haSeen || replication != null) && !hasHaOrReplication(vmid);
+  }
+
+  /** True if HA has a guest, but its settings there can't be read. */
+  public boolean hidesHaOf(int vmid) {
+    return !haSeen && inHa.contains(vmid);
   }
 
   /** True if a backup job selects a guest by its VMID. */
@@ -163,7 +163,7 @@ public record Cluster(
         forbiddenTags,
         haSeen,
         backups,
-        withHaOrReplication,
+        inHa,
         replication);
   }
 
@@ -178,7 +178,7 @@ public record Cluster(
         forbiddenTags,
         haSeen,
         other,
-        withHaOrReplication,
+        inHa,
         replication);
   }
 

@@ -43,6 +43,11 @@ public record GuestAttachment(Kind kind, String id, SortedMap<String, String> fi
       return step;
     }
 
+    /** Returns the start of the phrase which says that this kind can't be read. */
+    public String unread() {
+      return noun + ", which can't be read";
+    }
+
     /** What users call all attachments of that step. */
     public String noun() {
       return noun;
@@ -63,13 +68,11 @@ public record GuestAttachment(Kind kind, String id, SortedMap<String, String> fi
       unread = List.copyOf(unread);
     }
 
-    /**
-     * Returns all that is unread. If HA can't be read, a guest doesn't even show that HA has it.
-     */
-    public List<String> unread(boolean haSeen) {
-      return haSeen
-          ? unread
-          : Stream.concat(unread.stream(), Stream.of("HA settings, which can't be read")).toList();
+    /** Returns all that is unread, with the HA settings if those are hidden. */
+    public List<String> unread(boolean hiddenHa) {
+      return hiddenHa
+          ? Stream.concat(unread.stream(), Stream.of(Kind.HA_RESOURCE.unread())).toList()
+          : unread;
     }
   }
 

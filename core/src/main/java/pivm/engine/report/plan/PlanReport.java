@@ -202,7 +202,7 @@ public record PlanReport(
 
   private static boolean isByHa(Step step, Inventory inventory) {
     ObservedGuest guest = inventory.guest(step.operation().guest());
-    return guest != null && (guest.byHa() || !inventory.cluster().haSeen());
+    return guest != null && (guest.byHa() || inventory.cluster().hidesHaOf(guest.vmid()));
   }
 
   private static List<String> unplugged(Step step, Inventory inventory) {

@@ -197,7 +197,7 @@ final class DestructionEffects {
     if (guest.pool() != null) {
       all.add(Preflight.membership(guest.pool()));
     }
-    all.addAll(found.unread(inventory.cluster().haSeen()));
+    all.addAll(found.unread(inventory.cluster().hidesHaOf(guest.vmid())));
     return Reading.of(List.copyOf(all));
   }
 

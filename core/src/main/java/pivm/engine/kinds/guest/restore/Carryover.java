@@ -144,7 +144,7 @@ final class Carryover {
 
   private void overwritten(ObservedGuest old, GuestAttachment.Found found) {
     notes.add(
-        inventory.cluster().withHaOrReplication().contains(old.vmid())
+        inventory.cluster().hasHaOrReplication(old.vmid())
             ? "it keeps its HA settings, replication jobs, backup jobs, pool and permissions"
             : "it keeps its pool, permissions and jobs");
     if (found.all().stream().anyMatch(one -> one.kind().step().equals(Kind.FIREWALL_RULE.step()))) {
@@ -179,8 +179,9 @@ final class Carryover {
     groups.forEach((step, all) -> operations.put(step, new Reattach(old.type(), vmid, all)));
     lost.forEach((privilege, all) ->
         notes.add("it loses " + SpelledNumbers.list(all) + ": keeping that needs " + privilege));
-    found
-        .unread(inventory.cluster().haSeen())
+    found.unread(inventory.cluster().hidesHaOf(vmid)).stream()
+        .filter(
+            one -> destroy(old, inventory).purges() || !one.startsWith(Kind.BACKUP_JOB.unread()))
         .forEach(unread -> notes.add("it may lose " + unread));
   }
 
