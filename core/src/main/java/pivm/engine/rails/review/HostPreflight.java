@@ -3,6 +3,7 @@ package pivm.engine.rails.review;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.MarkedNote.Mark;
 import pivm.engine.rails.Preflight;
@@ -16,7 +17,7 @@ import pivm.engine.rails.Preflight;
  * @param guests running guests, as {@code lxc 210 proxy-01}
  * @param failover guests that HA moves to other nodes in the meantime, with their targets
  * @param quorum the effect on the quorum, as a sentence
- * @param keepsQuorum true if the other nodes keep quorum
+ * @param keepsQuorum true if the other nodes keep quorum; null if the votes can't be read
  * @param held packages that are held back
  * @param pendingNetwork true if a restart would activate pending network changes
  */
@@ -28,7 +29,7 @@ public record HostPreflight(
     List<String> guests,
     List<String> failover,
     String quorum,
-    boolean keepsQuorum,
+    @Nullable Boolean keepsQuorum,
     Preflight.Reading<List<String>> held,
     Preflight.Reading<Boolean> pendingNetwork) {
   public HostPreflight {
@@ -77,9 +78,17 @@ public record HostPreflight(
     return List.of(
         "guests " + guests,
         "failover " + failover,
-        "quorum " + keepsQuorum,
+        "quorum " + (quorumRisk() == null),
         "held " + known(held),
         "network " + known(pendingNetwork));
+  }
+
+  /** Says what becomes of the quorum without this node; null if it is kept. */
+  public @Nullable String quorumRisk() {
+    if (keepsQuorum == null) {
+      return "the cluster may lose quorum";
+    }
+    return keepsQuorum ? null : "the cluster would lose quorum";
   }
 
   private static String known(Preflight.Reading<?> reading) {

@@ -341,8 +341,8 @@ public record NodeMaintenance(
     }
     HostPreflight votes =
         new HostReader(proxmox, shell).read(node, inService(inventory, node), now);
-    if (!votes.keepsQuorum()) {
-      risks.add("the cluster would lose quorum: " + votes.quorum());
+    if (votes.quorumRisk() != null) {
+      risks.add(votes.quorumRisk() + ": " + votes.quorum());
     }
     String ceph = CephHealth.read(proxmox, node).problem();
     if (ceph != null) {

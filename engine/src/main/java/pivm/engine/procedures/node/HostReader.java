@@ -114,7 +114,7 @@ public final class HostReader {
         guests,
         failover,
         all.words(node, inventory),
-        all.without(node, inventory),
+        all.without(node, inventory) ? Boolean.TRUE : all.known() ? Boolean.FALSE : null,
         facts == null ? Reading.unreadable(report.reason()) : Reading.of(facts.held()),
         facts == null ? Reading.unreadable(report.reason()) : Reading.of(facts.pendingNetwork()));
   }

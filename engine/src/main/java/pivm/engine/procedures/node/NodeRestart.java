@@ -82,12 +82,16 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
     if (node.pendingNetwork().equals(Preflight.Reading.of(true))) {
       reasons.add(PENDING_NETWORK);
     }
-    if (!node.keepsQuorum()) {
+    if (node.quorumRisk() != null) {
       reasons.add(
-          "the cluster would lose quorum while it restarts: "
-              + node.quorum()
-              + "; add a QDevice, or "
-              + otherwise);
+          "%s while it restarts: %s; %s, or %s"
+              .formatted(
+                  node.quorumRisk(),
+                  node.quorum(),
+                  node.keepsQuorum() == null
+                      ? "check that PIVM has Sys.Audit on /"
+                      : "add a QDevice",
+                  otherwise));
     }
     return reasons;
   }
@@ -114,11 +118,9 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
             VoteReader.read(proxmox),
             context().observer().observe(ObservationRequest.of(new TreeSet<>())),
             context().now());
-    if (!now.keepsQuorum()) {
+    if (now.quorumRisk() != null) {
       return WorkEnd.refused(
-          node.name()
-              + " was not restarted, because the cluster would lose quorum: "
-              + now.quorum());
+          node.name() + " was not restarted, because " + now.quorumRisk() + ": " + now.quorum());
     }
     // Somebody may have edited the network during the drain.
     if (facts == null

@@ -86,7 +86,9 @@ class HostUpdateRefusalTest extends HostUpdateScene {
         request.path().contains("/cluster/config/nodes")
             ? new SimResponse(403, "Permission check failed", null, SimResponse.Outcome.ANSWERED)
             : answer.apply(request));
-    assertThat(blocks(plan(AGREED, null, "pve-01"))).contains("the votes could not be read");
+    assertThat(blocks(plan(AGREED, null, "pve-01")))
+        .contains("may lose quorum", "the votes could not be read")
+        .doesNotContain("QDevice");
   }
 
   @Test
