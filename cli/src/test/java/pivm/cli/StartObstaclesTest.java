@@ -50,6 +50,17 @@ class StartObstaclesTest {
   }
 
   @Test
+  void aVmIsNotRestartedWithoutTheVolumeThatItOnlyReads() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.set(100, "scsi3", "local-lvm:vm-777-disk-0,ro=1,size=1G");
+
+      assertThat(scene.run("guest reboot 100 --yes"))
+          .contains("(local-lvm:vm-777-disk-0) no longer exists")
+          .doesNotContain("--confirm");
+    }
+  }
+
+  @Test
   void aNewGuestWithoutItsSnippetIsNotCreated() throws IOException {
     try (var scene = new RestoreScene(Shape.SINGLE, folder, "Datastore.Allocate")) {
       scene.declare(

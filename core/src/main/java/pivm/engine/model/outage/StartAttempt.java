@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.ExclusiveDisks;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
@@ -69,16 +69,15 @@ final class StartAttempt {
   /** Also looks for the volumes that the guest has at its next start. */
   StartAttempt withVolumes(GuestConfig config) {
     if (!inventory.hosting().lost().isEmpty()) {
-      ExclusiveDisks.in(config.type(), config.nextValues())
-          .forEach((key, volume) -> {
-            if (inventory.hosting().isLost(volume, node)) {
-              fails(
-                  Cause.VOLUME,
-                  key,
-                  "the volume of its " + key + " (" + volume + ") no longer exists",
-                  "restore that volume, or remove " + key);
-            }
-          });
+      for (GuestDisk disk : GuestDisk.of(GuestConfig.of(config.type(), config.nextValues()))) {
+        if (inventory.hosting().isLost(disk.volume(), node)) {
+          fails(
+              Cause.VOLUME,
+              disk.key(),
+              "the volume of its " + disk.key() + " (" + disk.volume() + ") no longer exists",
+              "restore that volume, or remove " + disk.key());
+        }
+      }
     }
     return this;
   }
