@@ -58,6 +58,16 @@ class SharedGraphicsCardTest {
   }
 
   @Test
+  void aCardWhoseRemovalIsPendingIsHandedOverToo() {
+    scene.api("PUT", "/nodes/pve-1/qemu/205/config", "delete=hostpci0");
+    scene.run("import 204 205");
+    scene.run("guest set 204 state=running");
+    scene.run("guest set 205 hostpci0=null restart=allowed");
+
+    assertThat(scene.run("plan --json")).containsPattern("\"204/start\"[^}]*\"205/reboot\"");
+  }
+
+  @Test
   void aVmThatGetsTheCardRestartsAfterTheOneThatGivesItUp() {
     scene.run("import 203 205");
     scene.run("guest set 203 hostpci0=0000:07:00 restart=allowed");

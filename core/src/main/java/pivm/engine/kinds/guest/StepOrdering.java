@@ -101,7 +101,12 @@ final class StepOrdering {
   }
 
   /** False for a VM that the steps only restart with the devices that it has. */
-  private static boolean givesUp(int vmid, List<Step> steps) {
+  private boolean givesUp(int vmid, List<Step> steps) {
+    ObservedGuest guest = inventory.guest(vmid);
+    GuestConfig config = guest == null ? null : guest.config();
+    if (config != null && !pciDevices(config.nextValues()).containsAll(held(vmid))) {
+      return true;
+    }
     List<Step> own = steps.stream().filter(step -> step.vmid() == vmid).toList();
     return own.stream().noneMatch(Step::boots)
         || own.stream()
