@@ -119,7 +119,9 @@ final class DiskComparison {
     }
     String present = parseDisk(name, next).volume();
     String before =
-        present.replaceFirst("(?<=[:/])basevol-", "subvol-").replaceFirst("(?<=[:/])base-", "vm-");
+        present
+            .replaceFirst("(?<=[:/])basevol-(?=[^/]*$)", "subvol-")
+            .replaceFirst("(?<=[:/])base-(?=[^/]*$)", "vm-");
     return before.equals(wanted.volume())
         ? new DiskSetting.Attach(present, wanted.bytes(), wanted.options())
         : declared;
