@@ -53,7 +53,7 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<RootOnly> rootO
         configure
             .delete()
             .forEach(
-                name -> rights.add(configure, name, value(config, name), null, unprivileged, null));
+                name -> rights.add(configure, name, held(config, name), null, unprivileged, null));
         configure
             .revert()
             .forEach(
@@ -66,6 +66,15 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<RootOnly> rootO
 
   private static @Nullable String value(@Nullable GuestConfig config, String name) {
     return config == null ? null : config.value(name);
+  }
+
+  /**
+   * A deletion is judged by the pending value if there is no current one (qemu-server,
+   * src/PVE/API2/Qemu.pm {@code update_vm_api}).
+   */
+  private static @Nullable String held(@Nullable GuestConfig config, String name) {
+    String current = value(config, name);
+    return current != null || config == null ? current : config.next(name);
   }
 
   /** The required privileges don't depend on the value of a secret. */
