@@ -190,6 +190,11 @@ record QemuRestore(Call call, Guest guest, String archive, @Nullable String stor
             kept.add(drive.volume());
           }
         });
+    for (var volume : call.cluster().storages().ownedBy(guest.node(), guest.vmid())) {
+      if (kept.contains(volume.id())) {
+        guest.config().snapshotNames().forEach(volume::deleteSnapshot);
+      }
+    }
     Destruction.freeVolumes(call.cluster(), guest, kept);
     Destruction.emptyConfig(guest);
     guest.config().put("memory", "128");
