@@ -119,7 +119,7 @@ final class WayBack {
         || (listed.contains("out of service")
             && left.field().matches("node|power|ha|onboot|pending.*|source|target"))
         // What went with a destroyed guest comes back with its restore.
-        || (listed.contains("destroyed") && !left.item().isGuest());
+        || (listed.matches("(?s).*(destroyed|re-created).*") && !left.item().isGuest());
   }
 
   /** Returns what a run that has ended must not leave behind. */

@@ -101,6 +101,8 @@ public record MovedData(ObservedGuest guest, String target, Inventory inventory)
           "repair the job, then run on " + guest.node() + ": pvesr run --id " + job.id());
     } else if (job.failing()) {
       found.doubt(name + " failed last time, and the migration fails if it does so again");
+    } else if (!job.enabled() && status != null && status.lastSync() == null) {
+      found.doubt(name + " has never run, so the migration may be slow, or meet an old replica");
     } else if (!job.enabled()) {
       found.doubt(name + " is disabled or being removed, so the migration may be slow");
     }
