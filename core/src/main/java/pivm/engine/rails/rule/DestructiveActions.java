@@ -55,6 +55,7 @@ public final class DestructiveActions {
                 ofItself(step, before),
                 MovedPartners.actions(step, before),
                 AttachedVolumes.actions(step, before),
+                FormerVolumes.actions(step, before),
                 SharedVolumes.actions(step, before))
             .flatMap(List::stream)
             .toList();
