@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.shape.Shape;
 import pivm.simulator.state.Guest;
 
@@ -57,6 +58,32 @@ class StartObstaclesTest {
       assertThat(scene.run("guest reboot 100 --yes"))
           .contains("(local-lvm:vm-777-disk-0) no longer exists")
           .doesNotContain("--confirm");
+    }
+  }
+
+  @Test
+  void aContainerWhoseDeviceIsGoneKeepsRunningHoweverOftenAChangeIsTried() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.set(101, "dev0", "/dev/ttyUSB0");
+      scene.run("import 101");
+      scene.run("guest set 101 restart=allowed searchdomain=example.org");
+      // Proxmox stores the change before it looks for the device.
+      scene
+          .simulation
+          .cluster()
+          .intercept((request, answer) -> {
+            SimResponse stored = answer.apply(request);
+            return request.isWrite() && request.path().endsWith("/101/config")
+                ? SimResponse.empty(500, "Device /dev/ttyUSB0 does not exist")
+                : stored;
+          });
+
+      for (int attempt = 0; attempt < 2; attempt++) {
+        assertThat(scene.run("apply --yes"))
+            .contains("Device /dev/ttyUSB0 does not exist")
+            .doesNotContain("✓ 101/reboot");
+      }
+      assertThat(scene.run("undo --yes")).doesNotContain("Verified");
     }
   }
 

@@ -67,6 +67,7 @@ final class ConfigSteps {
     var paths = new TreeSet<String>();
     for (KeyDifference difference : differences) {
       if (difference instanceof KeyDifference.Keep(String key, String text, var _)) {
+        notes.accept(MarkedNote.of(key + " stays as it is: its pending removal is cancelled"));
         if (desired.type() == GuestType.LXC
             && !inventory.rights().everything()
             && GuestDisk.read(desired.type(), key, text).isPath()) {
@@ -126,6 +127,30 @@ final class ConfigSteps {
     }
     optionsOfMoved(differences);
     regenerateCloudInit(differences);
+  }
+
+  /**
+   * Sends a container's name again if nothing else is sent before its restart. Proxmox then looks
+   * for its devices, so one that is gone fails this step, and not the start (pve-container,
+   * src/PVE/LXC.pm {@code update_lxc_config}).
+   */
+  void checkDevices(List<KeyDifference> differences) {
+    if (desired.type() != GuestType.LXC
+        || config.nextValues().keySet().stream().noneMatch(key -> key.matches("dev\\d+"))
+        || !differences.stream()
+            .allMatch(one ->
+                one instanceof KeyDifference.Waiting || one instanceof KeyDifference.Reported)) {
+      return;
+    }
+    // Only root may send a device or a bind mount, but the name is always there.
+    String name = config.next("hostname");
+    if (name != null) {
+      var same = new TreeMap<>(Map.of("hostname", Setting.of(name)));
+      chain.add(
+          "check-devices",
+          new Operation.Configure(desired.type(), desired.vmid(), same, new TreeSet<>()),
+          ChangeEffect.NONE);
+    }
   }
 
   /**

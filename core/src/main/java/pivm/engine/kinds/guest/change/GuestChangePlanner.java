@@ -241,6 +241,8 @@ public final class GuestChangePlanner {
         restart && differences.stream().anyMatch(KeyDifference.NeedsStop.class::isInstance);
     if (stopNeeded) {
       shutdown();
+    } else if (restart) {
+      steps.checkDevices(differences);
     }
     steps.change(differences, running, stopNeeded);
     differences.forEach(
