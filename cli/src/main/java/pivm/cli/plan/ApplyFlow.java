@@ -29,6 +29,7 @@ import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.progress.RunProgress;
 import pivm.engine.progress.RunSummary;
 import pivm.engine.rails.Actor;
@@ -523,10 +524,12 @@ public final class ApplyFlow implements ApplyClient {
       print(
           !delayed.isEmpty()
               ? delayed.text()
-              : "Verified: "
-                  + (partial || request.isPartial()
-                      ? "these changes are in effect."
-                      : report.reported().isEmpty() ? "no differences." : report.status()));
+              : result.count(StepStatus.FAILED) > 0
+                  ? "The configuration is as asked, although a step failed."
+                  : "Verified: "
+                      + (partial || request.isPartial()
+                          ? "these changes are in effect."
+                          : report.reported().isEmpty() ? "no differences." : report.status()));
       if (!outcome().prepared().remains().isEmpty()) {
         print("What can't be undone is listed above.");
       }
