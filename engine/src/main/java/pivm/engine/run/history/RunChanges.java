@@ -249,6 +249,11 @@ public record RunChanges(
     private void changed(Operation.Call call, @Nullable List<FieldChange> changed, String step) {
       any = true;
       restarted |= call.stopsGuest() || call instanceof Operation.Migrate;
+      if (changed == null && call instanceof Operation.Start && fields.containsKey("power")) {
+        // The start that ends an interrupted restart is added later, without a description.
+        merge(List.of(new FieldChange("power", "stopped", "running", ChangeEffect.NONE, "")));
+        return;
+      }
       if (changed == null) {
         undescribed.add(step);
         return;
