@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.simulator.shape.Shape;
+import pivm.simulator.state.Guest;
 
 /** Guests with bind mounts, raw lines and snippets. */
 class HomeLabTest {
@@ -53,6 +54,27 @@ class HomeLabTest {
             "pct create 103",
             "--target-vmid 103",
             "pct destroy");
+  }
+
+  @Test
+  void aRecreationWarnsOfAnIdMapThatMovesRoot() throws IOException {
+    declare(FILES + ", 'net0': 'name=eth0,bridge=vmbr0'");
+    assertThat(scene.run("guest recreate 103")).doesNotContain("won't work with this lxc.idmap");
+
+    scene.simulation.cluster().addRawLine(103, "lxc.idmap: g 0 110000 50000");
+    assertThat(scene.run("guest recreate 103")).contains("won't work with this lxc.idmap");
+  }
+
+  @Test
+  void aRestartThatWasKilledIsUndone() throws IOException {
+    scene.run("import 101");
+    scene.run("guest set 101 restart=allowed cmode=shell");
+    assertThat(scene.killed("apply --yes", call -> call.path().endsWith("101/status/start")))
+        .isTrue();
+
+    assertThat(scene.run("undo --yes")).doesNotContain("Can't be undone").endsWith("exit DONE");
+    assertThat(scene.<String>guest(101, one -> one.config().get("cmode", ""))).isEmpty();
+    assertThat(scene.<Boolean>guest(101, Guest::isRunning)).isTrue();
   }
 
   @Test

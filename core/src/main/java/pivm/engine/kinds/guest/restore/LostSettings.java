@@ -65,6 +65,10 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
           "it loses its raw lines (%s), which no entry can declare; copy them from /etc/pve/lxc/%d.conf now, and put them back afterwards"
               .formatted(String.join(", ", lines), old.vmid()));
     }
+    if (raw.stream().anyMatch(LostSettings::movesRoot)) {
+      notes.add(
+          "warning: its new root disk belongs to the standard IDs from 100000, so it won't work with this lxc.idmap; to keep the map, restore the guest instead");
+    }
     boolean otherIds =
         lines.contains("lxc.idmap")
             || BooleanText.isOn(old.value("unprivileged"))
@@ -267,5 +271,10 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     return disk.setting() instanceof DiskSetting.CdRom drive
         ? !(drive.medium() instanceof DiskSetting.CdRom.CloudInit && CloudInitDrive.present(next))
         : disk.isPath() || disk.isForeignTo(old.vmid()) || DiskSetting.isFirmware(disk.key());
+  }
+
+  /** True for a line that maps the container's root to other IDs than Proxmox does. */
+  private static boolean movesRoot(String line) {
+    return line.matches("lxc\\.idmap\\s*[:=]\\s*[ug]\\s+0\\s+(?!100000\\s)\\d+\\s.*");
   }
 }
