@@ -68,6 +68,17 @@ class PoolTokenTest {
   }
 
   @Test
+  void aPoolThatTheTokenCannotSeeIsNotCalledMissing() throws IOException {
+    try (var scene = scene()) {
+      scene.api("POST", "/access/roles", "roleid=Viewer", "privs=VM.Audit");
+      grant(scene, "/pool", "Viewer");
+      scene.api("PUT", "/access/acl", "path=/pool/lab", "users=ops@pve", "roles=PIVM", "delete=1");
+
+      assertThat(scene.run("plan")).contains("Pool.Audit on /pool/lab").doesNotContain("pvesh");
+    }
+  }
+
+  @Test
   void aRemovalSaysWhoCanRestoreTheGuest() throws IOException {
     try (var scene = scene()) {
       assertThat(scene.approved("guest remove 300 --yes"))

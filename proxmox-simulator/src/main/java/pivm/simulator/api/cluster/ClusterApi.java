@@ -76,7 +76,9 @@ public final class ClusterApi {
     boolean all = call.permissions().may("/vms", "VM.Audit") && call.isRoot();
     for (var guest : cluster.guests()) {
       if (all || call.permissions().may("/vms/" + guest.vmid(), "VM.Audit")) {
-        found.add(Figures.resource(cluster, guest, pools.get(guest.vmid())));
+        String pool = pools.get(guest.vmid());
+        boolean seen = pool != null && call.permissions().may("/pool/" + pool, "Pool.Audit");
+        found.add(Figures.resource(cluster, guest, seen ? pool : null));
       }
     }
   }

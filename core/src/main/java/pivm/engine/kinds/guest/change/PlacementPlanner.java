@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
@@ -152,6 +153,16 @@ public final class PlacementPlanner {
     String wanted = desired.pool().isEmpty() ? null : desired.pool();
     String present = observed.pool();
     if (Objects.equals(wanted, present)) {
+      return;
+    }
+    if (wanted != null
+        && !inventory.cluster().pools().contains(wanted)
+        && !inventory.rights().has("/pool/" + wanted, "Pool.Audit")) {
+      obstacles.add(
+          new Obstacle(
+              desired.asSubject(),
+              "PIVM can't see the pool '%s' without Pool.Audit on /pool/%1$s".formatted(wanted),
+              Advice.of("have that granted, or take pool out of the guest's entry")));
       return;
     }
     if (wanted != null && !inventory.cluster().pools().contains(wanted)) {
