@@ -53,6 +53,15 @@ class RecreatedCloneTest {
   }
 
   @Test
+  void aPlanSaysIfStorageIsNotTheTemplatesDisk() {
+    call("/nodes/pve-1/qemu", "vmid=901", "name=old", "virtio0=local-lvm:1");
+    call("/nodes/pve-1/qemu/901/template");
+    scene.run("guest add 301 type=vm hostname=big template=901 storage=local-lvm:2");
+
+    assertThat(scene.run("plan")).contains("is a further, empty disk", "declare virtio0");
+  }
+
+  @Test
   void itsBootOrderMayNameADataDisk() {
     scene.run("guest set 300 scsi1=local-lvm:1 boot=order=scsi0;scsi1 restart=allowed");
     scene.run("apply --yes");

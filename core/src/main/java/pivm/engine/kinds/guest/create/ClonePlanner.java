@@ -16,6 +16,7 @@ import pivm.engine.kinds.guest.compare.DiskFormats;
 import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.KeyDifference;
 import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -402,8 +403,26 @@ final class ClonePlanner {
     }
   }
 
+  List<MarkedNote> notes(ObservedGuest clone) {
+    List<MarkedNote> notes = new ArrayList<>(addressNotes(clone));
+    GuestDisk system = source == null ? null : GuestDisk.system(source);
+    if (source != null
+        && system != null
+        && source.value(rootKey()) == null
+        && guest.settings().get(rootKey()) instanceof Setting.Value(String text)
+        && GuestDisk.read(guest.type(), rootKey(), text).setting()
+            instanceof DiskSetting.Allocate) {
+      notes.add(
+          MarkedNote.of(
+              "its %s (storage) is a further, empty disk; to size the template's disk, declare %s"
+                  .formatted(rootKey(), system.key()),
+              MarkedNote.Mark.PROMINENT));
+    }
+    return notes;
+  }
+
   /** Warns about each static address that the clone inherits from its source. */
-  List<MarkedNote> addressNotes(ObservedGuest clone) {
+  private List<MarkedNote> addressNotes(ObservedGuest clone) {
     if (source == null || guest.power() == DesiredGuest.Power.TEMPLATE) {
       return List.of();
     }

@@ -364,8 +364,7 @@ public final class CreationPlanner {
     ObservedGuest predicted = cloning.predictClone(chain.node());
     finish(guest, predicted, chain, memory, fields, obstacles);
     predictions.put(guest.vmid(), () -> predicted);
-    return created(
-        guest, choice, chain, fields, obstacles, List.of(), cloning.addressNotes(predicted));
+    return created(guest, choice, chain, fields, obstacles, List.of(), cloning.notes(predicted));
   }
 
   private NodeChoice nodeChoice(DesiredGuest guest) {
