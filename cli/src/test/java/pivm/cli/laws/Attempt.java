@@ -72,9 +72,9 @@ final class Attempt {
     return ended(true, planOf(shown), scene.pivm(confirmed(command, shown)));
   }
 
-  /** The agent applies a commit. What a person would see is the plan at the desk. */
+  /** The agent applies a commit. What a person would see is the plan in its folder. */
   private Run commit() {
-    Result shown = scene.atDesk(List.of("plan"));
+    Result shown = scene.besideAgent(List.of("plan"));
     scene.commit();
     Run run = ended(false, scene.pivm(List.of("gitops", "run", "--once")));
     if (plan.isBlocked() && !plan.hasSteps() && !run.differences().isEmpty()) {

@@ -142,7 +142,7 @@ final class Referee {
     if (manner == Manner.BLIND && !byCommit) {
       add(Silence.withFailedRead(scene, planning, random), "");
     }
-    Result asked = byCommit ? scene.atDesk(planning) : scene.pivm(planning);
+    Result asked = byCommit ? scene.besideAgent(planning) : scene.pivm(planning);
     if (manner == Manner.COMPARED) {
       add(OneVerdict.judge(scene, order, ShownPlan.in(asked)), asked.err());
     }

@@ -279,6 +279,11 @@ final class Scene {
             words);
   }
 
+  /** Runs PIVM in the folder of manifests, with all that the git agent's machine has recorded. */
+  Result besideAgent(List<String> words) {
+    return run(manifests, environment(), words);
+  }
+
   Path home() {
     return git == null ? manifests : folder;
   }
