@@ -46,7 +46,7 @@ class RecreatedCloneTest {
     assertThat(scene.killed(approved, call -> call.isWrite() && call.path().endsWith("300/config")))
         .isTrue();
 
-    assertThat(scene.run("resume --yes")).endsWith("exit DONE");
+    assertThat(scene.approved("resume --yes")).endsWith("exit DONE");
     assertThat(scene.<String>guest(300, one -> one.config().get("memory", ""))).isEqualTo("384");
     assertThat(scene.<Boolean>guest(300, Guest::isRunning)).isTrue();
     assertThat(scene.run("plan --detailed-exitcode")).endsWith("exit DONE");

@@ -246,7 +246,7 @@ public final class ResumeCommand implements Command {
     return same ? call.workspace() : call.workspace().at(begun.directory(), begun.options());
   }
 
-  /** Returns the manifests that the request's own command takes if the cluster follows git. */
+  /** Under git, work on guests and nodes goes on with the applied commit's manifests. */
   private Workspace inGit(CommandCall call, Request request)
       throws IOException, InterruptedException {
     FollowedCluster.RootCommands asRoot = rootCommands.apply(request);

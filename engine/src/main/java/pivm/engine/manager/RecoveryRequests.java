@@ -45,8 +45,8 @@ import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
@@ -81,22 +81,20 @@ record RecoveryRequests(
     if (entry != null && entry.origin() instanceof Origin.Clone(int source, _)) {
       named.add(source);
     }
-    PlanOptions how = withImage(vmid, seen);
+    ImageOffers images =
+        pipeline.images(
+            declared.guests().only(new TreeSet<>(List.of(vmid))), RequestedFields.ALL, seen);
     return directly(
         named,
         answers,
         (inventory, all) ->
-            new RecreationPlanner(vmid, all, inventory, how, spare).plan(ties(vmid)));
-  }
-
-  private PlanOptions withImage(int vmid, Inventory seen) throws InterruptedException {
-    DesiredState entry = declared.guests().only(new TreeSet<>(List.of(vmid)));
-    return pipeline.options().with(pipeline.images(entry, RequestedFields.ALL, seen));
+            new RecreationPlanner(vmid, all, inventory, pipeline.options().with(images), spare)
+                .plan(ties(vmid)));
   }
 
   /**
-   * Until the new guest exists, the request is planned again, so a guest that may have changed is
-   * backed up and asked about again.
+   * Until the new guest exists and has its settings, the request is planned again, so a guest that
+   * may have changed is backed up and asked about again.
    */
   PlanningResult resume(int vmid, PlanApprovals answers) throws InterruptedException {
     UnfinishedRestore open = parts.unfinishedRestores().of(vmid);
@@ -104,13 +102,15 @@ record RecoveryRequests(
       throw new PivmException(ExitCode.FAILED, "Guest " + vmid + " has no unfinished restore.");
     }
     Inventory seen = parts.context().observer().observe(ObservationRequest.of(new TreeSet<>()));
-    if (open.made() && seen.guest(vmid) != null && DiskKeeper.of(vmid, seen) == null) {
-      PlanOptions how = open.options() == null ? withImage(vmid, seen) : pipeline.options();
+    ObservedGuest guest = seen.guest(vmid);
+    if (open.made()
+        && guest != null
+        && DiskKeeper.of(vmid, seen) == null
+        && (guest.running() || !parts.unfinishedRestores().isHalfMade(open))) {
       return directly(
           new TreeSet<>(List.of(vmid)),
           answers,
-          (inventory, all) ->
-              open.finish(NamedGuest.in(inventory, vmid), all.guest(vmid), inventory, how));
+          (inventory, _) -> open.finish(NamedGuest.in(inventory, vmid), inventory));
     }
     RestoreOptions options = open.options();
     return options == null

@@ -3,6 +3,7 @@ package pivm.engine.manager;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,6 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.plan.Change;
@@ -74,7 +74,8 @@ record UnfinishedRestores(Store store, TimeSource time) {
         one.node(),
         one.pool(),
         one.made() || done.stream().anyMatch(Operation::makesGuest),
-        one.rest().stream().filter(operation -> !done.contains(operation)).toList());
+        one.rest().stream().filter(operation -> !done.contains(operation)).toList(),
+        one.settling());
   }
 
   /** Returns the steps of the guest that its run has begun. */
@@ -143,16 +144,19 @@ record UnfinishedRestores(Store store, TimeSource time) {
     List<Step> steps = plan.steps().stream().filter(step -> step.vmid() == vmid).toList();
     Step making =
         steps.stream().filter(step -> step.operation().makesGuest()).findFirst().orElse(null);
-    DesiredGuest entry = approved.planned().desired().guest(vmid);
-    boolean hasNoState = entry != null && entry.power() == DesiredGuest.Power.UNMANAGED;
     List<Operation> rest = new ArrayList<>();
+    List<String> settling = new ArrayList<>();
+    boolean started = false;
     for (Step step : steps.subList(making == null ? 0 : steps.indexOf(making) + 1, steps.size())) {
-      // The manifest describes the remaining steps of a re-creation, unless it declares no state.
+      started |= step.starts(null);
+      // The manifest describes the other steps of a re-creation.
       if (options != null
-          || (step.operation() instanceof Operation.Start && hasNoState)
+          || step.operation() instanceof Operation.Start
           || step.operation() instanceof ReattachOperation
           || step.id().endsWith("/" + UnfinishedRestore.ATTACH)) {
         rest.add(step.operation());
+      } else if (making != null && !started) {
+        settling.add(step.id());
       }
     }
     if (options != null
@@ -176,7 +180,8 @@ record UnfinishedRestores(Store store, TimeSource time) {
                 ? old.pool()
                 : RightsAfterDestruction.pool(vmid, steps),
             making == null,
-            rest);
+            rest,
+            settling);
     store.change(DOCUMENT, all -> all.asObject().with(Integer.toString(vmid), CODEC.write(record)));
     return vmid;
   }
@@ -201,6 +206,22 @@ record UnfinishedRestores(Store store, TimeSource time) {
     return open.pool() != null
         || (open.options() == null && !open.rest().isEmpty())
         || open.rest().stream().anyMatch(ReattachOperation.class::isInstance);
+  }
+
+  /**
+   * True if the re-created guest still has some of its template's settings: its run didn't replace
+   * them all, and no later run has touched it.
+   */
+  boolean isHalfMade(UnfinishedRestore one) {
+    List<String> settling = one.settling();
+    if (settling == null) {
+      return false;
+    }
+    List<String> done =
+        steps(one).stream().filter(step -> step.ended("done")).map(Run.StepRecord::step).toList();
+    Iterator<Run> runs = new History(store).runsAffecting(one.vmid()).iterator();
+    JournalRecord.RunStarted latest = runs.hasNext() ? runs.next().started() : null;
+    return !done.containsAll(settling) && latest != null && latest.plan().equals(one.plan());
   }
 
   /** True if the run may have destroyed the old guest. */

@@ -49,13 +49,6 @@ public final class StepChain {
     steps.add(new Step(unique(name), after, operation, node, effect, memory, new TreeSet<>(lanes)));
   }
 
-  /** Appends a step of another chain, whose steps are all appended in their order. */
-  public void add(Step step) {
-    String name = step.id().substring(step.id().indexOf('/') + 1);
-    node = step.node();
-    add(name, step.operation(), step.effect(), step.memory(), step.lanes());
-  }
-
   private String unique(String name) {
     String id = vmid + "/" + name;
     for (int number = 2; !ids.add(id); number++) {

@@ -70,8 +70,8 @@ public final class RecreationPlanner {
   private final List<Step> steps = new ArrayList<>();
   private final TreeMap<Integer, PlanBasis> basis = new TreeMap<>();
 
-  /** The settings that the new guest only gets once it has its data disks. */
-  private final TreeMap<String, Setting> afterReturn = new TreeMap<>();
+  /** The declared boot order, if the new guest only gets it once it has its data disks. */
+  private final List<String> bootDevices = new ArrayList<>();
 
   /**
    * @param inventory includes the configuration and snapshots of the guest and its keeper
@@ -149,7 +149,11 @@ public final class RecreationPlanner {
       // Proxmox refuses a boot order with a disk that is not back yet.
       if (settings.get(BootDevices.KEY) instanceof Setting.Value(String order)
           && BootDevices.of(order).stream().anyMatch(kept::contains)) {
-        afterReturn.put(BootDevices.KEY, settings.remove(BootDevices.KEY));
+        bootDevices.addAll(BootDevices.of(order));
+        List<String> others = bootDevices.stream().filter(one -> !kept.contains(one)).toList();
+        settings.compute(
+            BootDevices.KEY,
+            (_, _) -> others.isEmpty() ? null : Setting.of(BootDevices.order(others)));
       }
       fresh = fresh.withSettings(settings);
     }
@@ -517,8 +521,13 @@ public final class RecreationPlanner {
       predecessors.add(
           add(spare, "return-" + disk, reassign, node, 0, List.copyOf(predecessors)).id());
     }
-    if (!afterReturn.isEmpty()) {
-      var boot = new Operation.Configure(type, vmid, afterReturn, new TreeSet<>());
+    if (!bootDevices.isEmpty()) {
+      ObservedGuest made = PredictedState.after(inventory, steps, Instant.EPOCH).guest(vmid);
+      bootDevices.removeIf(
+          one -> !dataDisks.containsKey(one) && (made == null || made.value(one) == null));
+      var order =
+          new TreeMap<>(Map.of(BootDevices.KEY, Setting.of(BootDevices.order(bootDevices))));
+      var boot = new Operation.Configure(type, vmid, order, new TreeSet<>());
       predecessors.add(add(vmid, "boot-order", boot, node, 0, List.copyOf(predecessors)).id());
     }
     if (keeper != null || !dataDisks.isEmpty()) {
