@@ -81,7 +81,7 @@ class StartObstaclesTest {
       for (int attempt = 0; attempt < 2; attempt++) {
         assertThat(scene.run("apply --yes"))
             .contains("Device /dev/ttyUSB0 does not exist")
-            .doesNotContain("✓ 101/reboot");
+            .doesNotContain("✓ 101/reboot", "replaces the earlier");
       }
       assertThat(scene.run("undo --yes")).doesNotContain("Verified");
     }

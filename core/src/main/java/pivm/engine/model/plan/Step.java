@@ -37,6 +37,9 @@ public record Step(
     SortedSet<String> lanes,
     int stage,
     Set<String> despite) {
+  /** The name of the step that has Proxmox look for a container's devices, and changes nothing. */
+  public static final String DEVICE_CHECK = "check-devices";
+
   private static final String TRANSACTION = "transaction/";
 
   public Step {

@@ -39,7 +39,11 @@ public final class GuestProtection {
     this.vmid = vmid;
     this.request = request;
     steps = request.plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
-    changes = steps.stream().filter(step -> SnapshotRail.changes(step.operation())).toList();
+    changes =
+        steps.stream()
+            .filter(step -> SnapshotRail.changes(step.operation()))
+            .filter(step -> !step.id().equals(vmid + "/" + Step.DEVICE_CHECK))
+            .toList();
     guest = request.inventory().guest(vmid);
     safeguards = new GuestSafeguards(vmid);
   }

@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.Balloon;
 import pivm.engine.kinds.guest.compare.BootOrder;
@@ -24,6 +25,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
+import pivm.engine.model.plan.Step;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.schema.ApplyRule;
@@ -67,7 +69,7 @@ final class ConfigSteps {
     var paths = new TreeSet<String>();
     for (KeyDifference difference : differences) {
       if (difference instanceof KeyDifference.Keep(String key, String text, var _)) {
-        notes.accept(MarkedNote.of(key + " stays as it is: its pending removal is cancelled"));
+        notes.accept(MarkedNote.of("the pending removal of " + key + " is cancelled"));
         if (desired.type() == GuestType.LXC
             && !inventory.rights().everything()
             && GuestDisk.read(desired.type(), key, text).isPath()) {
@@ -135,19 +137,19 @@ final class ConfigSteps {
    * src/PVE/LXC.pm {@code update_lxc_config}).
    */
   void checkDevices(List<KeyDifference> differences) {
-    if (desired.type() != GuestType.LXC
-        || config.nextValues().keySet().stream().noneMatch(key -> key.matches("dev\\d+"))
-        || !differences.stream()
+    Predicate<String> device = key -> key.matches("dev\\d+");
+    String name = config.next("hostname");
+    // Proxmox looks for the current devices, which a restart may be about to replace.
+    if (name != null
+        && config.values().keySet().stream().anyMatch(device)
+        && config.pending().keySet().stream().noneMatch(device)
+        && inventory.rights().has("/vms/" + desired.vmid(), "VM.Config.Network")
+        && differences.stream()
             .allMatch(one ->
                 one instanceof KeyDifference.Waiting || one instanceof KeyDifference.Reported)) {
-      return;
-    }
-    // Only root may send a device or a bind mount, but the name is always there.
-    String name = config.next("hostname");
-    if (name != null) {
       var same = new TreeMap<>(Map.of("hostname", Setting.of(name)));
       chain.add(
-          "check-devices",
+          Step.DEVICE_CHECK,
           new Operation.Configure(desired.type(), desired.vmid(), same, new TreeSet<>()),
           ChangeEffect.NONE);
     }
