@@ -31,6 +31,9 @@ class RedeclaredDiskTest {
 
   @Test
   void anEmptyDiskInItsPlaceNeedsApproval() {
+    // This replaces the snapshot that has the disk.
+    scene.run("guest set 100 cpuunits=70");
+    scene.run("apply --yes");
     scene.run("guest set 100 scsi5=local-lvm:1");
 
     assertThat(scene.run("apply --yes"))

@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * @param former the history of guests that the plan creates, and of lost ones whose VMID it renames
  * @param backupTimes the duration of a guest's last backup, if known
  * @param made see {@link QuestionBinding#made}
+ * @param detached the volumes that earlier runs took from the keys that now get a new one
  */
 public record GuestBackground(
     SortedMap<Integer, Preflight> preflights,
@@ -23,8 +24,10 @@ public record GuestBackground(
     SortedMap<Integer, Duration> backupTimes,
     SortedMap<Integer, Instant> made,
     Map<Integer, FormerMemory> memory,
-    Set<Integer> staleLocks) {
+    Set<Integer> staleLocks,
+    Map<Integer, Map<String, String>> detached) {
   public GuestBackground {
+    detached = Map.copyOf(detached);
     memory = Map.copyOf(memory);
     staleLocks = Set.copyOf(staleLocks);
     preflights = Collections.unmodifiableSortedMap(new TreeMap<>(preflights));

@@ -70,7 +70,13 @@ public record ReviewRequest(
         new GuestOverrides(
             new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), List.of(), new TreeSet<>()),
         new GuestBackground(
-            new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), Map.of(), Set.of()),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            Map.of(),
+            Set.of(),
+            Map.of()),
         new ConnectionAccess(null, null, new TreeSet<>(), null),
         new ReviewTime(now, WindowState.NONE));
   }
@@ -104,7 +110,8 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 background.memory(),
-                background.staleLocks()));
+                background.staleLocks(),
+                background.detached()));
   }
 
   public ReviewRequest withGiven(List<Answer> confirmations) {
@@ -200,7 +207,8 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 background.memory(),
-                background.staleLocks()));
+                background.staleLocks(),
+                background.detached()));
   }
 
   public ReviewRequest withBackupTimes(SortedMap<Integer, Duration> known) {
@@ -212,7 +220,8 @@ public record ReviewRequest(
                 known,
                 background.made(),
                 background.memory(),
-                background.staleLocks()));
+                background.staleLocks(),
+                background.detached()));
   }
 
   public ReviewRequest withMade(SortedMap<Integer, Instant> known) {
@@ -224,7 +233,8 @@ public record ReviewRequest(
                 background.backupTimes(),
                 known,
                 background.memory(),
-                background.staleLocks()));
+                background.staleLocks(),
+                background.detached()));
   }
 
   public ReviewRequest withFormerMemory(Map<Integer, FormerMemory> known) {
@@ -236,7 +246,8 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 known,
-                background.staleLocks()));
+                background.staleLocks(),
+                background.detached()));
   }
 
   public ReviewRequest withStaleLocks(Set<Integer> vmids) {
@@ -248,7 +259,21 @@ public record ReviewRequest(
                 background.backupTimes(),
                 background.made(),
                 background.memory(),
-                vmids));
+                vmids,
+                background.detached()));
+  }
+
+  public ReviewRequest withDetached(Map<Integer, Map<String, String>> known) {
+    return with(draft ->
+        draft.background =
+            new GuestBackground(
+                preflights(),
+                background.former(),
+                background.backupTimes(),
+                background.made(),
+                background.memory(),
+                background.staleLocks(),
+                known));
   }
 
   /** Replaces the readings. */

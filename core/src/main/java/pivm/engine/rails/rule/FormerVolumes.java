@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
@@ -20,10 +20,28 @@ import pivm.proxmox.config.GuestConfig;
 /**
  * An entry names a disk by its storage and size. So if it drops the disk and declares it again, as
  * with {@code git revert}, it asks for a new volume, while the data is on an unused one. The
- * snapshots show which volume the disk had.
+ * history or a snapshot shows which volume the disk had.
  */
-final class FormerVolumes {
+public final class FormerVolumes {
   private FormerVolumes() {}
+
+  /** Returns the free keys at which a step adds an empty disk, if the guest has unused volumes. */
+  public static List<String> newDisks(Step step, ObservedGuest guest) {
+    if (!(step.operation() instanceof Operation.Configure change) || unused(guest).isEmpty()) {
+      return List.of();
+    }
+    List<String> keys = new ArrayList<>();
+    Setting.values(change.set())
+        .forEach((key, value) -> {
+          if (GuestDisk.isDisk(guest.type(), key)
+              && guest.value(key) == null
+              && GuestDisk.read(guest.type(), key, value).setting()
+                  instanceof DiskSetting.Allocate) {
+            keys.add(key);
+          }
+        });
+    return keys;
+  }
 
   static List<DestructiveAction> actions(Step step, ProjectedCluster before) {
     ObservedGuest guest = before.inventory().guest(step.vmid());
@@ -31,37 +49,36 @@ final class FormerVolumes {
     if (guest == null || !(step.operation() instanceof Operation.Configure change)) {
       return actions;
     }
-    Map<String, String> values = Setting.values(change.set());
-    values.forEach((key, value) -> {
-      if (GuestDisk.isDisk(guest.type(), key)
-          && GuestDisk.read(guest.type(), key, value).setting() instanceof DiskSetting.Allocate) {
-        former(guest, key).stream()
-            .filter(volume -> values.values().stream().noneMatch(one -> one.contains(volume)))
-            .findFirst()
-            .ifPresent(volume -> actions.add(emptying(key, volume)));
-      }
-    });
+    Map<String, String> detached =
+        before.request().background().detached().getOrDefault(guest.vmid(), Map.of());
+    for (String key : newDisks(step, guest)) {
+      Stream.concat(Stream.ofNullable(detached.get(key)), inSnapshots(guest, key))
+          .filter(unused(guest)::contains)
+          .filter(volume ->
+              Setting.values(change.set()).values().stream().noneMatch(one -> one.contains(volume)))
+          .findFirst()
+          .ifPresent(volume -> actions.add(emptying(key, volume)));
+    }
     return actions;
   }
 
-  /** Returns the unused volumes that a snapshot has as this disk. */
-  private static List<String> former(ObservedGuest guest, String key) {
+  private static Set<String> unused(ObservedGuest guest) {
     GuestConfig config = guest.config();
-    List<Snapshot> snapshots = guest.snapshots();
-    if (config == null || snapshots == null || config.value(key) != null) {
-      return List.of();
-    }
-    Set<String> unused =
-        GuestDisk.withUnused(config).stream()
+    return config == null
+        ? Set.of()
+        : GuestDisk.withUnused(config).stream()
             .filter(disk -> GuestDisk.isUnused(disk.key()))
             .map(GuestDisk::volume)
             .collect(Collectors.toSet());
-    return snapshots.stream()
+  }
+
+  private static Stream<String> inSnapshots(ObservedGuest guest, String key) {
+    return Stream.ofNullable(guest.snapshots())
+        .flatMap(List::stream)
         .flatMap(snapshot -> WayBack.disks(snapshot, guest).stream())
-        .filter(disk -> disk.key().equals(key) && unused.contains(disk.volume()))
+        .filter(disk -> disk.key().equals(key))
         .map(GuestDisk::volume)
-        .sorted()
-        .toList();
+        .sorted();
   }
 
   private static DestructiveAction emptying(String key, String volume) {
