@@ -1,11 +1,14 @@
 package pivm.engine.model.operation;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.proxmox.config.WordList;
 
 /**
@@ -68,11 +71,16 @@ public record GuestAttachment(Kind kind, String id, SortedMap<String, String> fi
       unread = List.copyOf(unread);
     }
 
-    /** Returns all that is unread, with the HA settings if those are hidden. */
-    public List<String> unread(boolean hiddenHa) {
-      return hiddenHa
-          ? Stream.concat(unread.stream(), Stream.of(Kind.HA_RESOURCE.unread())).toList()
-          : unread;
+    /** Returns all that is unread, including what Proxmox hides without an error. */
+    public List<String> unread(ObservedGuest guest, Inventory inventory) {
+      List<String> phrases = new ArrayList<>(unread);
+      if (inventory.cluster().hidesHaOf(guest.vmid())) {
+        phrases.add(Kind.HA_RESOURCE.unread());
+      }
+      if (guest.pool() == null && !inventory.rights().hasBelow("/pool", "Pool.Audit")) {
+        phrases.add("any place in a pool, which can't be read without Pool.Audit");
+      }
+      return phrases;
     }
   }
 

@@ -197,7 +197,7 @@ final class DestructionEffects {
     if (guest.pool() != null) {
       all.add(Preflight.membership(guest.pool()));
     }
-    all.addAll(found.unread(inventory.cluster().hidesHaOf(guest.vmid())));
+    all.addAll(found.unread(guest, inventory));
     return Reading.of(List.copyOf(all));
   }
 

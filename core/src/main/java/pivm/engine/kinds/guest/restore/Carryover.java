@@ -179,7 +179,7 @@ final class Carryover {
     groups.forEach((step, all) -> operations.put(step, new Reattach(old.type(), vmid, all)));
     lost.forEach((privilege, all) ->
         notes.add("it loses " + SpelledNumbers.list(all) + ": keeping that needs " + privilege));
-    found.unread(inventory.cluster().hidesHaOf(vmid)).stream()
+    found.unread(old, inventory).stream()
         .filter(
             one -> destroy(old, inventory).purges() || !one.startsWith(Kind.BACKUP_JOB.unread()))
         .forEach(unread -> notes.add("it may lose " + unread));
