@@ -221,6 +221,9 @@ public final class SharedVolumes {
       case Operation.HandOver handOver -> named(List.of(handOver.disk()), config, own);
       case Operation.Configure configure ->
           named(configure.delete().stream().filter(GuestDisk::isUnused).toList(), config, own);
+      // A VM that is overwritten keeps its unused volumes.
+      case Operation.Create create when create.type() == GuestType.QEMU && config != null ->
+          named(GuestDisk.of(config).stream().map(GuestDisk::key).toList(), config, own);
       case Operation.Rollback rollback -> {
         List<String> held =
             inSnapshot(rollback, uses, guest)
