@@ -406,12 +406,7 @@ final class ClonePlanner {
   List<MarkedNote> notes(ObservedGuest clone) {
     List<MarkedNote> notes = new ArrayList<>(addressNotes(clone));
     GuestDisk system = source == null ? null : GuestDisk.system(source);
-    if (source != null
-        && system != null
-        && source.value(rootKey()) == null
-        && guest.settings().get(rootKey()) instanceof Setting.Value(String text)
-        && GuestDisk.read(guest.type(), rootKey(), text).setting()
-            instanceof DiskSetting.Allocate) {
+    if (guest.shortDisk() && source != null && system != null && source.value(rootKey()) == null) {
       notes.add(
           MarkedNote.of(
               "its %s (storage) is a further, empty disk; to size the template's disk, declare %s"
