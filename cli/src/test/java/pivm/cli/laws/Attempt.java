@@ -15,6 +15,9 @@ import pivm.simulator.api.call.SimResponse;
 
 /** Carries out a command whose plan has been shown, in one of the manners. */
 final class Attempt {
+  /** Ends the text of a run whose pasted script has stopped half-way. */
+  static final String SCRIPT_FAILED = "# the script has failed";
+
   private final Scene scene;
   private final Tally tally;
   private final BiConsumer<List<Breach>, String> report;
@@ -115,6 +118,7 @@ final class Attempt {
     String error = script.paste(scene);
     if (!error.isEmpty()) {
       report.accept(List.of(Law.ADVICE_WORKS.broken("the script fails at " + error)), shown.out());
+      return ended(true, planOf(shown), new Result(ExitCode.DONE, "", SCRIPT_FAILED));
     }
     return ended(true, planOf(shown));
   }

@@ -59,6 +59,7 @@ final class Referee {
     // With git, a command that edits the manifests only makes a proposal.
     if ((run.exit() != ExitCode.DONE && !waits)
         || run.text().contains("Left out:")
+        || run.text().endsWith(Attempt.SCRIPT_FAILED)
         || (scene.followsGit() && !run.plan().exists())) {
       return false;
     }

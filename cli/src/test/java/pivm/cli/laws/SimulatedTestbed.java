@@ -32,7 +32,7 @@ import pivm.simulator.state.User;
 /** A simulated cluster, whose clock is also PIVM's in the thread that creates it. */
 final class SimulatedTestbed implements Testbed, TimeSource {
   private static final Instant START = Instant.parse("2026-11-24T10:00:00Z");
-  private static final long GIB = 1L << 30;
+  private static final long MIB = 1L << 20;
 
   private final Simulation simulation;
   private final Map<String, String> connection;
@@ -151,7 +151,7 @@ final class SimulatedTestbed implements Testbed, TimeSource {
               .map(node -> cluster.storages().get(what).space(node.name()))
               .distinct()
               .forEach(space ->
-                  space.occupy(Math.max(0, space.available() - Long.parseLong(value) * GIB)));
+                  space.occupy(Math.max(0, space.available() - Long.parseLong(value) * MIB)));
       case "unmount" ->
           cluster
               .nodes()
