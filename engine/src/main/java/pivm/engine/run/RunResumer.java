@@ -197,8 +197,8 @@ public final class RunResumer {
     var start = new Operation.Start(GuestType.LXC, operation.vmid());
     RestartSettlement.Finding found;
     try {
-      List<String> own = run.steps().stream().flatMap(step -> step.upids().stream()).toList();
-      found = new RestartSettlement(parts.guests(), parts.tasks()).inspect(shutdown, own, hold);
+      found =
+          new RestartSettlement(parts.guests(), parts.tasks()).inspect(shutdown, run.steps(), hold);
     } catch (ProxmoxException readFailure) {
       String why = String.valueOf(readFailure.getMessage());
       found = new RestartSettlement.Finding(shutdown.node(), new CallSettlement.OutOfReach(why));

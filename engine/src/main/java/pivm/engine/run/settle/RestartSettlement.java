@@ -1,14 +1,16 @@
 package pivm.engine.run.settle;
 
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.rails.Hold;
 import pivm.engine.run.follow.CurrentGuestReader;
 import pivm.engine.run.follow.TaskFollower;
 import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
@@ -19,12 +21,15 @@ import pivm.proxmox.Upid;
  */
 public final class RestartSettlement {
 
+  private static final String SHUTDOWN = "vzshutdown";
+
   /** Tasks that change a container's state; backups and console sessions don't count. */
   private static final List<String> OTHERS =
       List.of(
           "vzstart",
           "vzstop",
-          "vzshutdown",
+          SHUTDOWN,
+          "hastop",
           "vzreboot",
           "vzsuspend",
           "vzresume",
@@ -58,23 +63,23 @@ public final class RestartSettlement {
   /**
    * Checks the container.
    *
-   * @param own the tasks of the run
+   * @param steps the steps of the run
    * @param hold the hold on the container; null for none
    * @throws ProxmoxException if it can't be read
    */
   public Finding inspect(
-      JournalRecord.Intent shutdown, Collection<String> own, @Nullable Hold hold) {
+      JournalRecord.Intent shutdown, List<Run.StepRecord> steps, @Nullable Hold hold) {
     int vmid = shutdown.operation().vmid();
     ObservedGuest guest = guests.find(vmid);
     return guest == null
         ? new Finding(shutdown.node(), new CallSettlement.Unclear("container " + vmid + " is gone"))
-        : new Finding(guest.node(), settled(guest, shutdown, own, hold));
+        : new Finding(guest.node(), settled(guest, shutdown, steps, hold));
   }
 
   private @Nullable CallSettlement settled(
       ObservedGuest guest,
       JournalRecord.Intent shutdown,
-      Collection<String> own,
+      List<Run.StepRecord> steps,
       @Nullable Hold hold) {
     if (guest.running()) {
       return new CallSettlement.Done(guest.subject() + " is running again", List.of());
@@ -86,7 +91,7 @@ public final class RestartSettlement {
     if (hold != null && hold.since().isAfter(shutdown.at())) {
       return left(guest, "it has been put on hold");
     }
-    Upid other = other(guest, shutdown, own);
+    Upid other = other(guest, shutdown, steps);
     return other == null ? null : left(guest, other.user() + " has changed it");
   }
 
@@ -99,18 +104,36 @@ public final class RestartSettlement {
             + guest.vmid());
   }
 
+  /** Returns a task that somebody else has started since the shutdown; null if there is none. */
   private @Nullable Upid other(
-      ObservedGuest guest, JournalRecord.Intent shutdown, Collection<String> own) {
-    Instant since =
-        own.stream()
-            .map(Upid::parse)
-            .filter(task -> task != null && task.id().equals(Integer.toString(guest.vmid())))
-            .map(Upid::startTime)
-            .max(Instant::compareTo)
-            .orElse(shutdown.at());
-    return tasks.begun(shutdown.node(), Integer.toString(guest.vmid()), OTHERS, since).stream()
-        .filter(task -> !own.contains(task.text()))
+      ObservedGuest guest, JournalRecord.Intent shutdown, List<Run.StepRecord> steps) {
+    String vmid = Integer.toString(guest.vmid());
+    List<Upid> own =
+        steps.stream()
+            .flatMap(step -> step.upids().stream())
+            .flatMap(text -> Stream.ofNullable(Upid.parse(text)))
+            .filter(task -> task.id().equals(vmid))
+            .toList();
+    Instant since = own.stream().map(Upid::startTime).max(Instant::compareTo).orElse(shutdown.at());
+    // HA shuts the container down in a task of its own.
+    boolean knowsShutdown = own.stream().anyMatch(task -> task.type().equals(SHUTDOWN));
+    return tasks.begun(shutdown.node(), vmid, OTHERS, since).stream()
+        .filter(task -> !own.contains(task))
+        .filter(task -> knowsShutdown || !task.type().equals(SHUTDOWN))
+        .filter(task -> !own.isEmpty() || !isOfCommand(task, steps))
         .findFirst()
         .orElse(null);
+  }
+
+  /**
+   * A node's commands don't tell their tasks' ids, so those are recognized by their time. A task
+   * that powers the container off or on is never the run's.
+   */
+  private static boolean isOfCommand(Upid task, List<Run.StepRecord> steps) {
+    return !Set.of("vzstop", "vzstart").contains(task.type())
+        && steps.stream()
+            .filter(step -> task.id().equals(Integer.toString(step.vmid())))
+            .flatMap(step -> Stream.ofNullable(step.outcome()))
+            .anyMatch(end -> !task.startTime().isAfter(end.at()));
   }
 }
