@@ -76,14 +76,18 @@ public final class AttachedVolumes {
       for (Use use : users(volume, step, before)) {
         ObservedGuest other = before.inventory().guest(use.vmid());
         if (other != null
-            && other.running()
+            && (other.running() || isStarted(other, before))
             && !declares(before.request().entry(use.vmid()), volume)) {
           return Verdict.blocked(
                   rail,
                   step.id(),
                   before.subject(step),
-                  "can't get %s as %s: that is %s, which is running, and both would write to it"
-                      .formatted(volume, disk.getKey(), use.place()))
+                  "can't get %s as %s: that is %s, which is %s, and both would write to it"
+                      .formatted(
+                          volume,
+                          disk.getKey(),
+                          use.place(),
+                          other.running() ? "running" : "about to start"))
               .advising(
                   "detach it there first, or take %s out of this guest's entry; to share the disk, declare it in both entries"
                       .formatted(disk.getKey()));
@@ -94,6 +98,12 @@ public final class AttachedVolumes {
   }
 
   /** True if another guest's volume is known not to be on the step's node. */
+  /** True if the plan starts a guest, so that it may run by the time of another guest's step. */
+  private static boolean isStarted(ObservedGuest guest, ProjectedCluster before) {
+    return before.plan().steps().stream()
+        .anyMatch(one -> one.vmid() == guest.vmid() && one.starts(guest));
+  }
+
   private static boolean isMissing(String volume, Step step, ProjectedCluster before) {
     int owner = new VolumeName(volume, "").diskOwner();
     return owner != step.vmid()
