@@ -168,7 +168,9 @@ final class Carryover {
       if (one.kind() == Kind.REPLICATION_JOB && lacking == null) {
         replication(old, one, rights);
       } else if (lacking == null) {
-        groups.computeIfAbsent(one.kind().step(), _ -> new ArrayList<>()).add(inState(one));
+        groups
+            .computeIfAbsent(one.kind().step(), _ -> new ArrayList<>())
+            .add(grantable(inState(one), vmid));
       } else {
         lost.computeIfAbsent(lacking, _ -> new ArrayList<>()).add(one.description(vmid));
         if (one.kind() == Kind.REPLICATION_JOB) {
@@ -194,6 +196,24 @@ final class Carryover {
         one.kind() == Kind.HA_RESOURCE
             && List.of("", "started", "enabled", "stopped").contains(one.field("state"));
     return follows ? one.with("state", next.runs() ? "started" : "stopped") : one;
+  }
+
+  /**
+   * Privileges from a pool can only be passed on without propagation (pve-access-control,
+   * src/PVE/API2/ACL.pm {@code update_acl}). Nothing lies below a guest, so it grants the same.
+   */
+  private GuestAttachment grantable(GuestAttachment one, int vmid) {
+    AccessRights rights = RightsAfterDestruction.of(inventory.rights(), vmid, next.pool());
+    boolean fromPool =
+        one.kind() == Kind.ACCESS_RULE
+            && !rights.has("/vms/" + vmid, "Permissions.Modify")
+            && lacking(one, vmid, RightsAfterDestruction.of(inventory.rights(), vmid, null))
+                != null;
+    if (!fromPool || one.field("propagate").equals("0")) {
+      return one;
+    }
+    notes.add(one.description(vmid) + " comes back with propagate=0, which grants the same");
+    return one.with("propagate", "0");
   }
 
   /**
