@@ -90,7 +90,11 @@ final class Advice {
             && !plan.hasSteps()
             && plan.blocks().equals(run.plan().blocks())
             && run.text().contains("Next: pivm " + command + "\n");
-    return (mustPass && result.exit() == ExitCode.BLOCKED) || circular
+    // The other rails refuse it for the state of the cluster, which the user can change.
+    boolean impossible =
+        result.exit() == ExitCode.BLOCKED
+            && plan.blocks().stream().anyMatch(one -> one.text("rail", "").matches("plan|rights"));
+    return (mustPass && impossible) || circular
         ? "is blocked: " + plan.blocks().stream().map(one -> one.text("message")).toList()
         : "";
   }

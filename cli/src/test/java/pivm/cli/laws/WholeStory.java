@@ -81,7 +81,7 @@ final class WholeStory {
       Stream<String> former =
           run.before().fields(difference.item()).entrySet().stream()
               .filter(one -> one.getValue().contains(volume))
-              .map(one -> Pattern.quote(one.getKey()));
+              .map(one -> Pattern.quote(one.getKey().replaceFirst("^pending\\.", "")));
       return String.join(
           "|", Stream.concat(Stream.of("unused", Pattern.quote(volume)), former).toList());
     }
