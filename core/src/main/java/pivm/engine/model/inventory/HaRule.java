@@ -1,5 +1,6 @@
 package pivm.engine.model.inventory;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -103,5 +104,14 @@ public record HaRule(
   /** True if a rule for nodes wants its services on this node. */
   public boolean prefers(String node) {
     return nodes.containsKey(node) != negative;
+  }
+
+  /** Proxmox decodes a comment that it receives as if it came from its file. */
+  public static String encodedComment(String text) {
+    var encoded = new StringBuilder();
+    for (byte one : text.getBytes(StandardCharsets.UTF_8)) {
+      encoded.append(one < ' ' || one == '%' ? "%%%02X".formatted(one) : Character.toString(one));
+    }
+    return encoded.toString();
   }
 }

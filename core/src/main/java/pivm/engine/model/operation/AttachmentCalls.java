@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import pivm.engine.model.inventory.HaRule;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.WordList;
@@ -89,8 +90,10 @@ public record AttachmentCalls(GuestType type, int vmid, String node) {
           case FIREWALL_ADDRESS -> ApiCall.post(firewall() + "/ipset/" + one.id());
           case FIREWALL_RULE -> ApiCall.post(firewall() + "/rules");
           case HA_RESOURCE -> ApiCall.post(HA_RESOURCES).with("sid", service());
-          case HA_RULE ->
-              ApiCall.post(HA_RULES).with("rule", one.id()).with("resources", service());
+          case HA_RULE -> {
+            fields.computeIfPresent("comment", (_, text) -> HaRule.encodedComment(text));
+            yield ApiCall.post(HA_RULES).with("rule", one.id()).with("resources", service());
+          }
         };
     fields.putAll(call.parameters());
     return new ApiCall(call.method(), call.path(), fields);

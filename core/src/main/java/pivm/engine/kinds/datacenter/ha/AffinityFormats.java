@@ -1,11 +1,11 @@
 package pivm.engine.kinds.datacenter.ha;
 
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.proxmox.config.CachedPatterns;
 
@@ -26,8 +26,7 @@ final class AffinityFormats {
                       ? list.replaceAll(":0+(?=\\d)", ":").replaceAll(":0(?=,|$)", "")
                       : list));
 
-  /** Proxmox decodes a comment that it receives as if it came from its file. */
-  static final FieldFormat COMMENT = FieldFormat.COMMENT.sentAs(AffinityFormats::encoded);
+  static final FieldFormat COMMENT = FieldFormat.COMMENT.sentAs(HaRule::encodedComment);
 
   private AffinityFormats() {}
 
@@ -46,13 +45,5 @@ final class AffinityFormats {
       }
     }
     return null;
-  }
-
-  private static String encoded(String text) {
-    var encoded = new StringBuilder();
-    for (byte one : text.getBytes(StandardCharsets.UTF_8)) {
-      encoded.append(one < ' ' || one == '%' ? "%%%02X".formatted(one) : Character.toString(one));
-    }
-    return encoded.toString();
   }
 }
