@@ -80,7 +80,7 @@ final class Attempt {
     Result shown = scene.besideAgent(List.of("plan"));
     scene.commit();
     Run run = ended(false, scene.pivm(List.of("gitops", "run", "--once")));
-    if (plan.isBlocked() && !plan.hasSteps() && !run.differences().isEmpty()) {
+    if (plan.isBlocked() && !plan.hasSteps() && run.changedAnything()) {
       report.accept(
           List.of(Law.ONE_VERDICT.broken("a commit isn't blocked by " + plan.blocks())),
           run.text());

@@ -59,6 +59,11 @@ final class Dangling {
     fresh.removeIf(loose ->
         (loose.holder().equals("two") || run.plan().steps(loose.holder()).contains("clone"))
             && old.stream().anyMatch(one -> one.name().equals(loose.name())));
+    // A storage that comes back only shows what was missing before.
+    fresh.removeIf(loose ->
+        loose.trouble().equals("lacks the volume")
+            && run.after().all("storages").size() > run.before().all("storages").size()
+            && old.stream().anyMatch(one -> one.holder().equals(loose.holder())));
     String said =
         run.plan().remarks()
             + String.join("\n", Words.all("(?m)^((?:warning|note): .*)", run.text()));
