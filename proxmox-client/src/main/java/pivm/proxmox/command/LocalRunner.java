@@ -56,7 +56,11 @@ record LocalRunner(@Nullable Path folder, @Nullable WriteAccess access) implemen
     if (folder != null) {
       line.set(0, folder.resolve(line.getFirst()).toString());
     }
-    NodeShell.Result ended = RunningCommand.run(line, task.needing(access), lines, MAX_OUTPUT);
+    // Only reads have a time limit. A full disk mustn't keep a guest from being stopped.
+    NodeShell.Result ended =
+        task.limit() == null && OutputFile.hasRoom()
+            ? RunningCommand.runLasting(line, task.needing(access), lines, MAX_OUTPUT)
+            : RunningCommand.run(line, task.needing(access), lines, MAX_OUTPUT);
     return new Result(ended.exitCode(), ended.output(), ended.errors());
   }
 }

@@ -50,26 +50,66 @@ final class RunningCommand {
   static NodeShell.Result run(
       List<String> command, NodeShell.Task task, Consumer<String> lines, int most)
       throws IOException, InterruptedException {
+    CommandUnit unit = unit(task);
+    Process process = builder(command, task, unit).start();
+    return new RunningCommand(process, lines, most, unit)
+        .result(process.getInputStream(), process.getErrorStream(), task, command.getFirst());
+  }
+
+  /** Like {@link #run}, for a command that has to go on if this process is killed. */
+  static NodeShell.Result runLasting(
+      List<String> command, NodeShell.Task task, Consumer<String> lines, int most)
+      throws IOException, InterruptedException {
+    CommandUnit unit = unit(task);
+    Process process;
+    InputStream output;
+    InputStream errors;
+    try (var first = new OutputFile();
+        var second = new OutputFile()) {
+      process =
+          builder(command, task, unit)
+              .redirectOutput(first.redirect())
+              .redirectError(second.redirect())
+              .start();
+      output = first.following(process);
+      errors = second.following(process);
+    }
+    return new RunningCommand(process, lines, most, unit)
+        .result(output, errors, task, command.getFirst());
+  }
+
+  private static @Nullable CommandUnit unit(NodeShell.Task task) {
     WriteAccess access = task.access();
-    CommandUnit unit =
-        access != null && ServiceSandbox.confinesThisProcess() ? new CommandUnit(access) : null;
+    return access != null && ServiceSandbox.confinesThisProcess() ? new CommandUnit(access) : null;
+  }
+
+  private static ProcessBuilder builder(
+      List<String> command, NodeShell.Task task, @Nullable CommandUnit unit) {
     var builder = new ProcessBuilder(OwnSession.of(unit == null ? command : unit.running(command)));
     if (task.input() == null) {
       File source = task.file() == null ? new File("/dev/null") : task.file().toFile();
       builder.redirectInput(ProcessBuilder.Redirect.from(source));
     }
-    var running = new RunningCommand(builder.start(), lines, most, unit);
+    return builder;
+  }
+
+  private NodeShell.Result result(
+      InputStream output, InputStream errors, NodeShell.Task task, String name)
+      throws IOException, InterruptedException {
     try {
-      return running.finish(task.input(), task.limit(), command.getFirst());
+      return finish(reading(output), reading(errors), task.input(), task.limit(), name);
     } finally {
-      running.end();
+      end();
     }
   }
 
-  private NodeShell.Result finish(@Nullable String input, @Nullable Duration limit, String name)
+  private NodeShell.Result finish(
+      FutureTask<String> output,
+      FutureTask<String> errors,
+      @Nullable String input,
+      @Nullable Duration limit,
+      String name)
       throws IOException, InterruptedException {
-    FutureTask<String> output = reading(process.getInputStream());
-    FutureTask<String> errors = reading(process.getErrorStream());
     if (input != null) {
       Thread.ofVirtual().start(() -> write(input));
     }
