@@ -240,7 +240,7 @@ record CommitRun(
             return entry != null && entry.power() == DesiredGuest.Power.RUNNING;
           };
       // The outcome of the agent's own runs is already in its state, unless it was killed.
-      Predicate<Run> unknown = last -> last.ended() == null || !isOwn(last);
+      Predicate<Run> unknown = last -> last.wasCutOff() || !isOwn(last);
       RequestedFields wanted = delta.and(leftStopped(history, state.tried(), unknown, runs));
       Request request = request(wanted);
       List<Change> approved = approvedFirst(tree, manager, wanted, shutdown);

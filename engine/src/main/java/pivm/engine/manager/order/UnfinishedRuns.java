@@ -33,6 +33,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Answer;
@@ -364,12 +365,13 @@ public record UnfinishedRuns(Store store) {
             .anyMatch(step -> step.is(MaintenanceOperation.Reboot.class) && !hasFailed(step, run));
   }
 
-  /** Returns the guests that an action has stopped for its work, and has yet to start again. */
+  /** Returns the guests that a run has stopped for its work, and has yet to start again. */
   public SortedSet<Integer> leftStopped(Begun begun) {
     Run run = run(begun);
+    boolean applies = begun.request() instanceof Request.Reconcile;
     if (run == null
-        || !(begun.request() instanceof Request.Act act)
-        || act.action().power() != null) {
+        || !(applies
+            || (begun.request() instanceof Request.Act act && act.action().power() == null))) {
       return new TreeSet<>();
     }
     var stopped =
@@ -378,11 +380,19 @@ public record UnfinishedRuns(Store store) {
                 step -> step.is(Operation.Start.class) && begun.objects().contains(step.address()))
             .map(StepId::vmid)
             .filter(run.leftStopped()::contains)
+            .filter(vmid -> !applies || !isRestarted(vmid, run))
             .collect(Collectors.toCollection(TreeSet::new));
     if (begun.stopped() != null) {
       begun.stopped().stream().filter(vmid -> begun.guests().contains(vmid)).forEach(stopped::add);
     }
     return stopped;
+  }
+
+  /** Whether a plain restart is finished is decided when its run is checked. */
+  private static boolean isRestarted(int vmid, Run run) {
+    return run.steps().stream()
+        .filter(step -> step.vmid() == vmid && !step.intents().isEmpty())
+        .anyMatch(step -> RestartSteps.begins(step.step(), step.intents().getLast().operation()));
   }
 
   private static boolean hasFailed(StepId step, Run run) {
