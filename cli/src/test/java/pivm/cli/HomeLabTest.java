@@ -69,8 +69,7 @@ class HomeLabTest {
   void aRestartThatWasKilledIsUndone() throws IOException {
     scene.run("import 101");
     scene.run("guest set 101 restart=allowed cmode=shell");
-    assertThat(scene.killed("apply --yes", call -> call.path().endsWith("101/status/start")))
-        .isTrue();
+    assertThat(scene.killedAfter("apply --yes", "101/status/shutdown", 101)).isTrue();
 
     assertThat(scene.run("undo --yes")).doesNotContain("Can't be undone").endsWith("exit DONE");
     assertThat(scene.<String>guest(101, one -> one.config().get("cmode", ""))).isEmpty();

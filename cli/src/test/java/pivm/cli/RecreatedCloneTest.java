@@ -22,9 +22,16 @@ class RecreatedCloneTest {
   @BeforeEach
   void cloneATemplate(@TempDir Path folder) throws IOException {
     scene = new RestoreScene(Shape.SINGLE, folder);
-    call("/nodes/pve-1/qemu", "vmid=900", "name=base", "memory=256", "scsi0=local-lvm:1");
+    call(
+        "/nodes/pve-1/qemu",
+        "vmid=900",
+        "name=base",
+        "memory=256",
+        "scsi0=local-lvm:1",
+        "net0=virtio,bridge=vmbr0");
     call("/nodes/pve-1/qemu/900/template");
-    scene.run("guest add 300 type=vm hostname=app template=900 memory=384 state=running");
+    scene.run(
+        "guest add 300 type=vm hostname=app template=900 memory=384 state=running net0=virtio,bridge=vmbr0,firewall=1");
     assertThat(scene.run("apply --yes")).endsWith("exit DONE");
   }
 
@@ -42,12 +49,13 @@ class RecreatedCloneTest {
   @ValueSource(strings = {"state=running", "state=", "state= ha=null"})
   void aResumeConfiguresItBeforeItStarts(String power) throws IOException {
     scene.run("guest set 300 " + power);
+    String card = scene.guest(300, one -> one.config().get("net0", ""));
     String approved = RestoreScene.confirming(RECREATE, scene.run(RECREATE));
-    assertThat(scene.killed(approved, call -> call.isWrite() && call.path().endsWith("300/config")))
-        .isTrue();
+    assertThat(scene.killedAfter(approved, "900/clone", 300)).isTrue();
 
     assertThat(scene.approved("resume --yes")).endsWith("exit DONE");
     assertThat(scene.<String>guest(300, one -> one.config().get("memory", ""))).isEqualTo("384");
+    assertThat(scene.config(300)).contains(card);
     assertThat(scene.<Boolean>guest(300, Guest::isRunning)).isTrue();
     assertThat(scene.run("plan --detailed-exitcode")).endsWith("exit DONE");
   }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -158,6 +159,17 @@ final class RestoreScene implements AutoCloseable {
       Files.write(file.getKey(), file.getValue());
     }
     return true;
+  }
+
+  /** Kills a command when it reads a guest again after a write, so that no call is in doubt. */
+  boolean killedAfter(String line, String write, int vmid) throws IOException {
+    var written = new AtomicBoolean();
+    return killed(
+        line,
+        call -> {
+          written.compareAndSet(false, call.isWrite() && call.path().endsWith(write));
+          return written.get() && call.path().endsWith(vmid + "/pending");
+        });
   }
 
   private Map<Path, byte[]> state() {

@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.restore.KeptMacAddresses;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.request.Request;
@@ -75,7 +76,8 @@ record UnfinishedRestores(Store store, TimeSource time) {
         one.pool(),
         one.made() || done.stream().anyMatch(Operation::makesGuest),
         one.rest().stream().filter(operation -> !done.contains(operation)).toList(),
-        one.settling());
+        one.settling(),
+        one.cards());
   }
 
   /** Returns the steps of the guest that its run has begun. */
@@ -181,7 +183,8 @@ record UnfinishedRestores(Store store, TimeSource time) {
                 : RightsAfterDestruction.pool(vmid, steps),
             making == null,
             rest,
-            settling);
+            settling,
+            options == null ? KeptMacAddresses.cards(old, before) : null);
     store.change(DOCUMENT, all -> all.asObject().with(Integer.toString(vmid), CODEC.write(record)));
     return vmid;
   }

@@ -68,8 +68,10 @@ final class Carryover {
     }
     UnfinishedRestore earlier = ties.unfinished();
     for (Operation left : earlier == null ? List.<Operation>of() : earlier.rest()) {
-      if (left instanceof ReattachOperation back) {
-        operations.putIfAbsent(back.step(), back);
+      // A guest that the interrupted attempt has made only has its template's.
+      if (left instanceof ReattachOperation back
+          && ((earlier != null && earlier.made()) || !operations.containsKey(back.step()))) {
+        operations.put(back.step(), back);
       }
     }
     List<String> kept =

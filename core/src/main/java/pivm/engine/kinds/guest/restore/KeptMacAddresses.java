@@ -2,6 +2,7 @@ package pivm.engine.kinds.guest.restore;
 
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -17,14 +18,29 @@ import pivm.proxmox.schema.GuestKeys;
  * Keeps the MAC addresses of a re-created guest, unless its entry declares different ones. DHCP
  * leases, firewalls and licences may depend on these addresses.
  */
-final class KeptMacAddresses {
-  private final @Nullable GuestConfig old;
+public final class KeptMacAddresses {
+  private final Map<String, String> old;
+
+  KeptMacAddresses(@Nullable ObservedGuest guest, @Nullable UnfinishedRestore earlier) {
+    this.old = cards(guest, earlier);
+  }
 
   /**
-   * @param old the previous guest; null if it no longer exists
+   * Returns the network cards of the previous guest, which an interrupted attempt may have
+   * replaced.
+   *
+   * @param guest null if it doesn't exist
    */
-  KeptMacAddresses(@Nullable ObservedGuest old) {
-    this.old = old == null ? null : old.config();
+  public static SortedMap<String, String> cards(
+      @Nullable ObservedGuest guest, @Nullable UnfinishedRestore earlier) {
+    SortedMap<String, String> recorded = earlier == null ? null : earlier.cards();
+    if (earlier != null && recorded != null && (guest == null || earlier.made())) {
+      return recorded;
+    }
+    GuestConfig config = guest == null ? null : guest.config();
+    var cards = new TreeMap<>(config == null ? Map.of() : config.values());
+    cards.keySet().removeIf(key -> !key.matches("net\\d+"));
+    return cards;
   }
 
   /** Returns the operation with the previous MAC addresses set on the new network devices. */
@@ -45,7 +61,7 @@ final class KeptMacAddresses {
       return key != null
               && key.base().equals("net")
               && setting instanceof Setting.Value(String text)
-          ? Setting.of(card(type, key, text, old == null ? null : old.value(name)))
+          ? Setting.of(card(type, key, text, old.get(name)))
           : setting;
     });
     return merged;

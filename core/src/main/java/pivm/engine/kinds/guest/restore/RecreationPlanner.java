@@ -187,7 +187,7 @@ public final class RecreationPlanner {
       steps.add(diskOwner == null || dataDisks.isEmpty() ? first : first.on(diskOwner.node()));
     }
     if (old != null) {
-      String problem = replace(old, entry, own);
+      String problem = replace(old, entry, own, earlier != null && earlier.made());
       if (problem != null) {
         return refused(problem);
       }
@@ -207,7 +207,7 @@ public final class RecreationPlanner {
     if (keeper != null) {
       basis.put(keeper.vmid(), GuestBasis.of(keeper.vmid(), keeper));
     }
-    var cards = new KeptMacAddresses(old);
+    var cards = new KeptMacAddresses(old, earlier);
     List<Step> creationSteps =
         creation.steps().stream()
             .filter(step -> !(step.operation() instanceof ContainerImageOperation.PullImage))
@@ -380,11 +380,19 @@ public final class RecreationPlanner {
   /**
    * Backs up the existing guest and destroys it.
    *
+   * @param halfMade true if an interrupted attempt has made it. A restore must then pass over its
+   *     backup
    * @return why that is impossible; null if it is possible
    */
   private @Nullable String replace(
-      ObservedGuest old, DesiredGuest entry, Map<String, DiskSetting.Attach> dataDisks) {
-    LastBackup backup = LastBackup.of(old, inventory, options.policy());
+      ObservedGuest old,
+      DesiredGuest entry,
+      Map<String, DiskSetting.Attach> dataDisks,
+      boolean halfMade) {
+    LastBackup backup =
+        halfMade
+            ? LastBackup.beforeRestore(old, inventory, options.policy())
+            : LastBackup.of(old, inventory, options.policy());
     if (backup.operation() == null) {
       return "it can't be backed up first: " + backup.refusal();
     }

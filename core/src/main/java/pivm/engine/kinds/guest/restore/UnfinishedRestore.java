@@ -2,9 +2,11 @@ package pivm.engine.kinds.guest.restore;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestBasis;
@@ -34,6 +36,7 @@ import pivm.engine.model.plan.Planner;
  * @param rest the operations that follow the creation of the new guest and are not known to be done
  * @param settling the ids of the steps that give a re-created guest its entry's settings before it
  *     starts; null if there are none
+ * @param cards the network cards of the old guest; null if they weren't recorded
  */
 public record UnfinishedRestore(
     int vmid,
@@ -46,13 +49,15 @@ public record UnfinishedRestore(
     @Nullable String pool,
     boolean made,
     List<Operation> rest,
-    @Nullable List<String> settling) {
+    @Nullable List<String> settling,
+    @Nullable SortedMap<String, String> cards) {
 
   /** The step that gives a re-created guest the volumes of other owners that its entry lacks. */
   public static final String ATTACH = "attach-volumes";
 
   public UnfinishedRestore {
     rest = List.copyOf(rest);
+    cards = cards == null ? null : Collections.unmodifiableSortedMap(new TreeMap<>(cards));
     settling = settling == null || settling.isEmpty() ? null : List.copyOf(settling);
   }
 
