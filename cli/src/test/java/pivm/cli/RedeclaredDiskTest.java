@@ -43,6 +43,13 @@ class RedeclaredDiskTest {
   }
 
   @Test
+  void aVolumeThatTheGuestUsesIsNotAttachedAgain() {
+    scene.run("guest set 100 scsi5=local-lvm:vm-100-disk-0");
+
+    assertThat(scene.run("apply --yes")).contains("that is its scsi0").endsWith("exit BLOCKED");
+  }
+
+  @Test
   void aDiskInAnotherSlotDoesNot() {
     scene.run("guest set 100 scsi6=local-lvm:1");
 

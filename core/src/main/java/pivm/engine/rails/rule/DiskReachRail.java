@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
@@ -49,6 +50,18 @@ public final class DiskReachRail implements RailRule {
                 .advising(
                     "in its entry, declare " + disk.key() + " by storage and size, or remove it"));
       }
+      String twin = otherKey(disk, step, before);
+      if (twin != null) {
+        return List.of(
+            Verdict.blocked(
+                    Rail.PLAN,
+                    step.id(),
+                    before.subject(step),
+                    "can't get %s as %s: that is its %s".formatted(disk.volume(), disk.key(), twin))
+                .advising(
+                    "a restore or a move may have renamed its volumes; correct %s in its entry, or declare %s as null to move the disk"
+                        .formatted(disk.key(), twin)));
+      }
       if (isRenamed(disk, step, before)) {
         return List.of(
             Verdict.blocked(
@@ -76,6 +89,32 @@ public final class DiskReachRail implements RailRule {
         && (DiskReach.isMissing(disk.volume(), before.node(step), before.inventory())
             || GuestDisk.withUnused(config).stream()
                 .anyMatch(held -> held.volume().equals(disk.volume())));
+  }
+
+  /**
+   * Returns the key at which the guest keeps the volume that a step attaches a second time; null if
+   * there is none, or if the entry names the volume at both.
+   */
+  private static @Nullable String otherKey(GuestDisk disk, Step step, ProjectedCluster before) {
+    if (!(step.operation() instanceof Operation.Configure) || disk.isPath()) {
+      return null;
+    }
+    List<String> now =
+        disks(before.inventory().guest(step.vmid()), one -> one.volume().equals(disk.volume()))
+            .stream()
+            .map(GuestDisk::key)
+            .toList();
+    ObservedGuest after = before.outcome().guest(step.vmid());
+    GuestConfig config = after == null ? null : after.config();
+    DesiredGuest entry = before.request().entry(step.vmid());
+    Map<String, String> declared = entry == null ? Map.of() : Setting.values(entry.settings());
+    return config == null || now.contains(disk.key())
+        ? null
+        : now.stream()
+            .filter(key -> String.valueOf(config.next(key)).contains(disk.volume() + ","))
+            .filter(key -> !declared.getOrDefault(key, "").contains(disk.volume()))
+            .findFirst()
+            .orElse(null);
   }
 
   /** True if a step attaches one of the guest's own volumes that isn't there, and won't be. */
