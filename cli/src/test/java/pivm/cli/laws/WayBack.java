@@ -3,7 +3,9 @@ package pivm.cli.laws;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import pivm.cli.laws.Dump.Difference;
+import pivm.engine.ExitCode;
 
 /** Law 8: undo restores, a killed run can be finished, and a second apply does nothing. */
 final class WayBack {
@@ -33,7 +35,9 @@ final class WayBack {
     List<Breach> breaches = new ArrayList<>(untrueLosses(run, undo, listed));
     run.before().until(undo.after()).stream()
         .filter(left ->
-            !isBack(run, undo, left) && !isPrecaution(undo, left) && !isListed(undo, left, listed))
+            !isBack(run, undo, left)
+                && !isPrecaution(run, undo, left)
+                && !isListed(undo, left, listed))
         .map(left ->
             Law.WAY_BACK.broken(
                 "undo leaves, and doesn't list: "
@@ -89,7 +93,7 @@ final class WayBack {
   }
 
   /** PIVM's snapshots and backups stay, as does a detached disk. Its IP sets follow the guests. */
-  private static boolean isPrecaution(Run undo, Difference left) {
+  private static boolean isPrecaution(Run run, Run undo, Difference left) {
     return left.field().matches("snapshot\\.pre_automation_backup.*|firewall\\.ipsets\\.pivm_.*")
         || (left.field().matches("unused\\d+") && left.from().isEmpty())
         || (left.item().isVolume()
@@ -97,7 +101,9 @@ final class WayBack {
                 || (left.isWhole() && !left.isLoss())
                 || left.item().id().contains(":backup/")
                 // Volumes that move may swap their names.
-                || undo.plan().steps(undo.owner(left.item())).contains("migrate")));
+                || Stream.of(run, undo)
+                    .anyMatch(
+                        one -> one.plan().steps(undo.owner(left.item())).contains("migrate"))));
   }
 
   private static boolean wasPending(Run run, Difference left) {
@@ -126,6 +132,10 @@ final class WayBack {
   /** Returns what a run that has ended must not leave behind. */
   static List<Breach> leftovers(Run run) {
     List<Breach> breaches = new ArrayList<>();
+    if (run.exit() == ExitCode.FAILED) {
+      // Its failure is judged, and the next run clears up.
+      return breaches;
+    }
     for (Difference left : run.differences()) {
       if (!left.isLoss()
           && (left.field().matches("lock|snapshot\\.pre_automation_backup_new")
