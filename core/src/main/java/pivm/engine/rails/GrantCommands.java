@@ -111,7 +111,9 @@ public record GrantCommands(
       return all;
     }
     String forToken = "--tokens '" + principal + "'";
-    if (owner != null && !owner.on(path).containsAll(missing)) {
+    // What the token has now, it loses in the plan, and so does its user.
+    if (owner != null
+        && (!owner.on(path).containsAll(missing) || rights.on(path).containsAll(missing))) {
       SortedSet<String> users = with(owner, path, missing);
       if (users.equals(own)) {
         all.put(forUser + " " + forToken, own);
