@@ -61,6 +61,20 @@ class RecreatedCloneTest {
   }
 
   @Test
+  void itKeepsItsAddressAndItsBackupHoweverOftenItIsInterrupted() throws IOException {
+    String card = scene.guest(300, one -> one.config().get("net0", ""));
+    scene.killedAfter(RestoreScene.confirming(RECREATE, scene.run(RECREATE)), "900/clone", 300);
+    scene.run("snapshot 300 mine --yes");
+    scene.killedAfter(
+        RestoreScene.confirming("resume --yes", scene.run("resume --yes")), "vzdump", 300);
+
+    assertThat(scene.approved("resume --yes")).endsWith("exit DONE");
+    assertThat(scene.config(300)).contains(card, "memory: 384");
+    assertThat(scene.approved("guest restore 300 --yes")).endsWith("exit DONE");
+    assertThat(scene.config(300)).contains(card, "memory: 384");
+  }
+
+  @Test
   void aPlanSaysIfStorageIsNotTheTemplatesDisk() {
     call("/nodes/pve-1/qemu", "vmid=901", "name=old", "virtio0=local-lvm:1");
     call("/nodes/pve-1/qemu/901/template");

@@ -106,11 +106,12 @@ record RecoveryRequests(
     if (open.made()
         && guest != null
         && DiskKeeper.of(vmid, seen) == null
-        && (guest.running() || !parts.unfinishedRestores().isHalfMade(open))) {
+        && !(open.hasLeft(guest) && open.settling() != null)) {
       return directly(
           new TreeSet<>(List.of(vmid)),
           answers,
-          (inventory, _) -> open.finish(NamedGuest.in(inventory, vmid), inventory));
+          (inventory, all) ->
+              open.finish(NamedGuest.in(inventory, vmid), all.guest(vmid), inventory));
     }
     RestoreOptions options = open.options();
     return options == null

@@ -3,7 +3,6 @@ package pivm.engine.manager;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +11,7 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.plan.Change;
@@ -59,12 +59,11 @@ record UnfinishedRestores(Store store, TimeSource time) {
   }
 
   private UnfinishedRestore updated(UnfinishedRestore one) {
-    List<Operation> done = new ArrayList<>();
-    for (Run.StepRecord step : steps(one)) {
-      if (step.ended("done")) {
-        done.add(step.intents().getLast().operation());
-      }
-    }
+    List<Run.StepRecord> steps = steps(one).stream().filter(step -> step.ended("done")).toList();
+    List<Operation> done = steps.stream().map(UnfinishedRestores::operation).toList();
+    List<String> settling = new ArrayList<>(Objects.requireNonNullElse(one.settling(), List.of()));
+    steps.forEach(step -> settling.remove(step.step()));
+    boolean makes = done.stream().anyMatch(Operation::makesGuest);
     return new UnfinishedRestore(
         one.vmid(),
         one.source(),
@@ -74,10 +73,37 @@ record UnfinishedRestores(Store store, TimeSource time) {
         one.home(),
         one.node(),
         one.pool(),
-        one.made() || done.stream().anyMatch(Operation::makesGuest),
+        one.made() || makes,
         one.rest().stream().filter(operation -> !done.contains(operation)).toList(),
-        one.settling(),
-        one.cards());
+        settling,
+        one.cards(),
+        one.options() == null
+            && (makes || one.unused())
+            && done.stream().noneMatch(Operation.Start.class::isInstance)
+            && !isTakenOver(one));
+  }
+
+  private static Operation operation(Run.StepRecord step) {
+    return step.intents().getLast().operation();
+  }
+
+  /** True if a later run has configured or started the guest. */
+  private boolean isTakenOver(UnfinishedRestore one) {
+    for (Run run : new History(store).runsAffecting(one.vmid())) {
+      JournalRecord.RunStarted start = run.started();
+      if (start != null && (start.plan().equals(one.plan()) || start.at().isBefore(one.since()))) {
+        return false;
+      }
+      if (run.steps().stream()
+          .filter(step -> step.vmid() == one.vmid() && !step.intents().isEmpty())
+          .filter(step -> step.ended("done"))
+          .map(UnfinishedRestores::operation)
+          .anyMatch(
+              done -> done instanceof Operation.Configure || done instanceof Operation.Start)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the steps of the guest that its run has begun. */
@@ -105,7 +131,7 @@ record UnfinishedRestores(Store store, TimeSource time) {
   private String progress(UnfinishedRestore one) {
     List<String> facts = new ArrayList<>();
     for (Run.StepRecord step : steps(one)) {
-      Operation operation = step.intents().getLast().operation();
+      Operation operation = operation(step);
       if (step.ended("done") && operation instanceof Operation.Backup backup) {
         facts.add("backed the guest up to " + backup.storage());
       } else if (step.ended("done") && operation.stopsGuest()) {
@@ -184,7 +210,8 @@ record UnfinishedRestores(Store store, TimeSource time) {
             making == null,
             rest,
             settling,
-            options == null ? KeptMacAddresses.cards(old, before) : null);
+            options == null ? KeptMacAddresses.cards(old, before) : null,
+            before != null && before.hasLeft(old));
     store.change(DOCUMENT, all -> all.asObject().with(Integer.toString(vmid), CODEC.write(record)));
     return vmid;
   }
@@ -198,11 +225,19 @@ record UnfinishedRestores(Store store, TimeSource time) {
         open != null
             && !result.succeeded()
             && (cut
-                || (open.made() && !open.rest().isEmpty())
+                || (open.made() ? isLeftToResume(open, approved) : open.unused())
                 || (!open.made() && hasTies(open) && (!replacesOld || isTouched(open))));
     if (!keeps) {
       forget(vmid);
     }
+  }
+
+  /** The next apply starts a re-created guest whose entry has a state. */
+  private static boolean isLeftToResume(UnfinishedRestore open, PreparedPlan approved) {
+    DesiredGuest entry = approved.planned().desired().guest(open.vmid());
+    boolean declared =
+        open.options() == null && entry != null && entry.power() == DesiredGuest.Power.RUNNING;
+    return open.rest().stream().anyMatch(one -> !(declared && one instanceof Operation.Start));
   }
 
   private static boolean hasTies(UnfinishedRestore open) {
@@ -211,26 +246,9 @@ record UnfinishedRestores(Store store, TimeSource time) {
         || open.rest().stream().anyMatch(ReattachOperation.class::isInstance);
   }
 
-  /**
-   * True if the re-created guest still has some of its template's settings: its run didn't replace
-   * them all, and no later run has touched it.
-   */
-  boolean isHalfMade(UnfinishedRestore one) {
-    List<String> settling = one.settling();
-    if (settling == null) {
-      return false;
-    }
-    List<String> done =
-        steps(one).stream().filter(step -> step.ended("done")).map(Run.StepRecord::step).toList();
-    Iterator<Run> runs = new History(store).runsAffecting(one.vmid()).iterator();
-    JournalRecord.RunStarted latest = runs.hasNext() ? runs.next().started() : null;
-    return !done.containsAll(settling) && latest != null && latest.plan().equals(one.plan());
-  }
-
   /** True if the run may have destroyed the old guest. */
   boolean isTouched(UnfinishedRestore one) {
-    return steps(one).stream()
-        .anyMatch(step -> step.intents().getLast().operation().destroysGuest());
+    return steps(one).stream().anyMatch(step -> operation(step).destroysGuest());
   }
 
   void forget(int vmid) {

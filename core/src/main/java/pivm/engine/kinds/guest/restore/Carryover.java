@@ -70,7 +70,7 @@ final class Carryover {
     for (Operation left : earlier == null ? List.<Operation>of() : earlier.rest()) {
       // A guest that the interrupted attempt has made only has its template's.
       if (left instanceof ReattachOperation back
-          && ((earlier != null && earlier.made()) || !operations.containsKey(back.step()))) {
+          && ((earlier != null && earlier.hasLeft(old)) || !operations.containsKey(back.step()))) {
         operations.put(back.step(), back);
       }
     }

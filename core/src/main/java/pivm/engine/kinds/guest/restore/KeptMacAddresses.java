@@ -34,7 +34,7 @@ public final class KeptMacAddresses {
   public static SortedMap<String, String> cards(
       @Nullable ObservedGuest guest, @Nullable UnfinishedRestore earlier) {
     SortedMap<String, String> recorded = earlier == null ? null : earlier.cards();
-    if (earlier != null && recorded != null && (guest == null || earlier.made())) {
+    if (earlier != null && recorded != null && (guest == null || earlier.hasLeft(guest))) {
       return recorded;
     }
     GuestConfig config = guest == null ? null : guest.config();

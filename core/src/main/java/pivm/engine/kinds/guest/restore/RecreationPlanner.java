@@ -187,7 +187,7 @@ public final class RecreationPlanner {
       steps.add(diskOwner == null || dataDisks.isEmpty() ? first : first.on(diskOwner.node()));
     }
     if (old != null) {
-      String problem = replace(old, entry, own, earlier != null && earlier.made());
+      String problem = replace(old, entry, own, earlier != null && earlier.hasLeft(old));
       if (problem != null) {
         return refused(problem);
       }
@@ -327,8 +327,7 @@ public final class RecreationPlanner {
         Stream.ofNullable(clone.storage()).forEach(storages::add);
       }
     }
-    boolean runs =
-        creationSteps.stream().anyMatch(step -> step.operation() instanceof Operation.Start);
+    boolean runs = creationSteps.stream().anyMatch(Carryover::startsGuest);
     return new Carryover.Successor(
         node, RightsAfterDestruction.pool(vmid, creationSteps), storages, false, runs);
   }

@@ -13,6 +13,7 @@ import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.plan.Change;
@@ -34,9 +35,11 @@ import pivm.engine.model.plan.Planner;
  * @param node the node that the new guest is put on
  * @param made true if the new guest is known to be complete
  * @param rest the operations that follow the creation of the new guest and are not known to be done
- * @param settling the ids of the steps that give a re-created guest its entry's settings before it
- *     starts; null if there are none
- * @param cards the network cards of the old guest; null if they weren't recorded
+ * @param settling the ids of the steps that have yet to give a re-created guest its entry's
+ *     settings before it starts; null if there are none
+ * @param cards the network cards of the old guest; null if none were recorded
+ * @param unused true if the present guest is a re-created one that no run has started, and no other
+ *     run has changed
  */
 public record UnfinishedRestore(
     int vmid,
@@ -50,15 +53,27 @@ public record UnfinishedRestore(
     boolean made,
     List<Operation> rest,
     @Nullable List<String> settling,
-    @Nullable SortedMap<String, String> cards) {
+    @Nullable SortedMap<String, String> cards,
+    boolean unused) {
 
   /** The step that gives a re-created guest the volumes of other owners that its entry lacks. */
   public static final String ATTACH = "attach-volumes";
 
   public UnfinishedRestore {
     rest = List.copyOf(rest);
-    cards = cards == null ? null : Collections.unmodifiableSortedMap(new TreeMap<>(cards));
+    cards =
+        cards == null || cards.isEmpty()
+            ? null
+            : Collections.unmodifiableSortedMap(new TreeMap<>(cards));
     settling = settling == null || settling.isEmpty() ? null : List.copyOf(settling);
+  }
+
+  /**
+   * True if a guest is only what an interrupted re-creation has left, so that the record describes
+   * the original better than it does.
+   */
+  public boolean hasLeft(@Nullable ObservedGuest guest) {
+    return unused && guest != null && !guest.running();
   }
 
   /** True if the guest is started at the end. */
@@ -74,12 +89,14 @@ public record UnfinishedRestore(
   }
 
   /** Plans the operations that are left once the new guest exists. */
-  public Plan finish(ObservedGuest guest, Inventory inventory) {
+  public Plan finish(ObservedGuest guest, @Nullable DesiredGuest entry, Inventory inventory) {
+    boolean staysOff =
+        options == null && entry != null && entry.power() == DesiredGuest.Power.STOPPED;
     var chain = new StepChain(vmid, guest.node());
     List<FieldChange> fields = new ArrayList<>();
     for (Operation operation : rest) {
       boolean start = operation instanceof Operation.Start;
-      if (start && guest.running()) {
+      if (start && (guest.running() || staysOff)) {
         continue;
       }
       String name =
