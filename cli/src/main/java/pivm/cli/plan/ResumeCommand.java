@@ -179,7 +179,7 @@ public final class ResumeCommand implements Command {
     Request rest = runs.rest(begun);
     Request sets = runs.setsLeft(begun);
     if (rest == null
-        ? sets == null && !begun.request().outdatesEntries()
+        ? sets == null && !begun.request().outdatesEntries() && runs.leftStopped(begun).isEmpty()
         : isLeftToGit(manager, rest)) {
       runs.end(begun);
       return finish(call, manager);
