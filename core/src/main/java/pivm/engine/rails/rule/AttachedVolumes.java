@@ -76,7 +76,7 @@ public final class AttachedVolumes {
       for (Use use : users(volume, step, before)) {
         ObservedGuest other = before.inventory().guest(use.vmid());
         if (other != null
-            && (other.running() || isStarted(other, before))
+            && (other.running() || startsWith(other, volume, before))
             && !declares(before.request().entry(use.vmid()), volume)) {
           return Verdict.blocked(
                   rail,
@@ -98,12 +98,6 @@ public final class AttachedVolumes {
   }
 
   /** True if another guest's volume is known not to be on the step's node. */
-  /** True if the plan starts a guest, so that it may run by the time of another guest's step. */
-  private static boolean isStarted(ObservedGuest guest, ProjectedCluster before) {
-    return before.plan().steps().stream()
-        .anyMatch(one -> one.vmid() == guest.vmid() && one.starts(guest));
-  }
-
   private static boolean isMissing(String volume, Step step, ProjectedCluster before) {
     int owner = new VolumeName(volume, "").diskOwner();
     return owner != step.vmid()
@@ -129,6 +123,13 @@ public final class AttachedVolumes {
       }
     }
     return actions;
+  }
+
+  /** True if the plan starts a guest with a volume, perhaps before another guest gets that. */
+  private static boolean startsWith(ObservedGuest guest, String volume, ProjectedCluster before) {
+    return has(before.outcome().guest(guest.vmid()), volume)
+        && before.plan().steps().stream()
+            .anyMatch(one -> one.vmid() == guest.vmid() && one.starts(guest));
   }
 
   private static DestructiveAction attaching(String volume, String use) {
