@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestPlanner;
+import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -16,6 +17,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
@@ -171,6 +173,13 @@ public final class EntryUpdate {
     if (present.list("ignore").contains(Json.of(key))) {
       // It holds a password.
       return text;
+    }
+    if (field.from() == null
+        && !CloudInitDrive.keys(Map.of(key, String.valueOf(field.to()))).isEmpty()
+        && !(entry(text).settings().get(key) instanceof Setting.Value)) {
+      // The entry doesn't name this drive, but only asks for one.
+      return ManifestEditor.set(
+          text, guest.vmid(), List.of("cloud_init", "enable"), Json.of(false));
     }
     List<String> path = path(key, field.path());
     Json value = value(path);
