@@ -3,6 +3,7 @@ package pivm.engine.kinds.datacenter.pool;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
@@ -71,7 +72,20 @@ final class PoolRules implements CollectionRules {
               + inside.getFirst()
               + (inside.size() == 1 ? "" : " and " + (inside.size() - 1) + " more"));
     }
+    if (!facts.steps(one -> id.equals(joined(one))).isEmpty()) {
+      review.block("this plan puts a guest into it; take the pool out of that guest's entry");
+    }
     review.risk("delete the {} on it", "permissions");
+  }
+
+  /** Returns the pool that an operation puts its guest into; null for none. */
+  private static @Nullable String joined(Operation operation) {
+    return switch (operation) {
+      case Operation.Create create -> Setting.values(create.parameters()).get("pool");
+      case Operation.Clone clone -> clone.pool();
+      case Operation.SetPool move -> move.pool();
+      default -> null;
+    };
   }
 
   @Override
