@@ -56,25 +56,30 @@ final class RunningCommand {
         .result(process.getInputStream(), process.getErrorStream(), task, command.getFirst());
   }
 
-  /** Like {@link #run}, for a command that has to go on if this process is killed. */
+  /**
+   * Like {@link #run}, for a command that has to go on if this process is killed. A command that
+   * gets a unit of its own still has pipes.
+   */
   static NodeShell.Result runLasting(
       List<String> command, NodeShell.Task task, Consumer<String> lines, int most)
       throws IOException, InterruptedException {
-    CommandUnit unit = unit(task);
+    if (unit(task) != null) {
+      return run(command, task, lines, most);
+    }
     Process process;
     InputStream output;
     InputStream errors;
     try (var first = new OutputFile();
         var second = new OutputFile()) {
       process =
-          builder(command, task, unit)
+          builder(command, task, null)
               .redirectOutput(first.redirect())
               .redirectError(second.redirect())
               .start();
       output = first.following(process);
       errors = second.following(process);
     }
-    return new RunningCommand(process, lines, most, unit)
+    return new RunningCommand(process, lines, most, null)
         .result(output, errors, task, command.getFirst());
   }
 
