@@ -120,7 +120,8 @@ public final class DiskReachRail implements RailRule {
         .filter(value -> value.matches("[\\w.-]+:cloudinit(,.*)?"))
         .flatMap(value -> Stream.ofNullable(before.inventory().storage(value.split(":", 2)[0])))
         .flatMap(storage ->
-            Stream.ofNullable(storage.listedOn(before.node(step))).map(storage.volumes()::get))
+            Stream.ofNullable(storage.listedOn(before.node(step)))
+                .map(where -> storage.volumes().get(where)))
         .flatMap(listed -> listed.keySet().stream())
         .filter(volume -> volume.contains(name))
         .findFirst()
