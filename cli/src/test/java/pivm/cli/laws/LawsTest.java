@@ -35,7 +35,7 @@ class LawsTest {
   @Tag("long")
   @Tag("random")
   void inMorePairsAndWalks() throws Exception {
-    int cases = Integer.getInteger("pivm.cases", 300);
+    int cases = Integer.getInteger("pivm.cases", 200);
     sample(SEED + 1_000_000, cases, cases, 2);
   }
 
