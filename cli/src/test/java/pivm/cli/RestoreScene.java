@@ -51,6 +51,8 @@ final class RestoreScene implements AutoCloseable {
     simulation
         .cluster()
         .change(cluster -> {
+          // At this speed, a nightly job may start between a plan and its confirmation.
+          cluster.backupJobs().values().forEach(job -> job.put("schedule", "2099-01-01"));
           var privileges = new TreeSet<>(List.of(ROLE.split("\\s+")));
           privileges.addAll(List.of(more));
           Access access = cluster.access();
