@@ -26,11 +26,7 @@ public final class DiskReach {
     Storage storage = inventory.storage(id);
     String place = "is on the storage " + id + ", which ";
     if (storage == null) {
-      // Proxmox hides the storages that the caller has no rights on.
-      return inventory.rights().has("/storage/" + id, "Datastore.Audit")
-              && !inventory.storages().isEmpty()
-          ? place + "no longer exists"
-          : null;
+      return lacksStorage(id, inventory) ? place + "no longer exists" : null;
     }
     if (!storage.onNode(node)) {
       return place + (storage.enabled() ? "is not available on " + node : "is disabled");
@@ -38,6 +34,13 @@ public final class DiskReach {
     return storage.usableOn(node) || !inventory.online(node)
         ? null
         : place + "is not active on " + node;
+  }
+
+  /** True if there is no such storage. Proxmox hides those that the caller has no rights on. */
+  public static boolean lacksStorage(String id, Inventory inventory) {
+    return inventory.storage(id) == null
+        && inventory.rights().has("/storage/" + id, "Datastore.Audit")
+        && !inventory.storages().isEmpty();
   }
 
   /** True if the storage's content was read, and lacks this volume of a guest. */

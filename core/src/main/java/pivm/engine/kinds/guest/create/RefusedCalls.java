@@ -22,6 +22,7 @@ import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.DiskReach;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -162,10 +163,13 @@ final class RefusedCalls {
    */
   private void takes(@Nullable String id, String refusal, String node) {
     Storage storage = id == null ? null : inventory.storage(id);
+    String start = refusal + " " + id + ", which ";
+    if (id != null && DiskReach.lacksStorage(id, inventory)) {
+      problems.add(start + "doesn't exist, or is removed by this plan; choose another storage");
+    }
     if (storage == null) {
       return;
     }
-    String start = refusal + " " + id + ", which ";
     String content = type == GuestType.QEMU ? "images" : "rootdir";
     if (!storage.content().isEmpty() && !storage.content().contains(content)) {
       problems.add(start + "doesn't allow the content type " + content);
