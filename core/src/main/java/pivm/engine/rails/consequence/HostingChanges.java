@@ -96,7 +96,29 @@ final class HostingChanges {
               .about("no-start", will.node()));
     } else if (before.answer() == StartCheck.Answer.NO && after.answer() == StartCheck.Answer.YES) {
       guest.note(Topic.START, Direction.BETTER, "can start again");
+    } else {
+      newBridge(guest, was);
     }
+  }
+
+  /** Warns about a guest that joins a bridge for which only running guests vouch. */
+  private static void newBridge(GuestComparison guest, ObservedGuest was) {
+    String bridge = StartCheck.unlistedBridge(guest.after().inventory(), guest.will());
+    if (bridge != null
+        && !bridge.equals(StartCheck.unlistedBridge(guest.before().inventory(), was))) {
+      doubtBridge(guest, bridge);
+    }
+  }
+
+  private static void doubtBridge(GuestComparison guest, String bridge) {
+    guest.note(
+        Topic.START,
+        Direction.CHANGED,
+        "may not start again: "
+            + guest.will().node()
+            + " has no bridge "
+            + bridge
+            + StartCheck.UNLESS_UNLISTED);
   }
 
   /** Warns about a guest that only runs because it was started before something went missing. */
@@ -127,14 +149,7 @@ final class HostingChanges {
     ObservedGuest next = will.config() == null && was.node().equals(will.node()) ? was : will;
     String bridge = StartCheck.unlistedBridge(guest.after().inventory(), next);
     if (bridge != null) {
-      guest.note(
-          Topic.START,
-          Direction.CHANGED,
-          "may not start again: "
-              + will.node()
-              + " has no bridge "
-              + bridge
-              + StartCheck.UNLESS_UNLISTED);
+      doubtBridge(guest, bridge);
     }
   }
 
