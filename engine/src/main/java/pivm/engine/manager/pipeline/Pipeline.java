@@ -405,11 +405,11 @@ public final class Pipeline {
     Draft whole = addition.to(new Draft(orderedPlan, detailed));
     orderedPlan = whole.plan();
     detailed = ImageSizeReading.forSteps(context.proxmox(), whole.inventory(), orderedPlan.steps());
+    List<UnreadPart> unread = detailed.unknown();
     Inventory inventory =
         Rails.needUses(orderedPlan.steps(), detailed)
-            ? context.observer().withUses(detailed)
+            ? SharerReading.ofAll(context.observer(), detailed)
             : detailed;
-    List<UnreadPart> unread = inventory.unknown();
     inventory = SharerReading.forSteps(context.observer(), inventory, desired, orderedPlan.steps());
     inventory =
         new AddressFactsReader(context.proxmox(), inventory)

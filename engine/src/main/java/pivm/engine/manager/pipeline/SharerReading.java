@@ -1,13 +1,17 @@
 package pivm.engine.manager.pipeline;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
@@ -19,6 +23,22 @@ import pivm.proxmox.ProxmoxException;
 final class SharerReading {
 
   private SharerReading() {}
+
+  /**
+   * Reads the volumes of all guests. One that doesn't answer may share any, so that is reported.
+   */
+  static Inventory ofAll(Observer observer, Inventory inventory) {
+    Inventory read = observer.withUses(inventory);
+    List<UnreadPart> unknown = new ArrayList<>(read.unknown());
+    for (UnreadPart part : Objects.requireNonNull(read.uses()).unread()) {
+      Address address = part.about().address();
+      ObservedGuest guest = address.isGuest() ? read.guest(address.vmid()) : null;
+      if (guest != null && read.online(guest.node())) {
+        unknown.add(new UnreadPart("volumes of " + guest.subject(), part.reason()));
+      }
+    }
+    return read.withUnknown(unknown);
+  }
 
   static Inventory forSteps(
       Observer observer, Inventory inventory, DesiredState desired, List<Step> steps) {
