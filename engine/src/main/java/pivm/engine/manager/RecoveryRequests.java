@@ -123,7 +123,8 @@ record RecoveryRequests(
     return new FormerTies(
         guest -> AttachmentReader.of(parts.context().proxmox(), guest),
         parts.unfinishedRestores().of(vmid),
-        guest -> ConfigReading.rawLines(parts.context().proxmox(), guest));
+        guest -> ConfigReading.rawLines(parts.context().proxmox(), guest),
+        parts.context().connection().user());
   }
 
   /**

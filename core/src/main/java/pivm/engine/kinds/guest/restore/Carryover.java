@@ -64,7 +64,7 @@ final class Carryover {
     if (old != null && next.overwrites()) {
       overwritten(old, ties.reader().apply(old));
     } else if (old != null) {
-      destroyed(old, ties.reader().apply(old));
+      destroyed(old, ties);
     }
     UnfinishedRestore earlier = ties.unfinished();
     for (Operation left : earlier == null ? List.<Operation>of() : earlier.rest()) {
@@ -157,7 +157,8 @@ final class Carryover {
         .forEach(job -> replication(old, job, inventory.rights()));
   }
 
-  private void destroyed(ObservedGuest old, GuestAttachment.Found found) {
+  private void destroyed(ObservedGuest old, FormerTies ties) {
+    GuestAttachment.Found found = ties.reader().apply(old);
     int vmid = old.vmid();
     AccessRights rights = RightsAfterDestruction.of(inventory.rights(), vmid, next.pool());
     var groups = new LinkedHashMap<String, List<GuestAttachment>>();
@@ -166,7 +167,10 @@ final class Carryover {
       if (one.kind() == Kind.BACKUP_JOB && !destroy(old, inventory).purges()) {
         continue;
       }
-      String lacking = lacking(one, vmid, rights);
+      String lacking =
+          ties.isOwn(one) && narrowsOwnAccess(found, ties, vmid, rights)
+              ? "Permissions.Modify on /vms/" + vmid
+              : lacking(one, vmid, rights);
       if (one.kind() == Kind.REPLICATION_JOB && lacking == null) {
         replication(old, one, rights);
       } else if (lacking == null) {
@@ -216,6 +220,24 @@ final class Carryover {
     }
     notes.add(one.description(vmid) + " comes back with propagate=0, which grants the same");
     return one.with("propagate", "0");
+  }
+
+  /**
+   * A rule on a guest replaces what its holder inherits. So by putting back one of their own, users
+   * may lose the privileges to put back the others, and to finish the run.
+   */
+  private static boolean narrowsOwnAccess(
+      GuestAttachment.Found found, FormerTies ties, int vmid, AccessRights rights) {
+    List<GuestAttachment> rules =
+        found.all().stream().filter(one -> one.kind() == Kind.ACCESS_RULE).toList();
+    return rules.size() > 1
+        && !rights.has("/vms/" + vmid, "Permissions.Modify")
+        && rules.stream()
+            .filter(ties::isOwn)
+            .anyMatch(own ->
+                lacking(own, vmid, rights) != null
+                    || !WordList.split(own.field(GuestAttachment.PRIVILEGES))
+                        .contains("VM.Allocate"));
   }
 
   /**

@@ -3,6 +3,7 @@ package pivm.engine.kinds.guest.restore;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.GuestAttachment;
 
@@ -12,14 +13,23 @@ import pivm.engine.model.operation.GuestAttachment;
  * @param reader reads the attachments of an existing guest
  * @param unfinished an earlier attempt to replace the guest; null if there is none
  * @param rawLines reads the raw LXC lines of an existing guest, which inventories may lack
+ * @param account the user or token that does the work; null if it is unknown
  */
 public record FormerTies(
     Function<ObservedGuest, GuestAttachment.Found> reader,
     @Nullable UnfinishedRestore unfinished,
-    Function<ObservedGuest, List<String>> rawLines) {
+    Function<ObservedGuest, List<String>> rawLines,
+    @Nullable String account) {
 
   public static final FormerTies NONE =
-      new FormerTies(_ -> GuestAttachment.Found.NONE, null, _ -> List.of());
+      new FormerTies(_ -> GuestAttachment.Found.NONE, null, _ -> List.of(), null);
+
+  /** True for an access rule of the account that does the work, or of that token's user. */
+  boolean isOwn(GuestAttachment one) {
+    return account != null
+        && one.kind() == GuestAttachment.Kind.ACCESS_RULE
+        && (one.id().equals(account) || one.id().equals(AccessHolder.account(account).user()));
+  }
 
   /** Returns the pool that the guest is in, or was in before the earlier attempt. */
   @Nullable String pool(@Nullable ObservedGuest old) {
