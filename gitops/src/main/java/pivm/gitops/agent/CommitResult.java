@@ -30,6 +30,7 @@ import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
@@ -266,8 +267,16 @@ record CommitResult(
             + done()
             + "."
             + unmoved(),
-        restarts(now, settings),
+        Stream.concat(restarts(now, settings).stream(), manualChanges()).toList(),
         at);
+  }
+
+  /** Names the manual changes that stay on the objects which the commit touches. */
+  private Stream<String> manualChanges() {
+    return now.plan().changes().stream()
+        .flatMap(change ->
+            change.notesWith(MarkedNote.Mark.MANUAL_CHANGE).stream()
+                .map(note -> change.subject() + ": " + note.text()));
   }
 
   /**

@@ -42,7 +42,7 @@ public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
     return kept.isEmpty()
         ? null
         : new Change(kind, subject, node, ChangeAction.REPORT, "drift", kept, List.of())
-            .withMomentary(keptNote());
+            .withMomentary(keptNote(), MarkedNote.Mark.MANUAL_CHANGE);
   }
 
   private String keptNote() {
