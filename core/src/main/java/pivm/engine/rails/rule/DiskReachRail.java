@@ -148,10 +148,14 @@ public final class DiskReachRail implements RailRule {
     return config == null || now.contains(disk.key())
         ? null
         : now.stream()
-            .filter(key -> String.valueOf(config.next(key)).contains(disk.volume() + ","))
-            .filter(key -> !declared.getOrDefault(key, "").contains(disk.volume()))
+            .filter(key -> isOf(disk, key, config.next(key)) && !isOf(disk, key, declared.get(key)))
             .findFirst()
             .orElse(null);
+  }
+
+  /** True if a key's value names the disk's volume. */
+  private static boolean isOf(GuestDisk disk, String key, @Nullable String value) {
+    return value != null && GuestDisk.read(disk.type(), key, value).volume().equals(disk.volume());
   }
 
   /** True if a step attaches one of the guest's own volumes that isn't there, and won't be. */

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
@@ -55,7 +56,8 @@ public final class FormerVolumes {
       Stream.concat(Stream.ofNullable(detached.get(key)), inSnapshots(guest, key))
           .filter(unused(guest)::contains)
           .filter(volume ->
-              Setting.values(change.set()).values().stream().noneMatch(one -> one.contains(volume)))
+              GuestDisk.of(GuestConfig.of(guest.type(), Setting.values(change.set()))).stream()
+                  .noneMatch(disk -> disk.volume().equals(volume)))
           .findFirst()
           .ifPresent(volume -> actions.add(emptying(key, volume)));
     }
@@ -73,8 +75,8 @@ public final class FormerVolumes {
   }
 
   private static Stream<String> inSnapshots(ObservedGuest guest, String key) {
-    return Stream.ofNullable(guest.snapshots())
-        .flatMap(List::stream)
+    List<Snapshot> snapshots = guest.snapshots();
+    return (snapshots == null ? Stream.<Snapshot>empty() : snapshots.stream())
         .flatMap(snapshot -> WayBack.disks(snapshot, guest).stream())
         .filter(disk -> disk.key().equals(key))
         .map(GuestDisk::volume)
