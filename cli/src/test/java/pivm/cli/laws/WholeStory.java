@@ -43,7 +43,10 @@ final class WholeStory {
     if (data.isEmpty() || !run.shows(vmid)) {
       return data.isEmpty() ? "JSON" : "text";
     }
-    if (difference.isWhole() || isRenewed(run, difference) || isIdleFirewall(run, difference)) {
+    if (difference.isWhole()
+        || isRenewed(run, difference)
+        || isDefault(difference)
+        || isIdleFirewall(run, difference)) {
       return "";
     }
     String words = words(run, difference);
@@ -58,6 +61,13 @@ final class WholeStory {
         && difference.field().matches(DISK + "|unused\\d+|smbios1")
         && !difference.from().isEmpty()
         && !difference.isLoss();
+  }
+
+  /** A switch that was off means the same when it is left out. */
+  private static boolean isDefault(Difference difference) {
+    return difference.field().matches("protection|onboot")
+        && difference.from().equals("0")
+        && difference.isLoss();
   }
 
   /** Nobody can read a backup's firewall, which only matters if the cluster's is on. */
