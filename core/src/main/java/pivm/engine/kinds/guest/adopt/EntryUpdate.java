@@ -151,7 +151,7 @@ public final class EntryUpdate {
   private List<FieldChange> differing(String text) {
     DesiredGuest entry = entry(text);
     var fields = new ArrayList<FieldChange>();
-    new Planner(List.of(new GuestPlanner()))
+    new Planner(List.of(GuestPlanner.comparing()))
             .plan(new DesiredState(List.of(entry)), inventory, PlanOptions.defaults())
             .changes()
             .stream()

@@ -165,7 +165,7 @@ final class RefusedCalls {
     Storage storage = id == null ? null : inventory.storage(id);
     String start = refusal + " " + id + ", which ";
     if (id != null && DiskReach.lacksStorage(id, inventory)) {
-      problems.add(start + "doesn't exist, or is removed by this plan; choose another storage");
+      problems.add(start + "doesn't exist; choose another storage");
     }
     if (storage == null) {
       return;
