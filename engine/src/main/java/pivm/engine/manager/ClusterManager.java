@@ -418,7 +418,7 @@ public final class ClusterManager implements AutoCloseable {
   public void abandonRestore(int vmid) {
     UnfinishedRestores restores = parts().unfinishedRestores();
     UnfinishedRestore open = restores.of(vmid);
-    if (open != null && !open.made() && !restores.isTouched(open)) {
+    if (open != null && !open.made() && !open.unused() && !restores.isTouched(open)) {
       restores.forget(vmid);
     }
   }

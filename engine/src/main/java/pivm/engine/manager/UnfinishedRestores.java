@@ -79,7 +79,7 @@ record UnfinishedRestores(Store store, TimeSource time) {
         one.cards(),
         one.options() == null
             && (makes || one.unused())
-            && done.stream().noneMatch(Operation.Start.class::isInstance)
+            && done.stream().noneMatch(UnfinishedRestores::starts)
             && !isTakenOver(one));
   }
 
@@ -87,7 +87,14 @@ record UnfinishedRestores(Store store, TimeSource time) {
     return step.intents().getLast().operation();
   }
 
-  /** True if a later run has configured or started the guest. */
+  /** True if the guest runs after the operation. */
+  private static boolean starts(Operation done) {
+    return done instanceof Operation.Start
+        || done instanceof Operation.Reboot
+        || (done instanceof Operation.SetHa ha && ha.starts());
+  }
+
+  /** True if a later run has configured, started or stopped the guest. */
   private boolean isTakenOver(UnfinishedRestore one) {
     for (Run run : new History(store).runsAffecting(one.vmid())) {
       JournalRecord.RunStarted start = run.started();
@@ -99,7 +106,7 @@ record UnfinishedRestores(Store store, TimeSource time) {
           .filter(step -> step.ended("done"))
           .map(UnfinishedRestores::operation)
           .anyMatch(
-              done -> done instanceof Operation.Configure || done instanceof Operation.Start)) {
+              done -> done instanceof Operation.Configure || starts(done) || done.stopsGuest())) {
         return true;
       }
     }
@@ -232,12 +239,13 @@ record UnfinishedRestores(Store store, TimeSource time) {
     }
   }
 
-  /** The next apply starts a re-created guest whose entry has a state. */
+  /** The next apply starts a finished guest again if its entry has a state. */
   private static boolean isLeftToResume(UnfinishedRestore open, PreparedPlan approved) {
     DesiredGuest entry = approved.planned().desired().guest(open.vmid());
     boolean declared =
         open.options() == null && entry != null && entry.power() == DesiredGuest.Power.RUNNING;
-    return open.rest().stream().anyMatch(one -> !(declared && one instanceof Operation.Start));
+    return open.settling() != null
+        || open.rest().stream().anyMatch(one -> !(declared && one instanceof Operation.Start));
   }
 
   private static boolean hasTies(UnfinishedRestore open) {
