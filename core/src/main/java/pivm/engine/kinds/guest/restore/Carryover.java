@@ -223,14 +223,15 @@ final class Carryover {
   }
 
   /**
-   * A rule on a guest replaces what its holder inherits. So by putting back one of their own, users
-   * may lose the privileges to put back the others, and to finish the run.
+   * A rule on a guest replaces what its holder inherits, except from a pool. So by putting back one
+   * of their own, users may lose the privileges to put back the others, and to finish the run.
    */
-  private static boolean narrowsOwnAccess(
+  private boolean narrowsOwnAccess(
       GuestAttachment.Found found, FormerTies ties, int vmid, AccessRights rights) {
     List<GuestAttachment> rules =
         found.all().stream().filter(one -> one.kind() == Kind.ACCESS_RULE).toList();
     return rules.size() > 1
+        && (next.pool() == null || !rights.has("/pool/" + next.pool(), "VM.Allocate"))
         && !rights.has("/vms/" + vmid, "Permissions.Modify")
         && rules.stream()
             .filter(ties::isOwn)
