@@ -264,7 +264,16 @@ public sealed interface Operation permits Operation.Call, Work {
   record HandOver(GuestType type, int vmid, String disk, int to) implements Call {}
 
   /** Permanently deletes the volume of an {@code unusedN} key. */
-  record DeleteVolume(GuestType type, int vmid, String key) implements Call {}
+  record DeleteVolume(GuestType type, int vmid, String key) implements Call {
+    /**
+     * A container's key counts as an option (pve-container, {@code check_ct_modify_config_perm}).
+     */
+    public static RequiredPrivileges privilege(GuestType type, int vmid) {
+      return type == GuestType.LXC
+          ? RequiredPrivileges.on("/vms/" + vmid, "delete an unused volume", "VM.Config.Options")
+          : RequiredPrivileges.on("/vms/" + vmid, "change its disks", "VM.Config.Disk");
+    }
+  }
 
   record TakeSnapshot(GuestType type, int vmid, String name, String description) implements Call {}
 

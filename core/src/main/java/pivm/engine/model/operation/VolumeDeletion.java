@@ -110,7 +110,7 @@ public record VolumeDeletion(
         RequiredPrivileges.on(storage, "delete a guest's volume there", "Datastore.AllocateSpace"),
         backup
             ? RequiredPrivileges.on(guest, "remove its backups", "VM.Backup")
-            : RequiredPrivileges.on(guest, "change its disks", "VM.Config.Disk"));
+            : Operation.DeleteVolume.privilege(type, name().owner()));
   }
 
   @Override

@@ -56,9 +56,9 @@ final class OperationPrivileges {
       case Operation.Create create -> create(create, all);
       case Operation.Clone clone -> clone(clone, before, all);
       case Operation.Configure _ -> {}
-      case Operation.DeleteVolume delete when delete.type() == GuestType.LXC ->
-          all.add(RequiredPrivileges.on(guest, "delete an unused volume", "VM.Config.Options"));
-      case Operation.Resize _, Operation.SetDiskOptions _, Operation.DeleteVolume _ ->
+      case Operation.DeleteVolume delete ->
+          all.add(Operation.DeleteVolume.privilege(delete.type(), delete.vmid()));
+      case Operation.Resize _, Operation.SetDiskOptions _ ->
           all.add(RequiredPrivileges.on(guest, "change its disks", "VM.Config.Disk"));
       case Operation.MoveDisk move -> {
         all.add(RequiredPrivileges.on(guest, "move its disks", "VM.Config.Disk"));
