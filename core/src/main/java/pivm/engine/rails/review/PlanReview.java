@@ -32,6 +32,7 @@ import pivm.engine.rails.backup.GuestSafeguards;
 import pivm.engine.rails.consequence.ClusterConsequences;
 import pivm.engine.rails.rule.AddressRisks;
 import pivm.engine.rails.rule.BlastRadiusRail;
+import pivm.engine.rails.rule.CloudInitDriveRail;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.DestructiveRail;
 import pivm.engine.rails.rule.DiskReachRail;
@@ -85,6 +86,7 @@ final class PlanReview {
     this.request = request.withPlan(plan);
     cluster = new ClusterReview(this.request);
     rules.add(new StartRail());
+    rules.add(new CloudInitDriveRail());
     rules.add(new DiskReachRail());
     rules.add(new PciRail());
     rules.add(new RamRail());

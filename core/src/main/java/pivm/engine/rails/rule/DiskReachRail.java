@@ -3,7 +3,6 @@ package pivm.engine.rails.rule;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -11,7 +10,6 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.ProjectedCluster;
@@ -26,16 +24,6 @@ public final class DiskReachRail implements RailRule {
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {
     String node = before.node(step);
-    String left = leftOverDrive(step, before);
-    if (left != null) {
-      return List.of(
-          Verdict.blocked(
-                  Rail.PLAN,
-                  step.id(),
-                  before.subject(step),
-                  "can't get a cloud-init drive while its former one, " + left + ", is left over")
-              .advising(Advice.command("delete that", "pivm volume delete " + left + "@" + node)));
-    }
     for (GuestDisk disk : needed(step, before)) {
       // The plan may add or enable the storage first.
       String problem =
@@ -101,31 +89,6 @@ public final class DiskReachRail implements RailRule {
         && (DiskReach.isMissing(disk.volume(), before.node(step), before.inventory())
             || GuestDisk.withUnused(config).stream()
                 .anyMatch(held -> held.volume().equals(disk.volume())));
-  }
-
-  /**
-   * A new cloud-init drive always gets the same name. A rollback leaves the old one behind if the
-   * snapshot has none.
-   */
-  private static @Nullable String leftOverDrive(Step step, ProjectedCluster before) {
-    ObservedGuest guest = before.inventory().guest(step.vmid());
-    GuestConfig config = guest == null || before.wasDestroyed(step.vmid()) ? null : guest.config();
-    String name = "vm-" + step.vmid() + "-cloudinit";
-    if (config == null
-        || !(step.operation() instanceof Operation.Configure change)
-        || (config.values() + " " + config.nextValues()).contains(name)) {
-      return null;
-    }
-    return Setting.values(change.set()).values().stream()
-        .filter(value -> value.matches("[\\w.-]+:cloudinit(,.*)?"))
-        .flatMap(value -> Stream.ofNullable(before.inventory().storage(value.split(":", 2)[0])))
-        .flatMap(storage ->
-            Stream.ofNullable(storage.listedOn(before.node(step)))
-                .map(where -> storage.volumes().get(where)))
-        .flatMap(listed -> listed.keySet().stream())
-        .filter(volume -> volume.contains(name))
-        .findFirst()
-        .orElse(null);
   }
 
   /**
