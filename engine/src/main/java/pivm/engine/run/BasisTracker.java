@@ -138,14 +138,23 @@ final class BasisTracker {
     return null;
   }
 
-  /** A container's pending mount point only gets its volume when the container stops. */
+  /**
+   * A container's pending mount point only gets its volume, or its size, when the container stops.
+   */
   private static boolean isAllocated(
       ObservedGuest guest, String key, @Nullable String was, @Nullable String is) {
-    return was != null
-        && is != null
-        && GuestDisk.isDisk(guest.type(), key)
-        && GuestDisk.read(guest.type(), key, was).setting() instanceof DiskSetting.Allocate wanted
-        && wanted.storage().equals(GuestDisk.read(guest.type(), key, is).storage());
+    if (was == null || is == null || !GuestDisk.isDisk(guest.type(), key)) {
+      return false;
+    }
+    GuestDisk now = GuestDisk.read(guest.type(), key, is);
+    return switch (GuestDisk.read(guest.type(), key, was).setting()) {
+      case DiskSetting.Allocate wanted -> wanted.storage().equals(now.storage());
+      case DiskSetting.Attach wanted ->
+          new DiskSetting.Attach(wanted.volume(), now.size(), wanted.options())
+                  .equals(now.setting())
+              && wanted.bytes() == null;
+      case null, default -> false;
+    };
   }
 
   private static boolean ours(List<Operation.Call> since, String key, @Nullable String value) {

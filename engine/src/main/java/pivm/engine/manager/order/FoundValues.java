@@ -19,6 +19,9 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
 
 /**
  * The values that a run set out to replace. A later plan that finds another value in such a field
@@ -36,8 +39,39 @@ public record FoundValues(SortedSet<String> hashes) {
         hashes.addAll(values(planned, change, field));
       }
       hashes.addAll(bootOrders(planned, change));
+      hashes.addAll(afterStop(planned, change));
     }
     return new FoundValues(hashes);
+  }
+
+  /** The run's own shutdown applies pending values, and changes the guest's state in HA. */
+  private static List<String> afterStop(PlanningResult planned, Change change) {
+    Integer vmid = change.vmid();
+    ObservedGuest guest = vmid == null ? null : planned.inventory().guest(vmid);
+    GuestConfig config = guest == null ? null : guest.config();
+    if (config == null
+        || planned.plan().steps().stream()
+            .noneMatch(
+                step -> Objects.equals(vmid, step.vmid()) && step.operation().stopsGuest())) {
+      return List.of();
+    }
+    List<String> hashes = new ArrayList<>(List.of(value(change, "ha.state", "stopped")));
+    for (FieldChange field : replaced(change)) {
+      String name = FieldSelection.key(field.path());
+      GuestKey key = GuestKeys.of(config.type()).find(name);
+      String next = config.next(name);
+      if (key != null && config.pending().containsKey(name)) {
+        hashes.add(
+            value(
+                change,
+                field.path(),
+                next == null || field.path().equals(name)
+                    ? next
+                    : PropertyString.parseLeniently(key, next)
+                        .get(field.path().substring(name.length() + 1))));
+      }
+    }
+    return hashes;
   }
 
   /** The boot order that Proxmox makes of the run's own call isn't somebody else's change. */
