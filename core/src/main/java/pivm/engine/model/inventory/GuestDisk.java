@@ -35,6 +35,11 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
     return among(config, (key, value) -> !isUnused(key) && !isCdrom(config.type(), key, value));
   }
 
+  /** Returns the disks like {@link #of(GuestConfig)}, as they are after the guest's next stop. */
+  public static List<GuestDisk> next(GuestConfig config) {
+    return of(GuestConfig.of(config.type(), config.nextValues()));
+  }
+
   /** Returns the disks that are destroyed with the guest, including unused volumes. */
   public static List<GuestDisk> withUnused(GuestConfig config) {
     List<GuestDisk> disks = new ArrayList<>(of(config));

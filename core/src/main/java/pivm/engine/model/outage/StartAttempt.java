@@ -69,7 +69,7 @@ final class StartAttempt {
   /** Also looks for the volumes that the guest has at its next start. */
   StartAttempt withVolumes(GuestConfig config) {
     if (!inventory.hosting().lost().isEmpty()) {
-      for (GuestDisk disk : GuestDisk.of(GuestConfig.of(config.type(), config.nextValues()))) {
+      for (GuestDisk disk : GuestDisk.next(config)) {
         if (inventory.hosting().isLost(disk.volume(), node)) {
           fails(
               Cause.VOLUME,

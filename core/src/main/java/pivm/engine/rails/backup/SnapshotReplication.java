@@ -10,6 +10,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.plan.Advice;
 
 /**
  * What replication means for a guest's snapshots. Proxmox deletes no snapshot of a volume that
@@ -40,7 +41,15 @@ public final class SnapshotReplication {
         + (job.equals(needing(guest, inventory)) ? " still needs them" : " is failing");
   }
 
-  private static @Nullable String needing(ObservedGuest guest, Inventory inventory) {
+  /** Says how to let a job run. */
+  public static Advice advice(String job, ObservedGuest guest) {
+    return Advice.command(
+        "try again once the job has succeeded; to start it, run on " + guest.node(),
+        "pvesr schedule-now " + job);
+  }
+
+  /** Returns a job that certainly has to run first; null if there is none. */
+  static @Nullable String needing(ObservedGuest guest, Inventory inventory) {
     for (ReplicationJob job : inventory.cluster().replicationOf(guest.vmid())) {
       ReplicationJob.Status status = job.status();
       if (status != null && (isBehind(status, guest) || lacksVolume(status, guest, inventory))) {

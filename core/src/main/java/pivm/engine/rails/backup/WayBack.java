@@ -195,7 +195,7 @@ public record WayBack(
    */
   private static List<GuestDisk> pendingDisks(GuestConfig config) {
     List<String> attached = GuestDisk.of(config).stream().map(GuestDisk::volume).toList();
-    return GuestDisk.of(GuestConfig.of(config.type(), config.nextValues())).stream()
+    return GuestDisk.next(config).stream()
         .filter(disk -> disk.setting() instanceof DiskSetting.Attach && !disk.isPath())
         .filter(disk -> !attached.contains(disk.volume()))
         .toList();

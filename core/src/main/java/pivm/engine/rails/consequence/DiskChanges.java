@@ -31,7 +31,9 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
     if (config == null || (was != null && old == null) || (old != null && sameDisks(old, config))) {
       return;
     }
-    var changes = new DiskChanges(guest, old == null ? kept(guest) : disks(old), disks(config));
+    var changes =
+        new DiskChanges(
+            guest, old == null ? kept(guest) : GuestDisk.next(old), GuestDisk.next(config));
     changes.after.forEach(changes::backedUp);
     changes.after.forEach(changes::replicated);
     if (old != null) {
@@ -49,10 +51,6 @@ record DiskChanges(GuestComparison guest, List<GuestDisk> before, List<GuestDisk
 
   private static boolean sameDisks(GuestConfig one, GuestConfig other) {
     return ChangedKeys.of(one, other).stream().noneMatch(key -> GuestDisk.isDisk(one.type(), key));
-  }
-
-  private static List<GuestDisk> disks(GuestConfig config) {
-    return GuestDisk.of(GuestConfig.of(config.type(), config.nextValues()));
   }
 
   /** A volume is still the same disk if it is attached under another key. */

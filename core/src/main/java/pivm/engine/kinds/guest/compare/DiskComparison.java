@@ -79,6 +79,16 @@ final class DiskComparison {
       return now == null ? List.of() : waiting(name, List.of(pendingField(name, now, null)));
     }
     if (key.base().equals("unused")) {
+      String volume = GuestDisk.read(type, name, next).volume();
+      for (GuestDisk disk : GuestDisk.next(config)) {
+        if (disk.volume().equals(volume)) {
+          return List.of(
+              new KeyDifference.Impossible(
+                  name,
+                  "%s can't be deleted, because its volume becomes %s at the next stop; take %1$s out of its entry"
+                      .formatted(name, disk.key())));
+        }
+      }
       return List.of(
           new KeyDifference.Purge(
               name,
@@ -148,6 +158,13 @@ final class DiskComparison {
       // Proxmox can't move or resize a disk that is not attached yet.
       return List.of(placed(key, name, declared, next));
     }
+    if (isReplaced(name, present) && differences.stream().anyMatch(DiskComparison::isLive)) {
+      return List.of(
+          new KeyDifference.Impossible(
+              name,
+              name
+                  + " gets another volume at the next stop, so Proxmox would move or enlarge the wrong one; restart the guest first"));
+    }
     List<KeyDifference> options = options(key, name, declared, present, next);
     differences.addAll(volumes.withoutOld(declared, options, differences));
     if (present instanceof DiskSetting.CdRom
@@ -161,6 +178,15 @@ final class DiskComparison {
                       name, present.volume(), declared.volume(), ChangeEffect.REPORTED, ""))));
     }
     return differences;
+  }
+
+  private boolean isReplaced(String name, DiskSetting next) {
+    String now = config.value(name);
+    return now != null && !GuestDisk.read(type, name, now).volume().equals(next.volume());
+  }
+
+  private static boolean isLive(KeyDifference difference) {
+    return KeyDifference.strongest(difference.fields()) == ChangeEffect.LIVE;
   }
 
   private List<KeyDifference> ofVolume(String name, DiskSetting declared, DiskSetting present) {

@@ -3,6 +3,8 @@ package pivm.engine.kinds.guest.restore;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
@@ -26,6 +28,25 @@ final class DataDisks {
     }
     disks.values().removeIf(disk -> new VolumeName(disk.volume(), "").isForeignTo(guest.vmid()));
     return disks;
+  }
+
+  /** Returns the key of a data disk that has another volume after the next stop; null if none. */
+  static @Nullable String changing(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    if (config == null || !guest.running()) {
+      return null;
+    }
+    Map<String, DiskSetting.Attach> now = of(guest);
+    Map<String, DiskSetting.Attach> next =
+        of(guest.withConfig(GuestConfig.of(config.type(), config.nextValues())));
+    return Stream.concat(now.keySet().stream(), next.keySet().stream())
+        .filter(key -> !volume(now.get(key)).equals(volume(next.get(key))))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static String volume(DiskSetting.@Nullable Attach disk) {
+    return disk == null ? "" : disk.volume();
   }
 
   /** All disks except a container's root disk and bind mounts from the host. */

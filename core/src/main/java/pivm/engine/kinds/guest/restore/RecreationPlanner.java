@@ -111,6 +111,12 @@ public final class RecreationPlanner {
               + entry.subject()
               + " that the manifest declares; use another vmid in its entry");
     }
+    String changing = old == null ? null : DataDisks.changing(old);
+    if (changing != null) {
+      return refused(
+          "its shutdown would attach or detach " + changing + ", whose data would then be lost",
+          Advice.command("let that pending change take effect first", "pivm guest reboot " + vmid));
+    }
     var foreign = ForeignVolumes.of(withPasswords(entry, old), old, ties);
     DesiredGuest fresh = foreign.remainingEntry();
     UnfinishedRestore earlier = ties.unfinished();
@@ -197,9 +203,7 @@ public final class RecreationPlanner {
         return refused(
             "PIVM's snapshots of it must be deleted first, but "
                 + SnapshotReplication.reason(job, old, inventory),
-            Advice.command(
-                "try again once the job has succeeded; to start it, run on " + old.node(),
-                "pvesr schedule-now " + job));
+            SnapshotReplication.advice(job, old));
       }
       before = List.of(vmid + "/destroy");
     }
