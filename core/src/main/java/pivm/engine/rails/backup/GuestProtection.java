@@ -260,6 +260,18 @@ public final class GuestProtection {
               Advice.of("remove the snapshot first")));
       return;
     }
+    String job = own.exist() ? SnapshotReplication.needing(of, request.inventory()) : null;
+    if (job != null) {
+      strict.forEach(step ->
+          safeguards.blocked(
+              step,
+              "PIVM's snapshots of "
+                  + of.subject()
+                  + " must be deleted first, but "
+                  + SnapshotReplication.reason(job, of, request.inventory()),
+              SnapshotReplication.advice(job, of)));
+      return;
+    }
     new BackupSteps(of, changes, request, safeguards)
         .add("Proxmox doesn't allow this change on a guest with snapshots");
     own.removeBefore(strict, _ -> true, "", effect(of, strict.getFirst()));
