@@ -58,7 +58,8 @@ final class DiskProtection {
     return switch (difference) {
       case KeyDifference.Set set ->
           desired.type() == GuestType.LXC && DiskSetting.isDisk(GuestType.LXC, set.key());
-      case KeyDifference.Keep _ -> desired.type() == GuestType.LXC;
+      case KeyDifference.Keep _, KeyDifference.Options _ -> desired.type() == GuestType.LXC;
+      case KeyDifference.Purge _ -> true;
       case KeyDifference.Delete delete -> DiskSetting.isDisk(desired.type(), delete.key());
       default -> false;
     };
