@@ -152,7 +152,8 @@ public final class UndoPlanner {
   private Step inFormerFormat(Step step) {
     ObservedGuest guest = inventory.guest(step.vmid());
     GuestConfig config = guest == null ? null : guest.config();
-    if (config == null
+    if (guest == null
+        || config == null
         || !(step.operation() instanceof Operation.MoveDisk move)
         || move.format() == null) {
       return step;
@@ -163,6 +164,13 @@ public final class UndoPlanner {
             .map(GuestDisk::format)
             .distinct()
             .toList();
+    if (formats.size() > 1) {
+      remains.add(
+          new UndoRemainder(
+              guest.subject(),
+              move.disk() + " comes back as " + move.format() + ": its former format isn't known",
+              ""));
+    }
     return formats.size() == 1
         ? step.with(
             new Operation.MoveDisk(
