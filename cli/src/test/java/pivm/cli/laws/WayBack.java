@@ -100,6 +100,8 @@ final class WayBack {
             && (undo.isReplica(left.item())
                 || (left.isWhole() && !left.isLoss())
                 || left.item().id().contains(":backup/")
+                // It has no data of its own.
+                || left.item().id().contains("-cloudinit")
                 // Volumes that move may swap their names.
                 || Stream.of(run, undo)
                     .anyMatch(
@@ -107,9 +109,12 @@ final class WayBack {
   }
 
   private static boolean wasPending(Run run, Difference left) {
-    return !run.before()
-        .value(left.item(), "pending." + left.field().replace("pending.", ""))
-        .isEmpty();
+    return run.before().fields(left.item()).entrySet().stream()
+        .anyMatch(one ->
+            one.getKey().equals("pending." + left.field().replace("pending.", ""))
+                || (left.field().matches("unused\\d+")
+                    && one.getKey().startsWith("pending.")
+                    && one.getValue().startsWith(left.from() + ",")));
   }
 
   private static boolean isListed(Run undo, Difference left, String listed) {
