@@ -146,6 +146,11 @@ public record GuestConfig(
     return next;
   }
 
+  /** Returns the configuration as it is after the guest's next stop. */
+  public GuestConfig afterStop() {
+    return of(type, nextValues());
+  }
+
   public boolean template() {
     return BooleanText.isOn(values.get("template"));
   }

@@ -37,7 +37,7 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
 
   /** Returns the disks like {@link #of(GuestConfig)}, as they are after the guest's next stop. */
   public static List<GuestDisk> next(GuestConfig config) {
-    return of(GuestConfig.of(config.type(), config.nextValues()));
+    return of(config.afterStop());
   }
 
   /** Returns the disks that are destroyed with the guest, including unused volumes. */

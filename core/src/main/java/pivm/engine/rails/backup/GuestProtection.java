@@ -13,6 +13,7 @@ import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ManifestPermission;
+import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
@@ -21,6 +22,7 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.move.MovedSnapshots;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 
 /**
@@ -207,6 +209,16 @@ public final class GuestProtection {
     return SnapshotAbility.effect(of, running, request.inventory());
   }
 
+  /** Returns the guest with the disks that it has before a step; a stop attaches pending ones. */
+  private ObservedGuest asBefore(Step step, ObservedGuest of) {
+    GuestConfig config = of.config();
+    return config != null
+            && steps.subList(0, steps.indexOf(step)).stream()
+                .anyMatch(earlier -> earlier.operation().stopsGuest())
+        ? of.withConfig(config.afterStop())
+        : of;
+  }
+
   private MovedSnapshots movedSnapshots(ObservedGuest of, Step move) {
     var migrate = (Operation.Migrate) move.operation();
     return new MovedSnapshots(of, migrate.running(), migrate.target(), request.inventory());
@@ -217,7 +229,8 @@ public final class GuestProtection {
    * snapshot is taken.
    */
   private boolean protect(ObservedGuest of, SnapshotSteps own) {
-    SnapshotAbility ability = SnapshotAbility.forSafety(of, request.inventory());
+    SnapshotAbility ability =
+        SnapshotAbility.forSafety(asBefore(changes.getFirst(), of), request.inventory());
     if (!ability.possible()) {
       new BackupSteps(of, changes, request, safeguards)
           .add("no snapshot is possible (" + ability.reason() + ")");
@@ -262,14 +275,9 @@ public final class GuestProtection {
     }
     String job = own.exist() ? SnapshotReplication.needing(of, request.inventory()) : null;
     if (job != null) {
+      Obstacle obstacle = SnapshotReplication.obstacle(job, of, request.inventory());
       strict.forEach(step ->
-          safeguards.blocked(
-              step,
-              "PIVM's snapshots of "
-                  + of.subject()
-                  + " must be deleted first, but "
-                  + SnapshotReplication.reason(job, of, request.inventory()),
-              SnapshotReplication.advice(job, of)));
+          safeguards.blocked(step, of.subject() + ": " + obstacle.message(), obstacle.advice()));
       return;
     }
     new BackupSteps(of, changes, request, safeguards)

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
@@ -11,6 +12,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.Advice;
+import pivm.engine.model.plan.Obstacle;
 
 /**
  * What replication means for a guest's snapshots. Proxmox deletes no snapshot of a volume that
@@ -41,15 +43,18 @@ public final class SnapshotReplication {
         + (job.equals(needing(guest, inventory)) ? " still needs them" : " is failing");
   }
 
-  /** Says how to let a job run. */
-  public static Advice advice(String job, ObservedGuest guest) {
-    return Advice.command(
-        "try again once the job has succeeded; to start it, run on " + guest.node(),
-        "pvesr schedule-now " + job);
+  /** Refuses a change that has to delete PIVM's snapshots before a job has run. */
+  public static Obstacle obstacle(String job, ObservedGuest guest, Inventory inventory) {
+    return new Obstacle(
+        guest.asSubject(),
+        "PIVM's snapshots of it must be deleted first, but " + reason(job, guest, inventory),
+        Advice.command(
+            "try again once the job has succeeded; to start it, run on " + guest.node(),
+            "pvesr schedule-now " + job));
   }
 
   /** Returns a job that certainly has to run first; null if there is none. */
-  static @Nullable String needing(ObservedGuest guest, Inventory inventory) {
+  public static @Nullable String needing(ObservedGuest guest, Inventory inventory) {
     for (ReplicationJob job : inventory.cluster().replicationOf(guest.vmid())) {
       ReplicationJob.Status status = job.status();
       if (status != null && (isBehind(status, guest) || lacksVolume(status, guest, inventory))) {
@@ -68,9 +73,15 @@ public final class SnapshotReplication {
       ReplicationJob.Status status, ObservedGuest guest, Inventory inventory) {
     Set<String> sent = status.volumes();
     return sent != null
-        && GuestDisk.of(guest).stream()
+        && Stream.concat(
+                GuestDisk.of(guest).stream(),
+                snapshots(guest).flatMap(one -> WayBack.disks(one, guest).stream()))
             .filter(disk -> disk.belongsTo(guest.vmid()))
             .anyMatch(disk -> isReplicated(disk, inventory) && !sent.contains(disk.volume()));
+  }
+
+  private static Stream<Snapshot> snapshots(ObservedGuest guest) {
+    return Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of()).stream();
   }
 
   private static boolean isReplicated(GuestDisk disk, Inventory inventory) {
@@ -80,7 +91,7 @@ public final class SnapshotReplication {
 
   private static boolean gainedVolumeAfter(Instant synced, ObservedGuest guest) {
     List<String> now = GuestDisk.of(guest).stream().map(GuestDisk::volume).toList();
-    return Objects.requireNonNullElse(guest.snapshots(), List.<Snapshot>of()).stream()
+    return snapshots(guest)
         .filter(one -> one.taken() != null && !one.taken().isBefore(synced))
         .anyMatch(one -> !WayBack.volumes(one, guest).containsAll(now));
   }

@@ -37,8 +37,7 @@ final class DataDisks {
       return null;
     }
     Map<String, DiskSetting.Attach> now = of(guest);
-    Map<String, DiskSetting.Attach> next =
-        of(guest.withConfig(GuestConfig.of(config.type(), config.nextValues())));
+    Map<String, DiskSetting.Attach> next = of(guest.withConfig(config.afterStop()));
     return Stream.concat(now.keySet().stream(), next.keySet().stream())
         .filter(key -> !volume(now.get(key)).equals(volume(next.get(key))))
         .findFirst()

@@ -21,7 +21,6 @@ import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
-import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.DiskSetting;
@@ -200,10 +199,7 @@ public final class RecreationPlanner {
       String job = SnapshotReplication.awaited(old, inventory);
       if (job != null
           && steps.stream().anyMatch(one -> one.operation() instanceof Operation.DeleteSnapshot)) {
-        return refused(
-            "PIVM's snapshots of it must be deleted first, but "
-                + SnapshotReplication.reason(job, old, inventory),
-            SnapshotReplication.advice(job, old));
+        return refused(SnapshotReplication.obstacle(job, old, inventory));
       }
       before = List.of(vmid + "/destroy");
     }
@@ -341,14 +337,12 @@ public final class RecreationPlanner {
   }
 
   private Plan refused(String why, Advice advice) {
-    Subject subject = inventory.subject(vmid, desired.guest(vmid));
+    return refused(new Obstacle(inventory.subject(vmid, desired.guest(vmid)), why, advice));
+  }
+
+  private Plan refused(Obstacle obstacle) {
     return Planner.assemble(
-        List.of(),
-        List.of(),
-        List.of(new Obstacle(subject, why, advice)),
-        inventory.unknown(),
-        new TreeMap<>(),
-        List.of());
+        List.of(), List.of(), List.of(obstacle), inventory.unknown(), new TreeMap<>(), List.of());
   }
 
   /** True if the guest runs, or an interrupted re-creation was going to start it again. */
