@@ -87,4 +87,11 @@ public record VolumeName(String id, String node) {
   public String toString() {
     return node.isEmpty() ? id : id + "@" + node;
   }
+
+  /** Returns the name that a base volume had before a template got it; options may follow it. */
+  public static String beforeTemplate(String volume) {
+    return volume
+        .replaceFirst("(?<=[:/])basevol-(?=[^/,]*(,|$))", "subvol-")
+        .replaceFirst("(?<=[:/])base-(?=[^/,]*(,|$))", "vm-");
+  }
 }

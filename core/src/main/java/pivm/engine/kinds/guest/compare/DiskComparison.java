@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeEffect;
@@ -79,16 +80,6 @@ final class DiskComparison {
       return now == null ? List.of() : waiting(name, List.of(pendingField(name, now, null)));
     }
     if (key.base().equals("unused")) {
-      String volume = GuestDisk.read(type, name, next).volume();
-      for (GuestDisk disk : GuestDisk.next(config)) {
-        if (disk.volume().equals(volume)) {
-          return List.of(
-              new KeyDifference.Impossible(
-                  name,
-                  "%s can't be deleted, because its volume becomes %s at the next stop; take %1$s out of its entry"
-                      .formatted(name, disk.key())));
-        }
-      }
       return List.of(
           new KeyDifference.Purge(
               name,
@@ -128,11 +119,7 @@ final class DiskComparison {
       return declared;
     }
     String present = parseDisk(name, next).volume();
-    String before =
-        present
-            .replaceFirst("(?<=[:/])basevol-(?=[^/]*$)", "subvol-")
-            .replaceFirst("(?<=[:/])base-(?=[^/]*$)", "vm-");
-    return before.equals(wanted.volume())
+    return VolumeName.beforeTemplate(present).equals(wanted.volume())
         ? new DiskSetting.Attach(present, wanted.bytes(), wanted.options())
         : declared;
   }

@@ -74,7 +74,9 @@ public final class GuestDiff {
       return found;
     }
     bootDevices(found);
-    found.addAll(new UnusedDiskForecast(desired, config).toPurge(found));
+    var unused = new UnusedDiskForecast(desired, config, found);
+    found.replaceAll(unused::checked);
+    found.addAll(unused.toPurge(found));
     return new ArrayList<>(UnknownValueGuard.refused(found, desired.doubts()));
   }
 

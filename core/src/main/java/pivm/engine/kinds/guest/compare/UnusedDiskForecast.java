@@ -1,10 +1,14 @@
 package pivm.engine.kinds.guest.compare;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
@@ -23,10 +27,40 @@ final class UnusedDiskForecast {
   private final GuestConfig config;
   private final Set<String> taken = new TreeSet<>();
 
-  UnusedDiskForecast(DesiredGuest desired, GuestConfig config) {
+  /** The keys of the volumes that the guest has after the changes and its next stop. */
+  private final Map<String, String> attached = new HashMap<>();
+
+  UnusedDiskForecast(DesiredGuest desired, GuestConfig config, List<KeyDifference> differences) {
     this.desired = desired;
     this.config = config;
     config.values().keySet().stream().filter(UnusedDiskForecast::unused).forEach(taken::add);
+    var values = new TreeMap<>(config.nextValues());
+    for (KeyDifference difference : differences) {
+      if (difference instanceof KeyDifference.Set set
+          && set.setting() instanceof Setting.Value(String text)) {
+        values.put(set.key(), text);
+      } else if (difference instanceof KeyDifference.Delete) {
+        values.remove(difference.key());
+      }
+    }
+    GuestDisk.of(GuestConfig.of(config.type(), values))
+        .forEach(disk -> attached.put(disk.volume(), disk.key()));
+  }
+
+  /**
+   * Refuses to delete a volume that is about to be attached. Returns other differences as they are.
+   */
+  KeyDifference checked(KeyDifference difference) {
+    String key =
+        difference instanceof KeyDifference.Purge
+            ? attached.get(ownVolume(difference.key()))
+            : null;
+    return key == null
+        ? difference
+        : new KeyDifference.Impossible(
+            difference.key(),
+            "%s can't be deleted, because its volume becomes %s; take %1$s out of its entry"
+                .formatted(difference.key(), key));
   }
 
   private static boolean unused(String key) {
@@ -54,7 +88,8 @@ final class UnusedDiskForecast {
                 null;
           };
       String volume = detached == null ? null : ownVolume(detached);
-      if (volume != null) {
+      // A volume that gets another key doesn't become unused.
+      if (volume != null && attached.getOrDefault(volume, detached).equals(detached)) {
         purge(volume, purges);
       }
     }
