@@ -39,6 +39,7 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.SnapshotAbility;
+import pivm.engine.rails.backup.SnapshotReplication;
 import pivm.proxmox.GuestType;
 
 /** Plans the deletion of volumes, and says what is lost. Each instance makes one plan. */
@@ -247,6 +248,11 @@ public final class VolumePlanner {
    * from before a move.
    */
   private void addUnused(ObservedGuest guest, List<VolumeCheck> disks) {
+    String job = SnapshotReplication.needing(guest, inventory);
+    if (job != null && disks.stream().anyMatch(one -> !one.ownSnapshots().isEmpty())) {
+      obstacles.add(SnapshotReplication.obstacle(job, guest, inventory));
+      return;
+    }
     var chain = new StepChain(guest.vmid(), guest.node());
     List<FieldChange> fields = new ArrayList<>();
     List<String> notes = new ArrayList<>();
