@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
@@ -131,7 +132,9 @@ final class BasisTracker {
       String is = after.get(key);
       if (!java.util.Objects.equals(was, is)
           && !ours(tracked.since(), key, is)
-          && !isAllocated(guest, key, was, is)) {
+          && !isAllocated(guest, key, was, is)
+          && !(guest.template()
+              && ours(tracked.since(), key, is == null ? null : VolumeName.beforeTemplate(is)))) {
         return "somebody changed " + key;
       }
     }

@@ -71,7 +71,11 @@ public record DiskMove(ObservedGuest guest, String key, String target) {
 
   boolean isDone() {
     GuestDisk disk = disk();
-    return disk != null && target.equals(disk.storage());
+    GuestConfig config = guest.config();
+    String next = config == null ? null : config.next(key);
+    return disk != null
+        && target.equals(disk.storage())
+        && (next == null || target.equals(GuestDisk.read(guest.type(), key, next).storage()));
   }
 
   /** Proxmox deletes the old cloud-init drive, which a running VM would still have open. */
@@ -99,7 +103,7 @@ public record DiskMove(ObservedGuest guest, String key, String target) {
       return null;
     }
     if (config.pending().containsKey(key)) {
-      return key + " has a pending change that names its present volume; restart the guest first";
+      return key + " has a pending change; restart the guest first";
     }
     List<Storage> fitting = storages(guest, inventory);
     Storage storage = inventory.storage(target);

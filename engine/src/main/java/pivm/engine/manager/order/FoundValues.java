@@ -3,6 +3,7 @@ package pivm.engine.manager.order;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +40,13 @@ public record FoundValues(SortedSet<String> hashes) {
         hashes.addAll(values(planned, change, field));
       }
       hashes.addAll(bootOrders(planned, change));
-      hashes.addAll(afterStop(planned, change));
+      afterStop(planned, change, hashes);
     }
     return new FoundValues(hashes);
   }
 
   /** The run's own shutdown applies pending values, and changes the guest's state in HA. */
-  private static List<String> afterStop(PlanningResult planned, Change change) {
+  private static void afterStop(PlanningResult planned, Change change, Set<String> hashes) {
     Integer vmid = change.vmid();
     ObservedGuest guest = vmid == null ? null : planned.inventory().guest(vmid);
     GuestConfig config = guest == null ? null : guest.config();
@@ -53,14 +54,20 @@ public record FoundValues(SortedSet<String> hashes) {
         || planned.plan().steps().stream()
             .noneMatch(
                 step -> Objects.equals(vmid, step.vmid()) && step.operation().stopsGuest())) {
-      return List.of();
+      return;
     }
-    List<String> hashes = new ArrayList<>(List.of(value(change, "ha.state", "stopped")));
+    hashes.add(value(change, "ha.state", "stopped"));
     for (FieldChange field : replaced(change)) {
       String name = FieldSelection.key(field.path());
       GuestKey key = GuestKeys.of(config.type()).find(name);
       String next = config.next(name);
-      if (key != null && config.pending().containsKey(name)) {
+      if (key == null || !config.pending().containsKey(name)) {
+        continue;
+      }
+      if (key.holdsVolume()) {
+        // Its volume and size are only known afterwards.
+        hashes.remove(key(change, field));
+      } else {
         hashes.add(
             value(
                 change,
@@ -71,7 +78,6 @@ public record FoundValues(SortedSet<String> hashes) {
                         .get(field.path().substring(name.length() + 1))));
       }
     }
-    return hashes;
   }
 
   /** The boot order that Proxmox makes of the run's own call isn't somebody else's change. */
