@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.shape.Shape;
 import pivm.simulator.state.Guest;
 
@@ -63,15 +64,42 @@ class RecreatedCloneTest {
   @Test
   void itKeepsItsAddressAndItsBackupHoweverOftenItIsInterrupted() throws IOException {
     String card = scene.guest(300, one -> one.config().get("net0", ""));
-    scene.killedAfter(RestoreScene.confirming(RECREATE, scene.run(RECREATE)), "900/clone", 300);
-    scene.run("snapshot 300 mine --yes");
-    scene.killedAfter(
-        RestoreScene.confirming("resume --yes", scene.run("resume --yes")), "vzdump", 300);
+    String approved = RestoreScene.confirming(RECREATE, scene.run(RECREATE));
+    assertThat(scene.killedAfter(approved, "900/clone", 300)).isTrue();
+    assertThat(scene.run("snapshot 300 mine --yes")).endsWith("exit DONE");
+    String resume = RestoreScene.confirming("resume --yes", scene.run("resume --yes"));
+    assertThat(scene.killedAfter(resume, "vzdump", 300)).isTrue();
 
     assertThat(scene.approved("resume --yes")).endsWith("exit DONE");
     assertThat(scene.config(300)).contains(card, "memory: 384");
     assertThat(scene.approved("guest restore 300 --yes")).endsWith("exit DONE");
     assertThat(scene.config(300)).contains(card, "memory: 384");
+  }
+
+  @Test
+  void itKeepsItsAddressIfItsSettingsAreRefusedAtFirst() {
+    String card = scene.guest(300, one -> one.config().get("net0", ""));
+    scene
+        .simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.isWrite() && request.path().endsWith("300/config")
+                ? SimResponse.empty(400, "refused")
+                : answer.apply(request));
+    assertThat(scene.approved(RECREATE)).endsWith("exit FAILED");
+    scene.simulation.cluster().intercept((request, answer) -> answer.apply(request));
+
+    assertThat(scene.approved("resume --yes")).endsWith("exit DONE");
+    assertThat(scene.config(300)).contains(card, "memory: 384");
+  }
+
+  @Test
+  void anImportTakesOverADiskWhoseDeclaredStorageIsGone() {
+    scene.run("guest set 300 scsi0=gone:1");
+    assertThat(scene.run("plan")).contains("gone, which doesn't exist");
+
+    assertThat(scene.run("import 300")).doesNotContain("already matches");
+    assertThat(scene.run("plan --detailed-exitcode")).endsWith("exit DONE");
   }
 
   @Test
@@ -86,7 +114,7 @@ class RecreatedCloneTest {
   @Test
   void itsBootOrderMayNameADataDisk() {
     scene.run("guest set 300 scsi1=local-lvm:1 boot=order=scsi0;scsi1 restart=allowed");
-    scene.run("apply --yes");
+    assertThat(scene.run("apply --yes")).endsWith("exit DONE");
 
     assertThat(scene.approved(RECREATE)).endsWith("exit DONE");
     assertThat(scene.config(300)).contains("boot: order=scsi0;scsi1", "scsi1: local-lvm:");

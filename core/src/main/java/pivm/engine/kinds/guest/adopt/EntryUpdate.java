@@ -82,7 +82,7 @@ public final class EntryUpdate {
       return inventory;
     }
     var guests = new TreeMap<>(inventory.guests());
-    guests.put(guest.vmid(), guest.withConfig(GuestConfig.of(guest.type(), config.nextValues())));
+    guests.put(guest.vmid(), guest.withConfig(config.afterStop()));
     return inventory.withGuests(guests);
   }
 
@@ -184,7 +184,12 @@ public final class EntryUpdate {
     List<String> path = path(key, field.path());
     Json value = value(path);
     if (value != null) {
-      return ManifestEditor.set(text, guest.vmid(), path, value);
+      // The system disk may be declared by its key instead.
+      String rest =
+          path.equals(List.of("storage"))
+              ? ManifestEditor.unset(text, guest.vmid(), List.of("options", key))
+              : text;
+      return ManifestEditor.set(rest, guest.vmid(), path, value);
     }
     return again
         ? ManifestEditor.set(text, guest.vmid(), path, Json.Null.NULL)
