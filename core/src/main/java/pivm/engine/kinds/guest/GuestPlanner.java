@@ -47,23 +47,6 @@ public final class GuestPlanner implements KindPlanner {
   /** The number of guests above which parallel planning pays off. */
   private static final int PARALLEL_FROM = 2000;
 
-  private final boolean checksCalls;
-
-  public GuestPlanner() {
-    this(true);
-  }
-
-  private GuestPlanner(boolean checksCalls) {
-    this.checksCalls = checksCalls;
-  }
-
-  /**
-   * Returns a planner that names an existing guest's differences even if Proxmox can't undo them.
-   */
-  public static GuestPlanner comparing() {
-    return new GuestPlanner(false);
-  }
-
   @Override
   public ObjectKind kind() {
     return ObjectKind.GUESTS;
@@ -106,7 +89,7 @@ public final class GuestPlanner implements KindPlanner {
    * Compares the guests in parallel. The comparison takes most of the planning time, and each guest
    * can be compared independently.
    */
-  private List<GuestDraft> drafts(
+  private static List<GuestDraft> drafts(
       List<DesiredGuest> guests, Inventory inventory, PlanOptions options) {
     Stream<DesiredGuest> all =
         guests.size() < PARALLEL_FROM ? guests.stream() : guests.parallelStream();
@@ -125,7 +108,7 @@ public final class GuestPlanner implements KindPlanner {
         : GuestPlan.unknown(guest.asSubject(), DiskKeeper.unfinished(guest.vmid(), keeper));
   }
 
-  private GuestDraft draft(DesiredGuest declared, Inventory inventory, PlanOptions options) {
+  private static GuestDraft draft(DesiredGuest declared, Inventory inventory, PlanOptions options) {
     ObservedGuest observed = inventory.guest(declared.vmid());
     DesiredGuest guest = observed == null ? declared : declared.compared();
     Obstacle contradiction = HaContradiction.of(guest, observed).orElse(null);
@@ -209,7 +192,7 @@ public final class GuestPlanner implements KindPlanner {
       if (plan.obstacles().isEmpty()) {
         creation.altered(entry, observed);
       }
-      GuestPlan checked = checksCalls ? creation.checked(plan, entry) : plan;
+      GuestPlan checked = creation.checked(plan, entry);
       return part == null ? checked : withManualChanges(checked, part, observed);
     };
   }
