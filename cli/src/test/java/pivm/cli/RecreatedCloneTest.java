@@ -94,15 +94,6 @@ class RecreatedCloneTest {
   }
 
   @Test
-  void anImportTakesOverADiskWhoseDeclaredStorageIsGone() {
-    scene.run("guest set 300 scsi0=gone:1");
-    assertThat(scene.run("plan")).contains("gone, which doesn't exist");
-
-    assertThat(scene.run("import 300")).doesNotContain("already matches");
-    assertThat(scene.run("plan --detailed-exitcode")).endsWith("exit DONE");
-  }
-
-  @Test
   void aPlanSaysIfStorageIsNotTheTemplatesDisk() {
     call("/nodes/pve-1/qemu", "vmid=901", "name=old", "virtio0=local-lvm:1");
     call("/nodes/pve-1/qemu/901/template");

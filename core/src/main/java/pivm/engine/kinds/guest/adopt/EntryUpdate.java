@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
+import pivm.engine.kinds.guest.compare.GuestDiff;
+import pivm.engine.kinds.guest.compare.KeyDifference;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -22,9 +24,9 @@ import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
-import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.proxmox.config.GuestConfig;
@@ -151,12 +153,13 @@ public final class EntryUpdate {
   private List<FieldChange> differing(String text) {
     DesiredGuest entry = entry(text);
     var fields = new ArrayList<FieldChange>();
-    new Planner(List.of(GuestPlanner.comparing()))
-            .plan(new DesiredState(List.of(entry)), inventory, PlanOptions.defaults())
-            .changes()
-            .stream()
-            .map(Change::fields)
-            .forEach(fields::addAll);
+    Plan plan =
+        new Planner(List.of(new GuestPlanner()))
+            .plan(new DesiredState(List.of(entry)), inventory, PlanOptions.defaults());
+    plan.changes().forEach(change -> fields.addAll(change.fields()));
+    if (!plan.obstacles().isEmpty()) {
+      fields.addAll(inConfig(entry));
+    }
     // No registry is asked, so the image is pinned in case its tag has moved.
     ImageReference runs = ImageMark.imageOf(guest.config());
     if (entry.origin() instanceof Origin.Image(ImageReference named, _)
@@ -164,6 +167,31 @@ public final class EntryUpdate {
         && !named.equals(named.pinned() ? runs : runs.at(""))) {
       fields.add(
           new FieldChange(Origin.Image.FIELD, runs.brief(), named.brief(), ChangeEffect.NONE, ""));
+    }
+    return fields;
+  }
+
+  /** Compares the config alone. A plan has no fields if it can't make the guest match its entry. */
+  private List<FieldChange> inConfig(DesiredGuest entry) {
+    GuestConfig config = guest.config();
+    List<FieldChange> fields = new ArrayList<>();
+    if (config == null || entry.type() != guest.type()) {
+      return fields;
+    }
+    var diff =
+        new GuestDiff(
+            entry.compared(),
+            config.afterStop(),
+            inventory,
+            PlanOptions.defaults().before(),
+            false);
+    for (KeyDifference difference : diff.differences()) {
+      fields.addAll(difference.fields());
+      String key = difference.key();
+      if (difference instanceof KeyDifference.Impossible
+          && entry.settings().get(key) instanceof Setting.Value(String declared)) {
+        fields.add(new FieldChange(key, config.next(key), declared, ChangeEffect.NONE, ""));
+      }
     }
     return fields;
   }
