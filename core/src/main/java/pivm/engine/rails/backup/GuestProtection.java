@@ -273,7 +273,7 @@ public final class GuestProtection {
               Advice.of("remove the snapshot first")));
       return;
     }
-    String job = own.exist() ? SnapshotReplication.needing(of, request.inventory()) : null;
+    String job = SnapshotReplication.keeping(of, request.inventory());
     if (job != null) {
       Obstacle obstacle = SnapshotReplication.obstacle(job, of, request.inventory());
       strict.forEach(step ->

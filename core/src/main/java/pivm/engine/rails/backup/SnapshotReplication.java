@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Obstacle;
+import pivm.engine.rails.OwnSnapshot;
 
 /**
  * What replication means for a guest's snapshots. Proxmox deletes no snapshot of a volume that
@@ -53,15 +54,33 @@ public final class SnapshotReplication {
             "pvesr schedule-now " + job));
   }
 
-  /** Returns a job that certainly has to run first; null if there is none. */
-  public static @Nullable String needing(ObservedGuest guest, Inventory inventory) {
+  /**
+   * Returns a job for which Proxmox certainly keeps one of PIVM's snapshots; null if there is none.
+   */
+  public static @Nullable String keeping(ObservedGuest guest, Inventory inventory) {
+    List<GuestDisk> disks =
+        snapshots(guest)
+            .filter(OwnSnapshot::is)
+            .flatMap(one -> WayBack.disks(one, guest).stream())
+            .toList();
     for (ReplicationJob job : inventory.cluster().replicationOf(guest.vmid())) {
       ReplicationJob.Status status = job.status();
-      if (status != null && (isBehind(status, guest) || lacksVolume(status, guest, inventory))) {
+      if (status != null && lacksOne(disks, status, guest, inventory)) {
         return job.id();
       }
     }
     return null;
+  }
+
+  private static @Nullable String needing(ObservedGuest guest, Inventory inventory) {
+    for (ReplicationJob job : inventory.cluster().replicationOf(guest.vmid())) {
+      ReplicationJob.Status status = job.status();
+      if (status != null
+          && (isBehind(status, guest) || lacksOne(GuestDisk.of(guest), status, guest, inventory))) {
+        return job.id();
+      }
+    }
+    return keeping(guest, inventory);
   }
 
   private static boolean isBehind(ReplicationJob.Status status, ObservedGuest guest) {
@@ -69,15 +88,17 @@ public final class SnapshotReplication {
     return synced == null || status.lastRollback() != null || gainedVolumeAfter(synced, guest);
   }
 
-  private static boolean lacksVolume(
-      ReplicationJob.Status status, ObservedGuest guest, Inventory inventory) {
+  /** True if one of the disks is known to lack the job's snapshot. */
+  private static boolean lacksOne(
+      List<GuestDisk> disks,
+      ReplicationJob.Status status,
+      ObservedGuest guest,
+      Inventory inventory) {
+    boolean none = status.lastSync() == null || status.lastRollback() != null;
     Set<String> sent = status.volumes();
-    return sent != null
-        && Stream.concat(
-                GuestDisk.of(guest).stream(),
-                snapshots(guest).flatMap(one -> WayBack.disks(one, guest).stream()))
-            .filter(disk -> disk.belongsTo(guest.vmid()))
-            .anyMatch(disk -> isReplicated(disk, inventory) && !sent.contains(disk.volume()));
+    return disks.stream()
+        .filter(disk -> disk.belongsTo(guest.vmid()) && isReplicated(disk, inventory))
+        .anyMatch(disk -> none || (sent != null && !sent.contains(disk.volume())));
   }
 
   private static Stream<Snapshot> snapshots(ObservedGuest guest) {

@@ -95,11 +95,6 @@ final class SnapshotSteps {
     return new Taken(name, replaces, remarks);
   }
 
-  /** True if the guest has snapshots of PIVM's, once the steps created so far have run. */
-  boolean exist() {
-    return !own.isEmpty();
-  }
-
   private void takeInterim(List<Snapshot> old, String description, Chain chain) {
     Snapshot left = SnapshotTree.named(OwnSnapshot.INTERIM, all);
     if (left != null) {

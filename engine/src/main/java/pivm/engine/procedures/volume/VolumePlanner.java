@@ -248,7 +248,7 @@ public final class VolumePlanner {
    * from before a move.
    */
   private void addUnused(ObservedGuest guest, List<VolumeCheck> disks) {
-    String job = SnapshotReplication.needing(guest, inventory);
+    String job = SnapshotReplication.keeping(guest, inventory);
     if (job != null && disks.stream().anyMatch(one -> !one.ownSnapshots().isEmpty())) {
       obstacles.add(SnapshotReplication.obstacle(job, guest, inventory));
       return;
