@@ -2,6 +2,7 @@ package pivm.engine.model.inventory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,6 +39,15 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
   /** Returns the disks like {@link #of(GuestConfig)}, as they are after the guest's next stop. */
   public static List<GuestDisk> next(GuestConfig config) {
     return of(config.afterStop());
+  }
+
+  /** True if a key has another volume after the guest's next stop, or gains or loses its volume. */
+  public static boolean isReplaced(GuestConfig config, String key) {
+    String now = config.value(key);
+    String next = config.next(key);
+    return now == null || next == null
+        ? !Objects.equals(now, next)
+        : !read(config.type(), key, now).volume().equals(read(config.type(), key, next).volume());
   }
 
   /** Returns the disks that are destroyed with the guest, including unused volumes. */

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.operation.BootDevices;
@@ -64,7 +65,7 @@ public record FoundValues(SortedSet<String> hashes) {
       if (key == null || !config.pending().containsKey(name)) {
         continue;
       }
-      if (key.holdsVolume()) {
+      if (key.holdsVolume() && GuestDisk.isReplaced(config, name)) {
         // Its volume and size are only known afterwards.
         hashes.remove(key(change, field));
       } else {

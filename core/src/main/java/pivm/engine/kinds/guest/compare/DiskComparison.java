@@ -145,7 +145,8 @@ final class DiskComparison {
       // Proxmox can't move or resize a disk that is not attached yet.
       return List.of(placed(key, name, declared, next));
     }
-    if (isReplaced(name, present) && differences.stream().anyMatch(DiskComparison::isLive)) {
+    if (GuestDisk.isReplaced(config, name)
+        && differences.stream().anyMatch(DiskComparison::isLive)) {
       return List.of(
           new KeyDifference.Impossible(
               name,
@@ -165,11 +166,6 @@ final class DiskComparison {
                       name, present.volume(), declared.volume(), ChangeEffect.REPORTED, ""))));
     }
     return differences;
-  }
-
-  private boolean isReplaced(String name, DiskSetting next) {
-    String now = config.value(name);
-    return now != null && !GuestDisk.read(type, name, now).volume().equals(next.volume());
   }
 
   private static boolean isLive(KeyDifference difference) {

@@ -39,6 +39,8 @@ final class UnusedDiskForecast {
       if (difference instanceof KeyDifference.Set set
           && set.setting() instanceof Setting.Value(String text)) {
         values.put(set.key(), text);
+      } else if (difference instanceof KeyDifference.Keep(String key, String text, _)) {
+        values.put(key, text);
       } else if (difference instanceof KeyDifference.Delete) {
         values.remove(difference.key());
       }

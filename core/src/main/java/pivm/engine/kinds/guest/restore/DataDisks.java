@@ -30,22 +30,19 @@ final class DataDisks {
     return disks;
   }
 
-  /** Returns the key of a data disk that has another volume after the next stop; null if none. */
+  /** Returns the key of a disk that has another volume after the next stop; null if none. */
   static @Nullable String changing(ObservedGuest guest) {
     GuestConfig config = guest.config();
     if (config == null || !guest.running()) {
       return null;
     }
-    Map<String, DiskSetting.Attach> now = of(guest);
-    Map<String, DiskSetting.Attach> next = of(guest.withConfig(config.afterStop()));
-    return Stream.concat(now.keySet().stream(), next.keySet().stream())
-        .filter(key -> !volume(now.get(key)).equals(volume(next.get(key))))
+    return Stream.concat(GuestDisk.of(config).stream(), GuestDisk.next(config).stream())
+        .filter(
+            disk -> disk.setting() instanceof DiskSetting.Attach && disk.belongsTo(guest.vmid()))
+        .map(GuestDisk::key)
+        .filter(key -> GuestDisk.isReplaced(config, key))
         .findFirst()
         .orElse(null);
-  }
-
-  private static String volume(DiskSetting.@Nullable Attach disk) {
-    return disk == null ? "" : disk.volume();
   }
 
   /** All disks except a container's root disk and bind mounts from the host. */
