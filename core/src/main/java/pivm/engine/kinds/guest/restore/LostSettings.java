@@ -110,6 +110,7 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     }
     Map<String, String> now = ImageMark.without(config).values();
     Map<String, String> pending = ImageMark.without(config).nextValues();
+    List<String> drives = CloudInitDrive.keys(next.values());
     ImageMark.without(next)
         .nextValues()
         .forEach((name, value) -> {
@@ -117,7 +118,7 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
           boolean declared =
               (name.equals("name") || name.equals("hostname"))
                   ? entry.hostname() != null
-                  : entry.settings().get(name) instanceof Setting.Value;
+                  : entry.settings().get(name) instanceof Setting.Value || drives.contains(name);
           if (key != null && declared && !name.equals("cipassword")) {
             List<String> differences = changed(key, name, now.get(name), value);
             changed.addAll(
