@@ -63,11 +63,10 @@ final class WholeStory {
         && !difference.isLoss();
   }
 
-  /** A switch that was off means the same when it is left out. */
+  /** A switch that is left out is off. */
   private static boolean isDefault(Difference difference) {
     return difference.field().matches("protection|onboot")
-        && difference.from().equals("0")
-        && difference.isLoss();
+        && (difference.from() + difference.to()).equals("0");
   }
 
   /** Nobody can read a backup's firewall, which only matters if the cluster's is on. */

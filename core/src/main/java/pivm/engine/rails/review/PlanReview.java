@@ -32,7 +32,6 @@ import pivm.engine.rails.backup.GuestSafeguards;
 import pivm.engine.rails.consequence.ClusterConsequences;
 import pivm.engine.rails.rule.AddressRisks;
 import pivm.engine.rails.rule.BlastRadiusRail;
-import pivm.engine.rails.rule.CloudInitDriveRail;
 import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.DestructiveRail;
 import pivm.engine.rails.rule.DiskReachRail;
@@ -86,7 +85,6 @@ final class PlanReview {
     this.request = request.withPlan(plan);
     cluster = new ClusterReview(this.request);
     rules.add(new StartRail());
-    rules.add(new CloudInitDriveRail());
     rules.add(new DiskReachRail());
     rules.add(new PciRail());
     rules.add(new RamRail());

@@ -328,7 +328,7 @@ final class SnapshotApi {
               t -> {
                 guest.system().restore(name);
                 GuestVolumes.rollBack(call.cluster(), guest, name, snapshot);
-                restore(call.cluster(), guest.config(), snapshot, name);
+                restore(call.cluster(), guest, snapshot, name);
                 if (withRam || start) {
                   call.cluster().startProcess(guest);
                 }
@@ -411,8 +411,14 @@ final class SnapshotApi {
     return volumes;
   }
 
-  private void restore(
-      Cluster cluster, GuestConfig config, Map<String, String> snapshot, String name) {
+  private void restore(Cluster cluster, Guest guest, Map<String, String> snapshot, String name) {
+    GuestConfig config = guest.config();
+    List<Drive> cloudInit =
+        config.values().entrySet().stream()
+            .filter(one -> Keys.isDrive(kind, one.getKey()))
+            .map(one -> Drive.parse(one.getValue()))
+            .filter(Drive::isCloudInit)
+            .toList();
     var values = new TreeMap<String, String>();
     config
         .values()
@@ -432,5 +438,6 @@ final class SnapshotApi {
     List.copyOf(config.pending().keySet()).forEach(config::removePending);
     List.copyOf(config.pendingDelete().keySet()).forEach(config::keep);
     config.replaceWith(values);
+    cloudInit.forEach(drive -> Volumes.retire(cluster, guest, drive));
   }
 }
