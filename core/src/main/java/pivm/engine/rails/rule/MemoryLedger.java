@@ -37,6 +37,10 @@ public final class MemoryLedger {
       this(step, vmid, node, bytes, total, null);
     }
 
+    private boolean repeats(Claim earlier) {
+      return vmid == earlier.vmid && total > 0 && bytes == total && earlier.bytes <= bytes;
+    }
+
     private boolean isReturn(NodeMemory.Known reading, long inFlight) {
       return former != null && former.covers(reading, Math.max(bytes, total), inFlight + bytes);
     }
@@ -77,6 +81,11 @@ public final class MemoryLedger {
   public synchronized @Nullable String reserve(
       Claim claim, NodeMemory reading, Instant begun, RailPolicy policy) {
     release(claim.step());
+    // A guest that HA has been asked to start doesn't need its memory twice if a step starts it
+    // too.
+    byNode
+        .computeIfAbsent(claim.node(), _ -> new ArrayList<>())
+        .removeIf(one -> claim.repeats(one.claim));
     NodeMemory.Known known = reading.allocations();
     long inFlight = known == null ? 0 : inFlight(known, begun);
     if (known == null || (reading.known() == null && !claim.isReturn(known, inFlight))) {
