@@ -156,11 +156,15 @@ public record QuestionBinding(
     return more;
   }
 
-  /** Like {@link #changed}, but ignores properties that the run itself changes. */
-  public List<String> changedIdentity(QuestionBinding now) {
+  /**
+   * Like {@link #changed}, but ignores properties that the run itself changes.
+   *
+   * @param protects true if the run has set the protection
+   */
+  public List<String> changedIdentity(QuestionBinding now, boolean protects) {
     List<String> changed = new ArrayList<>();
     note(changed, type != now.type || vmid != now.vmid, "it is another guest");
-    note(changed, !protection && now.protection, "it has been protected");
+    note(changed, !protects && !protection && now.protection, "it has been protected");
     return changed;
   }
 

@@ -79,14 +79,15 @@ class QuestionBindingTest {
   @Test
   void whatARunChangesItselfDoesNotVoidItButAnotherGuestAndProtectionDo() {
     QuestionBinding before = ONE.binding();
-    assertThat(before.changedIdentity(with(210, "db", "STOPPED", null, false, "").binding()))
+    assertThat(before.changedIdentity(with(210, "db", "STOPPED", null, false, "").binding(), false))
         .isEmpty();
     assertThat(
-            before.changedIdentity(with(211, "web", "RUNNING", BOOT, false, "started").binding()))
+            before.changedIdentity(
+                with(211, "web", "RUNNING", BOOT, false, "started").binding(), false))
         .containsExactly("it is another guest");
     QuestionBinding guarded = with(210, "web", "RUNNING", BOOT, true, "started").binding();
-    assertThat(before.changedIdentity(guarded)).containsExactly("it has been protected");
-    assertThat(guarded.changedIdentity(guarded)).isEmpty();
-    assertThat(guarded.changedIdentity(before)).isEmpty();
+    assertThat(before.changedIdentity(guarded, false)).containsExactly("it has been protected");
+    assertThat(guarded.changedIdentity(guarded, false)).isEmpty();
+    assertThat(guarded.changedIdentity(before, false)).isEmpty();
   }
 }

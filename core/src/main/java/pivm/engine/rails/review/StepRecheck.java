@@ -162,7 +162,9 @@ final class StepRecheck {
       now = now.withSnapshots(before.snapshots());
     }
     List<String> changed =
-        touched ? before.changedIdentity(now) : before.withoutPorts().changed(now.withoutPorts());
+        touched
+            ? before.changedIdentity(now, hasProtected())
+            : before.withoutPorts().changed(now.withoutPorts());
     if (!changed.isEmpty()) {
       worse.add(
           Verdict.blocked(
@@ -174,6 +176,15 @@ final class StepRecheck {
                   + String.join(", ", changed)
                   + "; plan again"));
     }
+  }
+
+  /** True if this run has itself set the guest's protection. */
+  private boolean hasProtected() {
+    return reviewed.plan().steps().stream()
+        .filter(one -> one.vmid() == step.vmid() && facts.done().contains(one.id()))
+        .anyMatch(one ->
+            one.operation() instanceof Operation.Configure change
+                && change.set().containsKey("protection"));
   }
 
   /**
