@@ -59,7 +59,7 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     if (!lost.isEmpty()) {
       notes.add("it loses what its entry doesn't declare: " + SpelledNumbers.list(lost));
     }
-    List<String> lines = rawKeys(raw);
+    List<String> lines = onlyIn(raw, nextRaw());
     if (!lines.isEmpty()) {
       notes.add(
           "it loses its raw lines (%s), which no entry can declare; copy them from /etc/pve/lxc/%d.conf now, and put them back afterwards"
@@ -86,7 +86,10 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
   List<String> byRestore(List<String> raw) {
     List<String> lost = keys();
     lost.addAll(returning(lost));
-    lost.addAll(rawKeys(raw));
+    Stream.of(onlyIn(raw, nextRaw()), onlyIn(nextRaw(), raw))
+        .flatMap(List::stream)
+        .distinct()
+        .forEach(lost::add);
     return lost.isEmpty()
         ? List.of()
         : List.of("changed since that backup: " + String.join(", ", lost));
@@ -174,10 +177,14 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
         : path;
   }
 
-  private List<String> rawKeys(List<String> raw) {
-    List<String> kept = next.values().getOrDefault(GuestConfig.RAW, "").lines().toList();
+  private List<String> nextRaw() {
+    return next.values().getOrDefault(GuestConfig.RAW, "").lines().toList();
+  }
+
+  /** Returns the keys of the raw lines that the other guest lacks. */
+  private List<String> onlyIn(List<String> raw, List<String> others) {
     return raw.stream()
-        .filter(line -> !kept.contains(line))
+        .filter(line -> !others.contains(line))
         .map(line -> line.split(":", 2)[0])
         .filter(key -> ImageMark.imageOf(old.config()) == null || !ImageMark.RAW_KEYS.contains(key))
         .distinct()
