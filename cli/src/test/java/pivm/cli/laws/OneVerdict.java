@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
+import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.proxmox.json.Json;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.PageRequest;
@@ -95,7 +96,10 @@ final class OneVerdict {
       compare("form", true, true, "");
       return;
     }
-    boolean blocked = view.parts().stream().anyMatch(part -> part.kind() == PlanView.Kind.BLOCKED);
+    boolean blocked =
+        view.parts().stream()
+            .anyMatch(
+                part -> part.kind() == PlanView.Kind.BLOCKED || part.category() == Category.HELD);
     boolean worse =
         view.consequences().stream().anyMatch(one -> one.direction().word().equals("worse"));
     compare("form", blocked, worse == !plan.worse().isEmpty(), view.consequences().toString());
