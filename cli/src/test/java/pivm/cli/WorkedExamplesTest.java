@@ -159,6 +159,23 @@ class WorkedExamplesTest {
     check("rehearsals.md", container(nodes("pve-1"), 210, "web-1"), 210);
   }
 
+  @Test
+  void aPersonApprovesWhatATimerLeft() throws IOException {
+    earlier.add("pivm import");
+    String timer = "PIVM_ACTOR=timer pivm apply guests --yes --quiet";
+    Iterator<ExitCode> ends = List.of(ExitCode.UNCONFIRMED, ExitCode.DONE).iterator();
+    before.put(timer, _ -> exits.put(timer, ends.next()));
+    check("guides/approvals.md", container(nodes("pve-1"), 210, "web-1"));
+  }
+
+  @Test
+  void aHeldGuestIsReleased() throws IOException {
+    earlier.addAll(
+        List.of("pivm import", "pivm guest set web-1 memory=2G", "pivm guest hold web-1"));
+    exits.put("pivm apply", ExitCode.PARTLY_DONE);
+    check("guides/troubleshooting.md", container(nodes("pve-1"), 210, "web-1"));
+  }
+
   private static SimulatedCluster.Builder nodes(String... names) {
     return SimulatedCluster.builder().nodes(names).hardware(16, 64 * Sizes.GIB);
   }
@@ -256,8 +273,17 @@ class WorkedExamplesTest {
     }
   }
 
-  /** Runs a command in a terminal, for a reader who types what each question asks for. */
+  /**
+   * Runs a command in a terminal, for a reader who types what each question asks for. As in a
+   * shell, it may begin with variables.
+   */
   private String run(String command) {
+    var variables = new HashMap<>(environment);
+    var words = new ArrayList<>(List.of(command.split(" ", -1)));
+    for (String word = words.removeFirst(); !word.equals("pivm"); word = words.removeFirst()) {
+      String[] assignment = word.split("=", 2);
+      variables.put(assignment[0], assignment[1]);
+    }
     var screen = new ByteArrayOutputStream();
     var shown = new PrintStream(screen, true, StandardCharsets.UTF_8);
     var answer =
@@ -275,13 +301,12 @@ class WorkedExamplesTest {
             folder,
             folder,
             folder,
-            environment,
+            variables,
             new Typist(answer, answer, answer),
             shown,
             shown,
             terminal);
-    ExitCode exit =
-        new CommandLineInterface(shell).run(command.substring("pivm ".length()).split(" ", -1));
+    ExitCode exit = new CommandLineInterface(shell).run(words.toArray(String[]::new));
     String text = new InProcess.Result(exit, "", screen.toString(StandardCharsets.UTF_8)).screen();
     assertThat(exit)
         .as("%s%n%s", command, text)
