@@ -1,8 +1,11 @@
 package pivm.cli;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +52,8 @@ final class HelpText {
 
       More: pivm help all, pivm help datacenter, pivm help options, pivm help COMMAND
       """;
+
+  private static final Set<String> USUAL_VERBS = Set.of("list", "show", "add", "set", "remove");
 
   private final Terminal terminal;
   private final CommandCatalogue catalogue;
@@ -167,11 +172,29 @@ final class HelpText {
   private String all() {
     var text = new StringBuilder("Usage: pivm COMMAND [OPTIONS]\n");
     for (CommandCatalogue.Section section : catalogue.sections()) {
-      Map<String, String> summaries = new LinkedHashMap<>();
-      section.entries().forEach(entry -> summaries.put(entry.name(), entry.summary()));
-      text.append('\n').append(section.title()).append('\n').append(rows(summaries));
+      text.append('\n').append(section.title()).append('\n').append(rows(summaries(section)));
     }
     return text + "\nExit codes: pivm help exit-codes\nHelp and examples: pivm COMMAND --help\n";
+  }
+
+  /** A noun's usual commands share one row, unless the section has others for it too. */
+  private static Map<String, String> summaries(CommandCatalogue.Section section) {
+    Map<String, List<String>> verbs = new HashMap<>();
+    for (CommandEntry entry : section.entries()) {
+      String[] words = entry.name().split(" ", 2);
+      verbs.computeIfAbsent(words[0], _ -> new ArrayList<>()).add(words[words.length - 1]);
+    }
+    Map<String, String> summaries = new LinkedHashMap<>();
+    for (CommandEntry entry : section.entries()) {
+      String noun = entry.name().split(" ", 2)[0];
+      List<String> own = verbs.getOrDefault(noun, List.of());
+      if (own.size() > 1 && USUAL_VERBS.containsAll(own)) {
+        summaries.put(noun, String.join(", ", own));
+      } else {
+        summaries.put(entry.name(), entry.summary());
+      }
+    }
+    return summaries;
   }
 
   private String options() {

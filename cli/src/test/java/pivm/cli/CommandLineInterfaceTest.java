@@ -79,7 +79,12 @@ class CommandLineInterfaceTest {
   void theFullListNamesEveryCommand() {
     String out = InProcess.in(folder).run("help", "all").out();
 
-    assertThat(everyCommand()).allSatisfy(entry -> assertThat(out).contains("  " + entry.name()));
+    assertThat(everyCommand())
+        .allSatisfy(entry ->
+            assertThat(out)
+                .containsPattern(
+                    "(?m)^  " + entry.name().replace(" ", " (?: +(?:\\w+, )*)?") + "\\b"));
+    assertThat(out).containsOnlyOnce("backup-job").containsOnlyOnce("sdn-zone");
   }
 
   @Test
