@@ -87,12 +87,13 @@ final class WholeStory {
     }
     if (field.matches("unused\\d+")) {
       String volume = difference.isLoss() ? difference.from() : difference.to();
-      Stream<String> former =
-          run.before().fields(difference.item()).entrySet().stream()
+      Stream<String> slots =
+          Stream.of(run.before(), run.after())
+              .flatMap(dump -> dump.fields(difference.item()).entrySet().stream())
               .filter(one -> one.getValue().contains(volume))
               .map(one -> Pattern.quote(one.getKey().replaceFirst("^pending\\.", "")));
       return String.join(
-          "|", Stream.concat(Stream.of("unused", Pattern.quote(volume)), former).toList());
+          "|", Stream.concat(Stream.of("unused", Pattern.quote(volume)), slots).toList());
     }
     return switch (field) {
       case "power" -> difference.to().equals("running") ? "start|return|back" : STOPS;
