@@ -10,9 +10,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.workspace.SafeFile;
 
 /**
  * A page whose {@code console} blocks contain commands after {@code $} and their output. The page
@@ -35,12 +38,21 @@ final class ConsolePage {
           Pattern.compile("\\d+(?:\\.\\d+)? [KMGT]iB"), "AMOUNT",
           Pattern.compile("\\b10(?:\\.\\d+){3}\\b"), "ADDRESS");
 
+  private static final Pattern MANIFEST = Pattern.compile("`([\\w/-]+\\.json)`");
+
   private final Path file;
   private final List<String> lines;
+  private @Nullable Supplier<Path> manifests;
 
   ConsolePage(Path file) throws IOException {
     this.file = file;
     this.lines = Files.readAllLines(file);
+  }
+
+  /** Has each {@code json} block saved as the file that the text before it names last. */
+  ConsolePage savingManifestsIn(Supplier<Path> folder) {
+    manifests = folder;
+    return this;
   }
 
   /**
@@ -76,7 +88,7 @@ final class ConsolePage {
    * @param run returns a command's output
    * @return the page with the new output
    */
-  private List<String> run(Function<String, String> run) {
+  private List<String> run(Function<String, String> run) throws IOException {
     Map<String, String> ids = new LinkedHashMap<>();
     List<String> page = new ArrayList<>();
     boolean console = false;
@@ -84,6 +96,9 @@ final class ConsolePage {
       String line = lines.get(i);
       if (line.startsWith("```")) {
         console = line.equals("```console");
+        if (line.equals("```json")) {
+          save(i);
+        }
         page.add(line);
       } else if (console && line.startsWith("$ ")) {
         List<String> before = new ArrayList<>();
@@ -100,6 +115,22 @@ final class ConsolePage {
       }
     }
     return page;
+  }
+
+  private void save(int fence) throws IOException {
+    if (manifests != null) {
+      String name =
+          MANIFEST
+              .matcher(String.join("\n", lines.subList(0, fence)))
+              .results()
+              .toList()
+              .getLast()
+              .group(1);
+      List<String> rest = lines.subList(fence + 1, lines.size());
+      SafeFile.write(
+          manifests.get().resolve(name),
+          String.join("\n", rest.subList(0, rest.indexOf("```"))) + "\n");
+    }
   }
 
   /** Maps the ids of this run to those in the page, in order of appearance. */

@@ -48,13 +48,7 @@ class FirstHourTest {
 
   /** What the tutorial tells the reader to type. No other command may ask anything. */
   private static final Map<String, String> ANSWERS =
-      Map.of(
-          "pivm init infra",
-          "",
-          "pivm rollback 100",
-          "ct100",
-          "pivm guest remove 103 --backup-first",
-          "vm103");
+      Map.of("pivm init infra", "", "pivm guest remove 103 --backup-first", "vm103");
 
   @TempDir Path folder;
   private final Map<String, String> environment = new HashMap<>();
@@ -95,7 +89,9 @@ class FirstHourTest {
   void thePageShowsWhatItsCommandsPrint(String pages) throws IOException {
     // Each page continues with the cluster that the previous one leaves.
     for (String page : pages.split(" ", -1)) {
-      new ConsolePage(DOCS.resolve(page)).check(this::run, FirstHourTest::words);
+      var console = new ConsolePage(DOCS.resolve(page));
+      (page.equals("first-hour.md") ? console.savingManifestsIn(() -> directory) : console)
+          .check(this::run, FirstHourTest::words);
     }
   }
 
@@ -114,9 +110,25 @@ class FirstHourTest {
         yield "";
       }
       case "pvesh" -> pvesh(words);
+      case "git" -> git(command);
       case "pivm" -> pivm(words.subList(1, words.size()), ANSWERS.get(command));
       default -> throw new AssertionError("the page runs " + command);
     };
+  }
+
+  private String git(String command) {
+    var shell = new ProcessBuilder("sh", "-c", command).directory(directory.toFile());
+    shell.environment().put("HOME", folder.resolve("home").toString());
+    try {
+      SafeFile.write(
+          folder.resolve("home/.gitconfig"), "[user]\nname = Anna\nemail = anna@example.org\n");
+      Process git = shell.redirectErrorStream(true).start();
+      String printed = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(git.waitFor()).as("%s", printed).isZero();
+      return printed;
+    } catch (IOException | InterruptedException failed) {
+      throw new AssertionError(failed);
+    }
   }
 
   private String pvesh(List<String> words) {

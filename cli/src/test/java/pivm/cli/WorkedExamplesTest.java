@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,16 +35,15 @@ import pivm.simulator.state.Hardware;
 import pivm.simulator.state.SimulatedTime;
 
 /**
- * Verifies the pages in {@code docs/guides}, and the examples in {@code recovery.md}, {@code
- * safety.md}, {@code versions.md} and {@code rehearsals.md}; {@code -Dpivm.docs.write=true} updates
- * them. Each {@code json} block is saved as the file that the text before it names last.
+ * Verifies the README, the pages in {@code docs/guides}, and the examples in {@code recovery.md},
+ * {@code safety.md}, {@code versions.md} and {@code rehearsals.md}; {@code -Dpivm.docs.write=true}
+ * updates them.
  */
 @Tag("user")
 class WorkedExamplesTest {
   private static final Path DOCS = Path.of("..", "docs");
   private static final String KEY =
       "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGwzZFcE3vIT2ZVEXHWiHF1ZqxSGWpTV5uBx0rd2Kg0j ops";
-  private static final Pattern FILE = Pattern.compile("`([\\w/-]+\\.json)`");
   private static final Pattern PROMPT = Pattern.compile("Type (\\S+?)(?::| to)[^\n]*$");
 
   /** What depends on the time of day or on the machine's speed, and isn't masked already. */
@@ -65,7 +63,10 @@ class WorkedExamplesTest {
   /** The commands that the reader has run before the page begins. */
   private final List<String> earlier = new ArrayList<>();
 
-  private String manifest = "";
+  @Test
+  void theReadmesPlanCatchesAMissingBridge() throws IOException {
+    check("../README.md", vm(container(nodes("pve-1"), 210, "web-1"), 310, "db-1"));
+  }
 
   @Test
   void templatesAreMadeClonedAndRenewed() throws IOException {
@@ -228,7 +229,7 @@ class WorkedExamplesTest {
    */
   private void check(String name, SimulatedCluster.Builder cluster, int... backedUp)
       throws IOException {
-    var page = new ConsolePage(DOCS.resolve(name));
+    var page = new ConsolePage(DOCS.resolve(name)).savingManifestsIn(() -> folder);
     try (Simulation simulation =
         Simulation.start(
             Simulation.Options.standard(), cluster, SimulatedTime.following(Instant.now(), 300))) {
@@ -245,31 +246,12 @@ class WorkedExamplesTest {
       SafeFile.write(folder.resolve(".ssh/id_ed25519.pub"), KEY + "\n");
       SafeFile.write(folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE), "[]\n");
       earlier.forEach(this::run);
-      Iterator<String> text = page.lines().iterator();
       page.check(
           command -> {
-            saveManifestsUpToNextCommand(text);
             before.getOrDefault(command, _ -> {}).accept(simulation.cluster());
             return run(command);
           },
           WorkedExamplesTest::words);
-    }
-  }
-
-  private void saveManifestsUpToNextCommand(Iterator<String> text) {
-    for (String line = text.next(); !line.startsWith("$ "); line = text.next()) {
-      FILE.matcher(line).results().forEach(found -> manifest = found.group(1));
-      if (line.equals("```json")) {
-        var json = new StringBuilder();
-        for (String part = text.next(); !part.equals("```"); part = text.next()) {
-          json.append(part).append('\n');
-        }
-        try {
-          SafeFile.write(folder.resolve(manifest), json.toString());
-        } catch (IOException e) {
-          throw new UncheckedIOException(e);
-        }
-      }
     }
   }
 
