@@ -84,6 +84,9 @@ class ExampleFoldersTest {
       company.followReadme();
 
       assertThat(company.running()).containsExactly("proxy", "web-1", "web-2", "db-1", "test-1");
+      assertThat(Stream.of(210, 201, 200).map(vmid -> company.guest(vmid, Guest::startedMillis)))
+          .as("HA starts them in the order of their needs")
+          .isSorted();
       assertThat(company.guest(9000, Guest::isTemplate)).isTrue();
       assertThat(company.guest(201, Guest::node)).isNotEqualTo(company.guest(202, Guest::node));
       assertThat(company.config(202)).contains("bridge=shop", "ip=198.51.100.12/24", "ciuser: ops");

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DependencyOrder;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.operation.HealthOperation;
@@ -24,6 +25,7 @@ import pivm.engine.model.operation.SetupOperation;
  */
 public final class NeedsOrdering {
   private final StartOrder order;
+  private final Map<Integer, PlanBasis> basis;
 
   /** The last step in each guest's startup. */
   private final Map<Integer, String> up = new HashMap<>();
@@ -34,9 +36,10 @@ public final class NeedsOrdering {
   private final Set<Integer> starting = new HashSet<>();
   private final Map<String, List<String>> followers = new HashMap<>();
 
-  private NeedsOrdering(List<Step> steps, StartOrder order) {
+  private NeedsOrdering(Plan plan, StartOrder order) {
     this.order = order;
-    for (Step step : steps) {
+    this.basis = plan.basis();
+    for (Step step : plan.steps()) {
       Operation operation = step.operation();
       if (starts(step)
           || operation instanceof SetupOperation
@@ -61,7 +64,7 @@ public final class NeedsOrdering {
     if (order.isEmpty()) {
       return plan;
     }
-    var ordering = new NeedsOrdering(plan.steps(), order);
+    var ordering = new NeedsOrdering(plan, order);
     // Waiting only for the nearest guests keeps a long chain cheap. It has the same effect as
     // waiting for all of them, unless the plan itself requires another order.
     List<Step> steps = plan.steps().stream().map(ordering::afterNearest).toList();
@@ -71,8 +74,11 @@ public final class NeedsOrdering {
     return steps.equals(plan.steps()) ? plan : Planner.reordered(plan, steps);
   }
 
-  private static boolean starts(Step step) {
-    return step.operation() instanceof Operation.Start
+  private boolean starts(Step step) {
+    PlanBasis before = basis.get(step.vmid());
+    boolean off = before != null && !before.power().equals(PowerState.RUNNING.name());
+    return (off && step.startsByHa(null))
+        || step.operation() instanceof Operation.Start
         || step.operation() instanceof Operation.Reboot
         || step.operation() instanceof PatchOperation.Restarting;
   }
