@@ -358,7 +358,7 @@ final class ConfigSteps {
    * vmconfig_apply_pending).
    */
   private void revert(SortedSet<String> delete) {
-    if (desired.type() != GuestType.LXC) {
+    if (desired.type() != GuestType.LXC || !stillPending) {
       return;
     }
     var waiting = new TreeSet<>(delete);
