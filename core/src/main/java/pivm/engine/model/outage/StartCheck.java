@@ -82,12 +82,17 @@ public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
    * other nodes too, and a start activates a storage that is merely inactive.
    */
   public static @Nullable Finding obstacle(Inventory inventory, ObservedGuest guest) {
-    return obstacle(inventory, guest, _ -> false);
+    return obstacle(inventory, guest, guest.running(), _ -> false);
   }
 
-  /** Variant that passes over some findings. */
+  /**
+   * Variant that passes over some findings.
+   *
+   * @param ran true if the guest is only stopped for this start. Its storages were active then, so
+   *     an inactive one has failed
+   */
   public static @Nullable Finding obstacle(
-      Inventory inventory, ObservedGuest guest, Predicate<Finding> excused) {
+      Inventory inventory, ObservedGuest guest, boolean ran, Predicate<Finding> excused) {
     List<Finding> against =
         on(inventory, guest, guest.node()).with(Answer.NO).stream()
             .filter(excused.negate())
@@ -100,7 +105,7 @@ public record StartCheck(List<Finding> findings, @Nullable Instant dataFrom) {
       return null;
     }
     return against.stream()
-        .filter(one -> guest.running() || !one.remedy().equals(StartAttempt.ACTIVATE))
+        .filter(one -> ran || !one.remedy().equals(StartAttempt.ACTIVATE))
         .findFirst()
         .orElse(null);
   }

@@ -62,10 +62,15 @@ public final class StartRail implements RailRule {
 
   private static List<Verdict> starting(Step step, ProjectedCluster before) {
     ObservedGuest guest = before.started(step);
-    if (guest == null || StartCheck.obstacle(before.inventory(), guest) == null) {
+    if (guest == null) {
       return List.of();
     }
     ObservedGuest now = before.inventory().guest(step.vmid());
+    boolean ran =
+        guest.running() || (now != null && now.running() && now.node().equals(guest.node()));
+    if (StartCheck.obstacle(before.inventory(), guest, ran, _ -> false) == null) {
+      return List.of();
+    }
     boolean kept =
         before.plan().steps().stream()
             .noneMatch(one -> one.vmid() == step.vmid() && one.operation().makesGuest());
@@ -74,6 +79,7 @@ public final class StartRail implements RailRule {
         StartCheck.obstacle(
             before.outcome(),
             guest,
+            ran,
             one ->
                 (kept && StartCheck.isWorthTrying(one, now, guest))
                     || mayBeMade(one, guest, before));
