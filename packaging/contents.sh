@@ -73,6 +73,6 @@ add_tree() {
 
 add_docs() {
   mkdir -p "$1"
-  cp -r README.md CHANGELOG.md NOTICE docs "$1/"
+  cp -r README.md CHANGELOG.md NOTICE docs examples "$1/"
   rm -r "$1/docs/pictures"
 }
