@@ -38,7 +38,7 @@ public final class MemoryLedger {
     }
 
     private boolean repeats(Claim earlier) {
-      return vmid == earlier.vmid && total > 0 && bytes == total && earlier.bytes <= bytes;
+      return vmid == earlier.vmid && total > 0 && bytes == total && earlier.bytes >= bytes;
     }
 
     private boolean isReturn(NodeMemory.Known reading, long inFlight) {
@@ -81,15 +81,16 @@ public final class MemoryLedger {
   public synchronized @Nullable String reserve(
       Claim claim, NodeMemory reading, Instant begun, RailPolicy policy) {
     release(claim.step());
-    // A guest that HA has been asked to start doesn't need its memory twice if a step starts it
-    // too.
-    byNode
-        .computeIfAbsent(claim.node(), _ -> new ArrayList<>())
-        .removeIf(one -> claim.repeats(one.claim));
     NodeMemory.Known known = reading.allocations();
     long inFlight = known == null ? 0 : inFlight(known, begun);
     if (known == null || (reading.known() == null && !claim.isReturn(known, inFlight))) {
       return RamRail.unknown(reading);
+    }
+    // A guest that HA has been asked to start doesn't need its memory twice if a step starts it
+    // too.
+    if (byNode.getOrDefault(claim.node(), List.of()).stream()
+        .anyMatch(one -> claim.repeats(one.claim) && one.missingIn(known, begun))) {
+      return null;
     }
     long promised = known.promised(policy.ramBasis()) + inFlight;
     if (claim.bytes() > 0
