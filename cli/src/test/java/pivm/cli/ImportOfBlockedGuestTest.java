@@ -17,9 +17,11 @@ class ImportOfBlockedGuestTest {
     "storage=gone:2, which doesn't exist",
     "storage=local-lvm:1, can't be shrunk",
     "scsi1=local-lvm:1, can't be shrunk",
+    "pool=gone, doesn't exist",
+    "ha.state=stopped, ha.state none",
     "storage= scsi0=local-lvm:1, can't be shrunk"
   })
-  void itTakesOverTheDisk(String edit, String refusal, @TempDir Path folder) throws IOException {
+  void itTakesTheGuestAsItIs(String edit, String refusal, @TempDir Path folder) throws IOException {
     try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
       scene.api(
           "POST",

@@ -3,8 +3,11 @@ package pivm.engine.kinds.guest.adopt;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +112,7 @@ public final class EntryUpdate {
         }
       }
     }
-    List<String> left = differing(text).stream().map(FieldChange::path).toList();
+    List<String> left = differing(text).stream().map(FieldChange::path).distinct().toList();
     return new Result(text, List.copyOf(changed), left);
   }
 
@@ -158,7 +161,7 @@ public final class EntryUpdate {
             .plan(new DesiredState(List.of(entry)), inventory, PlanOptions.defaults());
     plan.changes().forEach(change -> fields.addAll(change.fields()));
     if (!plan.obstacles().isEmpty()) {
-      fields.addAll(inConfig(entry));
+      fields.addAll(despiteObstacles(entry));
     }
     // No registry is asked, so the image is pinned in case its tag has moved.
     ImageReference runs = ImageMark.imageOf(guest.config());
@@ -171,12 +174,21 @@ public final class EntryUpdate {
     return fields;
   }
 
-  /** Compares the config alone. A plan has no fields if it can't make the guest match its entry. */
-  private List<FieldChange> inConfig(DesiredGuest entry) {
+  /** Compares without a plan, which has no fields if it can't make the guest match its entry. */
+  private List<FieldChange> despiteObstacles(DesiredGuest entry) {
     GuestConfig config = guest.config();
     List<FieldChange> fields = new ArrayList<>();
     if (config == null || entry.type() != guest.type()) {
       return fields;
+    }
+    String pool = entry.pool();
+    if (pool != null && !pool.equals(Objects.requireNonNullElse(guest.pool(), ""))) {
+      fields.add(new FieldChange("pool", guest.pool(), pool, ChangeEffect.NONE, ""));
+    }
+    if (guest.template()
+        && Set.of(DesiredGuest.Power.RUNNING, DesiredGuest.Power.STOPPED).contains(entry.power())) {
+      String declared = entry.power().name().toLowerCase(Locale.ROOT);
+      fields.add(new FieldChange("state", "template", declared, ChangeEffect.NONE, ""));
     }
     var diff =
         new GuestDiff(
@@ -212,16 +224,20 @@ public final class EntryUpdate {
     List<String> path = path(key, field.path());
     Json value = value(path);
     if (value != null) {
-      // The system disk may be declared by its key instead.
-      String rest =
-          path.equals(List.of("storage"))
-              ? ManifestEditor.unset(text, guest.vmid(), List.of("options", key))
-              : text;
-      return ManifestEditor.set(rest, guest.vmid(), path, value);
+      return ManifestEditor.set(withoutOtherForm(text, key, path), guest.vmid(), path, value);
     }
     return again
         ? ManifestEditor.set(text, guest.vmid(), path, Json.Null.NULL)
         : ManifestEditor.unset(text, guest.vmid(), path);
+  }
+
+  /** A VM's first disk is declared either as {@code storage} or by its key. */
+  private String withoutOtherForm(String text, String key, List<String> path) {
+    List<String> storage = List.of("storage");
+    return key.equals("scsi0")
+        ? ManifestEditor.unset(
+            text, guest.vmid(), path.equals(storage) ? List.of("options", key) : storage)
+        : text;
   }
 
   /** Returns the path of the entry field that corresponds to a config key. */
@@ -230,7 +246,8 @@ public final class EntryUpdate {
       case "power", "state" -> List.of("state");
       case Origin.Image.FIELD -> List.of("template");
       case "name" -> List.of("hostname");
-      case "ha" -> List.of(fieldPath.split("\\."));
+      // An ha without a state would ask HA to start the guest.
+      case "ha" -> guest.ha() == null ? List.of(key) : List.of(fieldPath.split("\\."));
       case "rootfs" -> List.of("storage");
       case "node", "pool", "hostname", "memory", "swap", "cores", "sockets", "cpu" -> List.of(key);
       default -> {
