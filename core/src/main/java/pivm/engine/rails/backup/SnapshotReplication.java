@@ -94,7 +94,13 @@ public final class SnapshotReplication {
       ReplicationJob.Status status,
       ObservedGuest guest,
       Inventory inventory) {
-    boolean none = status.lastSync() == null || status.lastRollback() != null;
+    Instant synced = status.lastSync();
+    // A rollback only removes a job's snapshot that is newer than the one which it goes back to.
+    boolean none =
+        synced == null
+            || (status.lastRollback() != null
+                && snapshots(guest)
+                    .anyMatch(one -> one.taken() == null || !one.taken().isAfter(synced)));
     Set<String> sent = status.volumes();
     return disks.stream()
         .filter(disk -> disk.belongsTo(guest.vmid()) && isReplicated(disk, inventory))
