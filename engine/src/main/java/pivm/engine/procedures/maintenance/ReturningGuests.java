@@ -71,7 +71,10 @@ public record ReturningGuests(
   /** A storage may merely be late after a reboot, and Proxmox doesn't list every bridge. */
   private static StartCheck.@Nullable Finding lack(Inventory inventory, ObservedGuest guest) {
     return StartCheck.obstacle(
-        inventory, guest, one -> one.cause() == Cause.STORAGE || one.cause() == Cause.BRIDGE);
+        inventory,
+        guest,
+        guest.running(),
+        one -> one.cause() == Cause.STORAGE || one.cause() == Cause.BRIDGE);
   }
 
   /** The storages of a guest that starts again are active before their users return. */
