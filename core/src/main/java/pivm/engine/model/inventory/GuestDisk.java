@@ -45,7 +45,7 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
   public static boolean isReplaced(GuestConfig config, String key) {
     String now = config.value(key);
     String next = config.next(key);
-    return now == null || next == null
+    return (now == null || next == null)
         ? !Objects.equals(now, next)
         : !read(config.type(), key, now).volume().equals(read(config.type(), key, next).volume());
   }
