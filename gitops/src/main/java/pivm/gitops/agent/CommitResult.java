@@ -226,7 +226,7 @@ record CommitResult(
           StatusSentence.of("needs approval for " + CountedNouns.of(asked.size(), "change"))
               .typed(": " + approve)
               .and("." + (blocked().isEmpty() ? rest(held) : " Other changes are blocked.")),
-          Stream.of(asked, waitingToo(), kept, blocked(), outcome.leftOut())
+          Stream.of(asked, waitingToo(), kept, blocked(), outcome.leftOut(), manualChanges())
               .flatMap(List::stream)
               .toList(),
           at);
@@ -267,16 +267,17 @@ record CommitResult(
             + done()
             + "."
             + unmoved(),
-        Stream.concat(restarts(now, settings).stream(), manualChanges()).toList(),
+        Stream.concat(restarts(now, settings).stream(), manualChanges().stream()).toList(),
         at);
   }
 
   /** Names the manual changes that stay on the objects which the commit touches. */
-  private Stream<String> manualChanges() {
+  private List<String> manualChanges() {
     return now.plan().changes().stream()
         .flatMap(change ->
             change.notesWith(MarkedNote.Mark.MANUAL_CHANGE).stream()
-                .map(note -> change.subject() + ": " + note.text()));
+                .map(note -> change.subject() + ": " + note.text()))
+        .toList();
   }
 
   /**
