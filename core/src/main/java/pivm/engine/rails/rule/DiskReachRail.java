@@ -3,6 +3,7 @@ package pivm.engine.rails.rule;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -123,15 +124,16 @@ public final class DiskReachRail implements RailRule {
 
   /** True if a step attaches one of the guest's own volumes that isn't there, and won't be. */
   private static boolean isRenamed(GuestDisk disk, Step step, ProjectedCluster before) {
+    ObservedGuest guest = before.inventory().guest(step.vmid());
+    // A move takes the volumes along, so they are looked for on both nodes.
     return step.operation() instanceof Operation.Configure
+        && guest != null
         && disk.belongsTo(step.vmid())
-        && DiskReach.isMissing(disk.volume(), before.node(step), before.inventory())
-        && disks(before.inventory().guest(step.vmid()), _ -> true).stream()
-            .noneMatch(held -> held.volume().equals(disk.volume()))
+        && Stream.of(guest.node(), before.node(step))
+            .allMatch(node -> DiskReach.isMissing(disk.volume(), node, before.inventory()))
+        && disks(guest, held -> held.volume().equals(disk.volume())).isEmpty()
         && before.plan().steps().stream()
-            .filter(one -> one.vmid() == step.vmid())
-            .noneMatch(one ->
-                one.operation().makesGuest() || one.operation() instanceof Operation.Migrate);
+            .noneMatch(one -> one.vmid() == step.vmid() && one.operation().makesGuest());
   }
 
   private static List<GuestDisk> needed(Step step, ProjectedCluster before) {
