@@ -34,10 +34,14 @@ final class SharerReading {
       Address address = part.about().address();
       ObservedGuest guest = address.isGuest() ? read.guest(address.vmid()) : null;
       if (guest != null && read.online(guest.node())) {
-        unknown.add(new UnreadPart("volumes of " + guest.subject(), part.reason()));
+        unknown.add(volumesOf(guest, part.reason()));
       }
     }
     return read.withUnknown(unknown);
+  }
+
+  private static UnreadPart volumesOf(ObservedGuest guest, String reason) {
+    return new UnreadPart("volumes of " + guest.subject(), reason);
   }
 
   static Inventory forSteps(
@@ -53,14 +57,15 @@ final class SharerReading {
     sharers.values().forEach(others::addAll);
     var guests = new TreeMap<>(inventory.guests());
     var unread = new TreeSet<Integer>();
+    List<UnreadPart> unknown = new ArrayList<>(inventory.unknown());
     for (int vmid : others) {
       ObservedGuest listed = guests.get(vmid);
       if (listed != null && listed.snapshots() == null && inventory.online(listed.node())) {
         unread.add(vmid);
-        guests.put(vmid, listed.config() == null ? withConfig(listed, observer) : listed);
+        guests.put(vmid, listed.config() == null ? withConfig(listed, observer, unknown) : listed);
       }
     }
-    Inventory read = inventory.withGuests(guests);
+    Inventory read = inventory.withGuests(guests).withUnknown(unknown);
     if (!unread.isEmpty()) {
       read =
           observer.details(
@@ -69,8 +74,8 @@ final class SharerReading {
     return read.withHosting(read.hosting().withSharers(sharers));
   }
 
-  /** The reading of its snapshots reports a guest that doesn't answer. */
-  private static ObservedGuest withConfig(ObservedGuest listed, Observer observer) {
+  private static ObservedGuest withConfig(
+      ObservedGuest listed, Observer observer, List<UnreadPart> unknown) {
     try {
       ObservedGuest read = observer.guest(listed.vmid());
       return read == null ? listed : listed.withConfig(read.config());
@@ -78,6 +83,7 @@ final class SharerReading {
       if (unread.concernsAllCalls()) {
         throw unread;
       }
+      unknown.add(volumesOf(listed, String.valueOf(unread.getMessage())));
       return listed;
     }
   }
