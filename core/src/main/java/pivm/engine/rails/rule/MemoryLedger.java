@@ -86,8 +86,7 @@ public final class MemoryLedger {
     if (known == null || (reading.known() == null && !claim.isReturn(known, inFlight))) {
       return RamRail.unknown(reading);
     }
-    // A guest that HA has been asked to start doesn't need its memory twice if a step starts it
-    // too.
+    // A guest that both HA and a step start doesn't need its memory twice.
     if (byNode.getOrDefault(claim.node(), List.of()).stream()
         .anyMatch(one -> claim.repeats(one.claim) && one.missingIn(known, begun))) {
       return null;

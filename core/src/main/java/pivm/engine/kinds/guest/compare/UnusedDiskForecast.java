@@ -91,7 +91,8 @@ final class UnusedDiskForecast {
           };
       String volume = detached == null ? null : ownVolume(detached);
       // A volume that gets another key doesn't become unused.
-      if (volume != null && attached.getOrDefault(volume, detached).equals(detached)) {
+      String key = attached.get(volume);
+      if (volume != null && (key == null || key.equals(detached))) {
         purge(volume, purges);
       }
     }
