@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -71,6 +72,12 @@ final class Crowd {
 
   /** The last time that a manual change gave runs a reason to fail. */
   private volatile int disturbed = -1;
+
+  /**
+   * The approval of the shell's last edit, which its apply still asks for if a later one is
+   * refused.
+   */
+  private volatile @Nullable Period lastEdit;
 
   /** Something that an actor does. */
   private interface Deed {
@@ -448,6 +455,7 @@ final class Crowd {
 
   private void shell(Random dice) throws Exception {
     Period approved = referee.new Period();
+    Period answered = approved;
     Deed attempt;
     var asked = new AtomicReference<Ended>();
     if (git == null && dice.nextInt(3) == 0) {
@@ -461,7 +469,9 @@ final class Crowd {
                       && (approved.wasOpenSince(by.number) || operating.wasOpenSince(by.number))));
       if (run(SHELL, "guest set 102 memory=" + size).done()) {
         memory.put(102, size);
+        lastEdit = approved;
       }
+      answered = Objects.requireNonNullElse(lastEdit, approved);
       attempt = next -> asked.set(run(SHELL, "apply 102 --yes", kill(next)));
     } else {
       String write = action(dice);
@@ -476,7 +486,7 @@ final class Crowd {
     attempt.act(dice);
     String plan = asked.get().exit() == ExitCode.UNCONFIRMED ? plan(asked.get()) : null;
     if (plan != null) {
-      answer(dice, plan, approved, attempt);
+      answer(dice, plan, answered, attempt);
     }
   }
 
