@@ -28,15 +28,26 @@ final class ConsolePage {
   /** Values that differ between runs and don't matter. */
   private static final Map<Pattern, String> CHANCE =
       Map.of(
-          Pattern.compile("\\d{4}_\\d\\d_\\d\\d-[0-9_]+"), "BACKUP",
-          Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z"), "INSTANT",
-          Pattern.compile("\\d+(?:\\.\\d+)? (?:s|ms|min|h|d|minutes?|hours?|days?)\\b"), "TIME",
-          Pattern.compile("\\b\\d{1,2} [A-Z][a-z]{2} (?:\\d{4} )?\\d\\d:\\d\\d\\b"), "MOMENT",
-          Pattern.compile("since (?:yesterday )?\\d\\d:\\d\\d"), "SINCE",
-          Pattern.compile("^[0-9a-f]{4}(?=  )|(?<=by run )[0-9a-f]{4}"), "RUN",
-          Pattern.compile("\\d+(?:\\.\\d+)? %"), "SHARE",
-          Pattern.compile("\\d+(?:\\.\\d+)? [KMGT]iB"), "AMOUNT",
-          Pattern.compile("\\b10(?:\\.\\d+){3}\\b"), "ADDRESS");
+          Pattern.compile("\\d{4}_\\d\\d_\\d\\d-[0-9_]+"),
+          "BACKUP",
+          Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z"),
+          "INSTANT",
+          Pattern.compile("\\d+(?:\\.\\d+)? (?:s|ms|min|h|d|minutes?|hours?|days?)\\b"),
+          "TIME",
+          Pattern.compile("\\b\\d{1,2} [A-Z][a-z]{2} (?:\\d{4} )?\\d\\d:\\d\\d\\b"),
+          "MOMENT",
+          Pattern.compile("since (?:yesterday )?\\d\\d:\\d\\d"),
+          "SINCE",
+          Pattern.compile("^[0-9a-f]{4}(?=  )|(?<=by run )[0-9a-f]{4}"),
+          "RUN",
+          Pattern.compile("\\d+(?:\\.\\d+)? %"),
+          "SHARE",
+          Pattern.compile("human:[\\w.-]+"),
+          "PERSON",
+          Pattern.compile("\\d+(?:\\.\\d+)? [KMGT]iB"),
+          "AMOUNT",
+          Pattern.compile("\\b10(?:\\.\\d+){3}\\b"),
+          "ADDRESS");
 
   private static final Pattern MANIFEST = Pattern.compile("`([\\w/-]+\\.json)`");
 
