@@ -3,6 +3,7 @@ package pivm.cli.laws;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -111,6 +112,9 @@ record Dump(
   List<Difference> until(Dump later) {
     List<Difference> differences = new ArrayList<>();
     for (Item item : union(items.keySet(), later.items.keySet())) {
+      if (Objects.equals(items.get(item), later.items.get(item))) {
+        continue;
+      }
       // A walk grants the privileges that PIVM asks for, with these roles.
       if (item.id().matches("(.* )?PIVM-\\w{6}")) {
         continue;

@@ -15,7 +15,6 @@ import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Credentials;
 import pivm.proxmox.json.Json;
-import pivm.proxmox.json.JsonText;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimRequest;
@@ -102,7 +101,7 @@ final class SimulatedTestbed implements Testbed, TimeSource {
     SimResponse answer =
         cluster()
             .handle(SimRequest.of("GET", path).with(SimulatedCluster.options(parameters)).root());
-    return JsonText.read(answer.isOk() ? answer.bodyText() : "{}").asObject().get("data");
+    return SimulatedProxmox.json(answer.data());
   }
 
   @Override

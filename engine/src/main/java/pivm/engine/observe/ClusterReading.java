@@ -170,8 +170,9 @@ final class ClusterReading {
         .members()
         .forEach((path, privileges) -> {
           Json.Obj entry = privileges.asObject();
-          here.put(path, new TreeSet<>(entry.members().keySet()));
-          var inherited = new TreeSet<>(entry.members().keySet());
+          var all = new TreeSet<>(entry.members().keySet());
+          here.put(path, all);
+          var inherited = new TreeSet<>(all);
           inherited.removeIf(privilege -> !entry.flag(privilege));
           below.put(path, inherited);
         });

@@ -2,6 +2,8 @@ package pivm.engine.testing;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,10 +14,11 @@ import pivm.proxmox.ProxmoxErrors;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
-import pivm.proxmox.json.JsonText;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.json.Doc;
+import pivm.simulator.json.JsonOut;
 
 /** A simulated cluster within this process, with simulated time and access through an API token. */
 public final class SimulatedProxmox implements Proxmox, TimeSource {
@@ -57,10 +60,7 @@ public final class SimulatedProxmox implements Proxmox, TimeSource {
   }
 
   private static Response answered(ApiCall call, SimResponse response) {
-    Json.Obj body =
-        response.bodyText().isEmpty()
-            ? Json.object().build()
-            : JsonText.read(response.bodyText()).asObject();
+    Json.Obj body = json(response.body()).asObject();
     if (response.status() == 200) {
       return new Response(body);
     }
@@ -70,6 +70,27 @@ public final class SimulatedProxmox implements Proxmox, TimeSource {
         .members()
         .forEach((name, text) -> errors.put(name, String.valueOf(text.asText())));
     throw ProxmoxErrors.of(call, response.status(), response.reason(), errors);
+  }
+
+  /** Converts a part of an answer. Writing it as text and parsing that takes much longer. */
+  public static Json json(@Nullable Object value) {
+    return switch (value) {
+      case null -> Json.Null.NULL;
+      case String text -> Json.of(text);
+      case Boolean flag -> Json.of(flag.booleanValue());
+      case Number number -> new Json.Num(JsonOut.number(number));
+      case Doc doc -> {
+        var members = LinkedHashMap.<String, Json>newLinkedHashMap(doc.names().size());
+        doc.entries().forEach(member -> members.put(member.getKey(), json(member.getValue())));
+        yield new Json.Obj(members);
+      }
+      case Iterable<?> items -> {
+        List<Json> values = new ArrayList<>();
+        items.forEach(item -> values.add(json(item)));
+        yield Json.array(values);
+      }
+      default -> Json.of(value.toString());
+    };
   }
 
   @Override

@@ -45,20 +45,18 @@ public final class JsonOut {
       case null -> out.append("null");
       case String text -> string(text);
       case Boolean flag -> out.append(flag.booleanValue());
-      case Double number -> number(number);
-      case Number number -> out.append(number);
+      case Number number -> out.append(number(number));
       case Doc doc -> object(doc, depth);
       case Iterable<?> items -> array(items, depth);
       default -> string(value.toString());
     }
   }
 
-  private void number(double number) {
-    if (number == Math.rint(number) && Math.abs(number) < 1e15) {
-      out.append((long) number);
-    } else {
-      out.append(number);
-    }
+  /** Writes a number. Like Perl, it leaves out a fraction of zero. */
+  public static String number(Number number) {
+    return number instanceof Double real && real == Math.rint(real) && Math.abs(real) < 1e15
+        ? Long.toString(real.longValue())
+        : number.toString();
   }
 
   private void object(Doc doc, int depth) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.schema.Privileges;
 
@@ -16,6 +17,13 @@ import pivm.simulator.schema.Privileges;
  * (pve-access-control, {@code AccessControl.pm} and {@code RPCEnvironment.pm}).
  */
 public final class Access {
+  private static final Pattern PATH_CHARACTERS = Pattern.compile("[\\w./-]+");
+  private static final Pattern PATHS =
+      Pattern.compile(
+          "/|/access(/(groups|realm)(/[^/]+)?)?|/(nodes|storage)(/[^/]+)?|/vms(/[1-9]\\d{2,})?"
+              + "|/pool(/[^/]+){0,3}|/mapping(/[^/]+){0,2}|/sdn/zones(/[^/]+){0,3}"
+              + "|/sdn(/(controllers|dns|fabrics|ipams|prefix-lists|route-maps)(/[^/]+)?)?");
+  private static final Pattern SLASHES = Pattern.compile("//+");
 
   /**
    * An entry of the access control list.
@@ -122,11 +130,7 @@ public final class Access {
   /** Returns the normalised path; null if it is invalid. */
   public static @Nullable String normalize(String path) {
     String clean = clean(path);
-    return clean.matches("[\\w./-]+")
-            && clean.matches(
-                "/|/access(/(groups|realm)(/[^/]+)?)?|/(nodes|storage)(/[^/]+)?|/vms(/[1-9]\\d{2,})?"
-                    + "|/pool(/[^/]+){0,3}|/mapping(/[^/]+){0,2}|/sdn/zones(/[^/]+){0,3}"
-                    + "|/sdn(/(controllers|dns|fabrics|ipams|prefix-lists|route-maps)(/[^/]+)?)?")
+    return PATH_CHARACTERS.matcher(clean).matches() && PATHS.matcher(clean).matches()
         ? clean
         : null;
   }
@@ -349,6 +353,9 @@ public final class Access {
 
   /** Returns a path without needless slashes. */
   public static String clean(String path) {
-    return ("/" + path).replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
+    String clean = SLASHES.matcher("/" + path).replaceAll("/");
+    return clean.length() > 1 && clean.endsWith("/")
+        ? clean.substring(0, clean.length() - 1)
+        : clean;
   }
 }
