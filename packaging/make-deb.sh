@@ -22,7 +22,7 @@ add_runtime "$lib"
 add_tree "$stage/usr/share/pivm"
 add_docs "$stage/usr/share/doc/pivm"
 install -m 755 packaging/pivm "$stage/usr/bin/pivm"
-ln -s docs/setup.md "$stage/usr/share/doc/pivm/setup.md" # named by the units
+ln -s docs/getting-started/setup.md "$stage/usr/share/doc/pivm/setup.md" # named by the units
 cp packaging/debian/copyright "$stage/usr/share/doc/pivm/"
 mkdir -p "$stage/usr/share/lintian/overrides"
 cp packaging/debian/lintian-overrides "$stage/usr/share/lintian/overrides/pivm"

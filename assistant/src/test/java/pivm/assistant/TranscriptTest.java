@@ -18,7 +18,7 @@ import pivm.proxmox.json.JsonText;
  * shows just what is said here; {@code -Dpivm.docs.write=true} writes it anew.
  */
 class TranscriptTest {
-  private static final Path GUIDE = Path.of("..", "docs", "assistant-examples.md");
+  private static final Path GUIDE = Path.of("..", "docs", "guides/assistant-examples.md");
   private static final Pattern PLAN = Pattern.compile("Plan ([0-9a-f]{12}) needs: person");
 
   @TempDir Path folder;

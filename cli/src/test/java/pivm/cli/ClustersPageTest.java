@@ -15,11 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.Simulation;
 
 /**
- * Verifies the commands and output in {@code docs/clusters.md}; {@code -Dpivm.docs.write=true}
- * updates the page.
+ * Verifies the commands and output in {@code docs/guides/clusters.md}; {@code
+ * -Dpivm.docs.write=true} updates the page.
  */
 class ClustersPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "clusters.md");
+  private static final Path PAGE = Path.of("..", "docs", "guides/clusters.md");
   private static final String REPOSITORY = "/srv/git/proxmox";
 
   @TempDir Path folder;

@@ -36,8 +36,9 @@ import pivm.proxmox.https.HttpsSettings;
 import pivm.simulator.Simulation;
 
 /**
- * Verifies the commands and output in {@code docs/first-hour.md}, {@code docs/daily.md}, {@code
- * docs/drift.md} and {@code docs/recovery.md}; {@code -Dpivm.docs.write=true} updates the pages.
+ * Verifies the commands and output in {@code docs/getting-started/first-hour.md}, {@code
+ * docs/guides/daily.md}, {@code docs/guides/drift.md} and {@code docs/guides/recovery.md}; {@code
+ * -Dpivm.docs.write=true} updates the pages.
  */
 @Tag("user")
 class FirstHourTest {
@@ -85,12 +86,14 @@ class FirstHourTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"first-hour.md", "daily.md drift.md"})
+  @ValueSource(strings = {"getting-started/first-hour.md", "guides/daily.md guides/drift.md"})
   void thePageShowsWhatItsCommandsPrint(String pages) throws IOException {
     // Each page continues with the cluster that the previous one leaves.
     for (String page : pages.split(" ", -1)) {
       var console = new ConsolePage(DOCS.resolve(page));
-      (page.equals("first-hour.md") ? console.savingManifestsIn(() -> directory) : console)
+      (page.equals("getting-started/first-hour.md")
+              ? console.savingManifestsIn(() -> directory)
+              : console)
           .check(this::run, FirstHourTest::words);
     }
   }

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.Simulation;
 
 /**
- * Runs the commands in {@code docs/gitops.md} and {@code docs/pull-requests.md}, and compares their
- * output with the pages. {@code -Dpivm.docs.write=true} updates the pages.
+ * Runs the commands in {@code docs/guides/gitops.md} and {@code docs/guides/pull-requests.md}, and
+ * compares their output with the pages. {@code -Dpivm.docs.write=true} updates the pages.
  */
 class GitopsPageTest {
   private static final Path DOCS = Path.of("..", "docs");
@@ -62,7 +62,7 @@ class GitopsPageTest {
 
   @Test
   void thePageShowsWhatItsCommandsPrint() throws IOException {
-    new ConsolePage(DOCS.resolve("gitops.md")).check(this::run);
+    new ConsolePage(DOCS.resolve("guides/gitops.md")).check(this::run);
   }
 
   @Test
@@ -70,7 +70,7 @@ class GitopsPageTest {
     run("pivm gitops enable " + REPOSITORY + " --yes");
     run("git commit -am \"Add web-2\"");
     run("pivm gitops run --once");
-    new ConsolePage(DOCS.resolve("pull-requests.md")).check(this::run);
+    new ConsolePage(DOCS.resolve("guides/pull-requests.md")).check(this::run);
   }
 
   private String run(String command) {

@@ -17,7 +17,7 @@ import pivm.simulator.Simulation;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.HaResource;
 
-/** The predicted outages in {@code pivm health}, and {@code docs/outages.md}. */
+/** The predicted outages in {@code pivm health}, and {@code docs/guides/outages.md}. */
 class HealthOutagesTest {
   @TempDir Path folder;
   private Simulation simulation;
@@ -51,7 +51,7 @@ class HealthOutagesTest {
 
   @Test
   void thePageShowsRealOutput() throws IOException {
-    new ConsolePage(Path.of("..", "docs", "outages.md"))
+    new ConsolePage(Path.of("..", "docs", "guides/outages.md"))
         .check(line ->
             pivm.run((line.substring("pivm ".length()) + " --output table").split(" ")).out());
   }

@@ -17,11 +17,11 @@ import pivm.simulator.Simulation;
 import pivm.simulator.mirror.Mirror;
 
 /**
- * Verifies {@code docs/images.md} with the manifest it contains; {@code -Dpivm.docs.write=true}
- * updates the page.
+ * Verifies {@code docs/guides/images.md} with the manifest it contains; {@code
+ * -Dpivm.docs.write=true} updates the page.
  */
 class ImagesPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "images.md");
+  private static final Path PAGE = Path.of("..", "docs", "guides/images.md");
   private static final String DEBIAN = "https://cdimage.debian.org";
   private static final String OTHERS = "https://downloads.example.org";
   private static final byte[] ISO =

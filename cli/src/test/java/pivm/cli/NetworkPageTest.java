@@ -29,11 +29,11 @@ import pivm.proxmox.https.HttpsSettings;
 import pivm.simulator.Simulation;
 
 /**
- * Verifies {@code docs/network.md} with the manifest it contains; {@code -Dpivm.docs.write=true}
- * updates the page.
+ * Verifies {@code docs/guides/network.md} with the manifest it contains; {@code
+ * -Dpivm.docs.write=true} updates the page.
  */
 class NetworkPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "network.md");
+  private static final Path PAGE = Path.of("..", "docs", "guides/network.md");
 
   @TempDir Path folder;
   private final Map<String, String> environment = new HashMap<>();

@@ -86,7 +86,7 @@ class ReachCommandTest extends CollectionsFixture {
   void theManualShowsRealAnswers() throws IOException {
     List<MatchResult> examples =
         Pattern.compile("\\$ pivm (reach .*)\n([^$`]+)")
-            .matcher(Files.readString(Path.of("../docs/reach.md")))
+            .matcher(Files.readString(Path.of("../docs/guides/reach.md")))
             .results()
             .toList();
     assertThat(examples)

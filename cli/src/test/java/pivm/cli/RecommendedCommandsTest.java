@@ -125,7 +125,7 @@ class RecommendedCommandsTest {
         }
       }
     }
-    try (Stream<Path> pages = Files.list(ROOT.resolve("docs"))) {
+    try (Stream<Path> pages = Files.walk(ROOT.resolve("docs"))) {
       for (Path page : pages.filter(one -> one.toString().endsWith(".md")).toList()) {
         texts.put(page.toString(), List.of(Files.readString(page)));
       }

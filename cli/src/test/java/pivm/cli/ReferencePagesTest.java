@@ -131,7 +131,7 @@ class ReferencePagesTest {
     check(
         "settings.md",
         "Settings",
-        "[Configuration](../configuration.md) says where PIVM looks for them.\n\n"
+        "[Configuration](configuration.md) says where PIVM looks for them.\n\n"
             + table(
                 SettingKeys.ALL.stream()
                     .map(key ->
@@ -154,7 +154,7 @@ class ReferencePagesTest {
     check(
         "guest-fields.md",
         "Guest fields",
-        "[Declaring guests](../guests.md) has examples. `[n]` stands for a number.\n\n"
+        "[Declaring guests](../guides/guests.md) has examples. `[n]` stands for a number.\n\n"
             + table(fields(SchemaFields.ENTRY, ""), "field", "only for", "meaning", "values")
             + Stream.of(GuestType.LXC, GuestType.QEMU)
                 .map(ReferencePagesTest::options)

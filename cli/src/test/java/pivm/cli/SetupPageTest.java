@@ -11,9 +11,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Verifies {@code docs/setup.md}; {@code -Dpivm.docs.write=true} updates the page. */
+/**
+ * Verifies {@code docs/getting-started/setup.md}; {@code -Dpivm.docs.write=true} updates the page.
+ */
 class SetupPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "setup.md");
+  private static final Path PAGE = Path.of("..", "docs", "getting-started/setup.md");
 
   @TempDir Path folder;
 

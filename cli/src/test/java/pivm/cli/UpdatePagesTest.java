@@ -67,16 +67,16 @@ class UpdatePagesTest {
 
   @Test
   void thePageAboutContainersShowsWhatItsCommandsPrint() throws IOException {
-    check("update-containers.md");
+    check("guides/update-containers.md");
   }
 
   @Test
   void thePageAboutMaintenanceShowsWhatItsCommandsPrint() throws IOException {
-    check("maintenance.md");
+    check("guides/maintenance.md");
   }
 
   @Test
   void thePageAboutNodesShowsWhatItsCommandsPrint() throws IOException {
-    check("update-hosts.md");
+    check("guides/update-hosts.md");
   }
 }

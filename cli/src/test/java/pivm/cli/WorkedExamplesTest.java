@@ -136,28 +136,28 @@ class WorkedExamplesTest {
   @Test
   void aChangeIsUndoneAndABackupRestored() throws IOException {
     earlier.addAll(List.of("pivm import", "pivm guest set web-1 memory=512", "pivm apply --yes"));
-    check("recovery.md", container(nodes("pve-1"), 210, "web-1"), 210);
+    check("guides/recovery.md", container(nodes("pve-1"), 210, "web-1"), 210);
   }
 
   @Test
   void theRailsBlockAndAsk() throws IOException {
     earlier.add("pivm import");
     var containers = container(container(nodes("pve-1"), 210, "web-1"), 211, "cache-1");
-    check("safety.md", vm(containers, 310, "db-1"), 310);
+    check("concepts/safety.md", vm(containers, 310, "db-1"), 310);
   }
 
   @Test
   void anOldNodeBlocksANewSetting() throws IOException {
     earlier.add("pivm import");
     check(
-        "versions.md",
+        "reference/versions.md",
         vm(nodes("pve-1"), 310, "db-1").with(cluster -> cluster.node("pve-1").version("9.0.3")));
   }
 
   @Test
   void aBackupIsRehearsed() throws IOException {
     earlier.add("pivm import");
-    check("rehearsals.md", container(nodes("pve-1"), 210, "web-1"), 210);
+    check("guides/rehearsals.md", container(nodes("pve-1"), 210, "web-1"), 210);
   }
 
   @Test

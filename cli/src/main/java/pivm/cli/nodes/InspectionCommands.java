@@ -125,7 +125,7 @@ public final class InspectionCommands {
         CommandEntry.of(
             "metrics",
             "metrics for Prometheus: differences, approvals, runs",
-            "The output is meant for node_exporter's textfile collector; see docs/monitoring.md for"
+            "The output is meant for node_exporter's textfile collector; see docs/guides/monitoring.md for"
                 + " alert rules.",
             MetricsCommand::new,
             "pivm metrics",

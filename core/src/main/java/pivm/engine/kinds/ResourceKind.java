@@ -13,7 +13,7 @@ import pivm.engine.model.plan.ObjectKind;
  * @param object the corresponding kind of object in plans; the kind's names are taken from it
  * @param toSee the privileges that a user needs to see these resources in Proxmox, and therefore to
  *     see them in a plan
- * @param docs the kind's page in the documentation: {@code docs/images.md}
+ * @param docs the kind's page in the documentation: {@code docs/guides/images.md}
  */
 public record ResourceKind<T>(
     ObjectKind object,

@@ -70,7 +70,7 @@ public final class ResourceKinds {
               "guests",
               "vmid",
               declared -> declared.guests().size()),
-          "docs/guests.md",
+          "docs/guides/guests.md",
           RequiredPrivileges.on("/vms", "see guests", "VM.Audit"),
           ResourceKind.Apply.ALWAYS);
 
@@ -87,7 +87,7 @@ public final class ResourceKinds {
               "images",
               "os",
               declared -> declared.images().size()),
-          "docs/images.md",
+          "docs/guides/images.md",
           RequiredPrivileges.on("/storage", "see images", "Datastore.Audit"),
           ResourceKind.Apply.ALWAYS);
 
@@ -105,7 +105,7 @@ public final class ResourceKinds {
               "nodes",
               "iface",
               null),
-          "docs/network.md",
+          "docs/guides/network.md",
           RequiredPrivileges.on("/nodes", "see networks", "Sys.Audit"),
           ResourceKind.Apply.IF_NAMED);
 
@@ -126,7 +126,7 @@ public final class ResourceKinds {
               "",
               "",
               null),
-          "docs/update-containers.md",
+          "docs/guides/update-containers.md",
           RequiredPrivileges.on("/vms", "see guests", "VM.Audit"),
           ResourceKind.Apply.NEVER);
 
@@ -147,7 +147,7 @@ public final class ResourceKinds {
               "",
               "",
               null),
-          "docs/update-hosts.md",
+          "docs/guides/update-hosts.md",
           RequiredPrivileges.on("/nodes", "see nodes", "Sys.Audit"),
           ResourceKind.Apply.NEVER);
 
@@ -164,7 +164,7 @@ public final class ResourceKinds {
               "",
               "",
               declared -> declared.owners().size()),
-          "docs/firewall.md",
+          "docs/guides/firewall.md",
           RequiredPrivileges.on("/", "see the firewall", "Sys.Audit"),
           ResourceKind.Apply.ALWAYS);
 

@@ -29,7 +29,7 @@ final class GuestsPageTest {
   private static List<String> examples() {
     try {
       List<String> examples = new ArrayList<>();
-      for (String page : List.of("guests.md", "guest-setup.md")) {
+      for (String page : List.of("guides/guests.md", "guides/guest-setup.md")) {
         String[] blocks = Files.readString(Path.of("..", "docs", page)).split("```json\n");
         for (String block : List.of(blocks).subList(1, blocks.length)) {
           examples.add(block.substring(0, block.indexOf("```")));

@@ -88,7 +88,7 @@ public final class ImageFinder {
               type == GuestType.LXC
                   ? "To list Proxmox's templates: pveam available; to refresh the list: pveam"
                       + " update"
-                  : "Declare it in the image manifest; see docs/images.md"),
+                  : "Declare it in the image manifest; see docs/guides/images.md"),
           null);
     }
     return offered;

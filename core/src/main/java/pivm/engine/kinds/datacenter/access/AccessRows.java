@@ -135,7 +135,15 @@ public final class AccessRows {
               .rules(new TokenRules()));
 
   public static final Family FAMILY =
-      Family.of("access", "Users and roles", "docs/users.md", ROLES, REALMS, GROUPS, USERS, TOKENS)
+      Family.of(
+              "access",
+              "Users and roles",
+              "docs/guides/users.md",
+              ROLES,
+              REALMS,
+              GROUPS,
+              USERS,
+              TOKENS)
           .checkedBy(declared -> RealmRules.furtherDefaults(declared.apply(REALMS)));
 
   /** True for the name of one of these collections, or of the permissions. */

@@ -86,7 +86,8 @@ public final class AcmeRows {
           .rules(new CertificateRules());
 
   public static final Family FAMILY =
-      Family.of("acme", "Certificates", "docs/certificates.md", ACCOUNTS, PLUGINS, CERTIFICATES);
+      Family.of(
+          "acme", "Certificates", "docs/guides/certificates.md", ACCOUNTS, PLUGINS, CERTIFICATES);
 
   private AcmeRows() {}
 }

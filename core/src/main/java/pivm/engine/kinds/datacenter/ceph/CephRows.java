@@ -48,7 +48,8 @@ public final class CephRows {
           .harmlessIfNew(_ -> true)
           .rules(new CephPoolRules());
 
-  public static final Family FAMILY = Family.of("ceph-pools", "Ceph pools", "docs/ceph.md", POOLS);
+  public static final Family FAMILY =
+      Family.of("ceph-pools", "Ceph pools", "docs/guides/ceph.md", POOLS);
 
   /** Checks the pools that a storage names, because Proxmox accepts any name. */
   public static void checkStorage(

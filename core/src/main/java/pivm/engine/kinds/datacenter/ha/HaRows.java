@@ -69,7 +69,8 @@ public final class HaRows {
           .rules(new ReplicationRules());
 
   public static final Family FAMILY =
-      Family.of("ha", "HA rules and replication", "docs/availability.md", RULES, REPLICATION_JOBS);
+      Family.of(
+          "ha", "HA rules and replication", "docs/guides/availability.md", RULES, REPLICATION_JOBS);
 
   private HaRows() {}
 }

@@ -60,7 +60,7 @@ public final class MappingRows {
       Family.of(
           "mappings",
           "Resource mappings",
-          "docs/availability.md",
+          "docs/guides/availability.md",
           PCI,
           USB,
           DIRECTORIES,

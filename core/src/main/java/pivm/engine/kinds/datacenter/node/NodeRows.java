@@ -109,7 +109,8 @@ public final class NodeRows {
           .rules(new SourcesRules());
 
   public static final Family FAMILY =
-      Family.of("nodes", "Node settings", "docs/options.md", OPTIONS, DNS, HOSTS, PACKAGE_SOURCES);
+      Family.of(
+          "nodes", "Node settings", "docs/guides/options.md", OPTIONS, DNS, HOSTS, PACKAGE_SOURCES);
 
   private NodeRows() {}
 }

@@ -74,7 +74,7 @@ public final class OptionRows {
           .rules(new OptionRules());
 
   public static final Family FAMILY =
-      Family.of("datacenter-options", "Datacenter options", "docs/options.md", OPTIONS);
+      Family.of("datacenter-options", "Datacenter options", "docs/guides/options.md", OPTIONS);
 
   private OptionRows() {}
 }

@@ -32,7 +32,7 @@ public final class PoolRows {
           .rules(new PoolRules());
 
   public static final Family FAMILY =
-      Family.of("pools", "Pools", "docs/datacenter.md", POOLS)
+      Family.of("pools", "Pools", "docs/guides/datacenter.md", POOLS)
           .with(Trait.SHIPPED, Trait.RESERVED_NAME, Trait.REQUIRED_IN_IMPORT, Trait.FEATURED);
 
   private PoolRows() {}

@@ -264,7 +264,7 @@ public final class SdnRows {
       Family.of(
               "sdn",
               "SDN",
-              "docs/sdn.md",
+              "docs/guides/sdn.md",
               IPAMS,
               DNS,
               FABRICS,

@@ -76,7 +76,7 @@ public final class StorageRows {
           .rules(new StorageRules());
 
   public static final Family FAMILY =
-      Family.of("storages", "Storages", "docs/datacenter.md", STORAGES)
+      Family.of("storages", "Storages", "docs/guides/datacenter.md", STORAGES)
           .with(Trait.SHIPPED, Trait.RESERVED_NAME, Trait.REQUIRED_IN_IMPORT, Trait.FEATURED);
 
   private StorageRows() {}

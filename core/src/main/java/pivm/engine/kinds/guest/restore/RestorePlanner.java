@@ -227,7 +227,7 @@ public record RestorePlanner(
         : Optional.of(
             "a restore doesn't use its surviving "
                 + SpelledNumbers.list(disks)
-                + "; if only its configuration is lost, take that from a kit (docs/kit.md)");
+                + "; if only its configuration is lost, take that from a kit (docs/guides/kit.md)");
   }
 
   private GuestConfig withoutWithheld(GuestConfig saved) {
