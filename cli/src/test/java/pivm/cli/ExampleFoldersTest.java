@@ -42,7 +42,6 @@ class ExampleFoldersTest {
   private static final Pattern COMMAND = Pattern.compile("(?m)^(pivm .*?)(?: +#.*)?$");
   private static final Pattern SIM =
       Pattern.compile("pivm sim --nodes (\\d+) --guests 0 --speed \\d+");
-  private static final Pattern PROMPT = Pattern.compile("Type (\\S+?)(?::| to)[^\n]*$");
 
   /** A Tuesday, and so outside the maintenance window. */
   private static final Instant START = Instant.parse("2026-11-24T10:00:00Z");
@@ -162,20 +161,11 @@ class ExampleFoldersTest {
       return result.screen();
     }
 
-    /** Runs a command in a terminal, for a reader who types what each question asks for. */
+    /** Runs a command in a terminal and agrees to its questions. */
     InProcess.Result run(String command) {
-      var screen = new ByteArrayOutputStream();
+      Typist typist = Typist.agreeing();
+      ByteArrayOutputStream screen = typist.screen();
       var shown = new PrintStream(screen, true, StandardCharsets.UTF_8);
-      var answer =
-          new Typist.Line(
-              "",
-              () -> {
-                Matcher prompt = PROMPT.matcher(screen.toString(StandardCharsets.UTF_8));
-                String word = prompt.find() ? prompt.group(1) : "";
-                shown.println(word);
-                return word;
-              });
-      var typist = new Typist(Stream.generate(() -> answer).limit(20).toArray(Typist.Line[]::new));
       var terminal = new Terminal(true, true, true, 100, false, true, true);
       var shell =
           new CommandEnvironment(copy, copy, ROOT, environment, typist, shown, shown, terminal);

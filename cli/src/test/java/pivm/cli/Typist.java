@@ -7,9 +7,12 @@ import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A user at a terminal, who types each line once the matching question appears. The input ends
@@ -28,6 +31,11 @@ final class Typist extends InputStream {
     }
   }
 
+  private static final Pattern PROMPT = Pattern.compile("Type (\\S+?)(?::| to)[^\n]*$");
+
+  /** Ends the input of a program that keeps asking. */
+  private static final int MOST_ANSWERS = 20;
+
   private final Queue<Line> lines;
   private final Screen screen = new Screen();
   private byte[] typed = new byte[0];
@@ -36,6 +44,20 @@ final class Typist extends InputStream {
 
   Typist(Line... lines) {
     this.lines = new ArrayDeque<>(List.of(lines));
+  }
+
+  /** A reader who types what each question asks for. The answers appear on the screen. */
+  static Typist agreeing() {
+    var typist = new Typist();
+    typist.lines.addAll(Collections.nCopies(MOST_ANSWERS, new Line("", typist::agree)));
+    return typist;
+  }
+
+  private String agree() {
+    Matcher prompt = PROMPT.matcher(screen.toString(StandardCharsets.UTF_8));
+    String word = prompt.find() ? prompt.group(1) : "";
+    screen.writeBytes((word + "\n").getBytes(StandardCharsets.UTF_8));
+    return word;
   }
 
   /** Receives the program's output. */

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +43,6 @@ class WorkedExamplesTest {
   private static final Path DOCS = Path.of("..", "docs");
   private static final String KEY =
       "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGwzZFcE3vIT2ZVEXHWiHF1ZqxSGWpTV5uBx0rd2Kg0j ops";
-  private static final Pattern PROMPT = Pattern.compile("Type (\\S+?)(?::| to)[^\n]*$");
 
   /** What depends on the time of day or on the machine's speed, and isn't masked already. */
   private static final Pattern CLOCK =
@@ -256,8 +254,8 @@ class WorkedExamplesTest {
   }
 
   /**
-   * Runs a command in a terminal, for a reader who types what each question asks for. As in a
-   * shell, it may begin with variables.
+   * Runs a command in a terminal and agrees to its questions. As in a shell, it may begin with
+   * variables.
    */
   private String run(String command) {
     var variables = new HashMap<>(environment);
@@ -266,28 +264,12 @@ class WorkedExamplesTest {
       String[] assignment = word.split("=", 2);
       variables.put(assignment[0], assignment[1]);
     }
-    var screen = new ByteArrayOutputStream();
+    Typist typist = Typist.agreeing();
+    ByteArrayOutputStream screen = typist.screen();
     var shown = new PrintStream(screen, true, StandardCharsets.UTF_8);
-    var answer =
-        new Typist.Line(
-            "",
-            () -> {
-              Matcher prompt = PROMPT.matcher(screen.toString(StandardCharsets.UTF_8));
-              String word = prompt.find() ? prompt.group(1) : "";
-              shown.println(word);
-              return word;
-            });
     var terminal = new Terminal(true, true, true, 100, false, true, true);
     var shell =
-        new CommandEnvironment(
-            folder,
-            folder,
-            folder,
-            variables,
-            new Typist(answer, answer, answer),
-            shown,
-            shown,
-            terminal);
+        new CommandEnvironment(folder, folder, folder, variables, typist, shown, shown, terminal);
     ExitCode exit = new CommandLineInterface(shell).run(words.toArray(String[]::new));
     String text = new InProcess.Result(exit, "", screen.toString(StandardCharsets.UTF_8)).screen();
     assertThat(exit)
