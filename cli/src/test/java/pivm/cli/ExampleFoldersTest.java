@@ -8,7 +8,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.connection.ConfiguredEndpoints;
-import pivm.engine.testing.SimulatedProxmox;
 import pivm.engine.workspace.SafeFile;
-import pivm.proxmox.TimeSource;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
 import pivm.simulator.config.Sizes;
@@ -100,17 +96,13 @@ class ExampleFoldersTest {
     }
   }
 
-  /**
-   * A copy of an example, and the cluster of its {@code pivm sim} line. PIVM's waits take no time.
-   * The cluster has a fast clock of its own, which stretches the timer that reverts the firewall;
-   * on a shared clock, the waits of other steps would use that timer up.
-   */
-  private static final class Example implements TimeSource, AutoCloseable {
+  /** A copy of an example, and the cluster of its {@code pivm sim} line. */
+  private static final class Example implements AutoCloseable {
     private final Path copy;
     private final List<String> commands;
     private final Simulation simulation;
     private final Map<String, String> environment;
-    private volatile Instant now = START;
+    private final SkippedWaits waits;
 
     Example(String name, Path folder) throws IOException {
       Path original = ROOT.resolve("examples").resolve(name);
@@ -142,8 +134,7 @@ class ExampleFoldersTest {
               "human",
               "PIVM_SETUP_STATE_DIR",
               folder.resolve("state").toString());
-      TimeSource.simulateSystem(this);
-      ConfiguredEndpoints.simulate(_ -> new SimulatedProxmox(cluster(), simulation.token()));
+      waits = SkippedWaits.on(simulation, START);
     }
 
     void followReadme() {
@@ -196,30 +187,8 @@ class ExampleFoldersTest {
     }
 
     @Override
-    public Instant now() {
-      return now;
-    }
-
-    @Override
-    public void sleep(Duration duration) throws InterruptedException {
-      // Parallel steps wait side by side, so their waits don't add up.
-      Instant end = now.plus(duration);
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-      cluster()
-          .change(cluster -> {
-            if (end.isAfter(now)) {
-              cluster.time().advance(Duration.between(now, end));
-              now = end;
-            }
-          });
-    }
-
-    @Override
     public void close() {
-      TimeSource.simulateSystem(null);
-      ConfiguredEndpoints.simulate(null);
+      waits.close();
       simulation.close();
     }
   }
