@@ -60,7 +60,10 @@ final class ConsolePage {
     this.lines = Files.readAllLines(file);
   }
 
-  /** Has each {@code json} block saved as the file that the text before it names last. */
+  /**
+   * Has each {@code json} block above a command saved as the file that the text before it names
+   * last.
+   */
   ConsolePage savingManifestsIn(Supplier<Path> folder) {
     manifests = folder;
     return this;
@@ -129,7 +132,7 @@ final class ConsolePage {
   }
 
   private void save(int fence) throws IOException {
-    if (manifests != null) {
+    if (manifests != null && fence < lines.lastIndexOf("```console")) {
       String name =
           MANIFEST
               .matcher(String.join("\n", lines.subList(0, fence)))

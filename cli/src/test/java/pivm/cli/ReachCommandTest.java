@@ -3,8 +3,6 @@ package pivm.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,8 +11,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import pivm.engine.manager.ClusterManager;
@@ -80,19 +76,6 @@ class ReachCommandTest extends CollectionsFixture {
     InProcess.Result result = here().run(("reach " + words).split(" "));
     assertThat(result.exit().code()).as(result.toString()).isEqualTo(exit);
     return (result.out() + result.err()).replaceAll("\\s+", " ");
-  }
-
-  @Test
-  void theManualShowsRealAnswers() throws IOException {
-    List<MatchResult> examples =
-        Pattern.compile("\\$ pivm (reach .*)\n([^$`]+)")
-            .matcher(Files.readString(Path.of("../docs/guides/reach.md")))
-            .results()
-            .toList();
-    assertThat(examples)
-        .isNotEmpty()
-        .allSatisfy(
-            one -> assertThat(here().run(one.group(1).split(" ")).out()).isEqualTo(one.group(2)));
   }
 
   @Test

@@ -66,17 +66,12 @@ class UpdatePagesTest {
   }
 
   @Test
-  void thePageAboutContainersShowsWhatItsCommandsPrint() throws IOException {
-    check("guides/update-containers.md");
+  void thePageAboutUpdatesShowsWhatItsCommandsPrint() throws IOException {
+    check("guides/updates.md");
   }
 
   @Test
   void thePageAboutMaintenanceShowsWhatItsCommandsPrint() throws IOException {
     check("guides/maintenance.md");
-  }
-
-  @Test
-  void thePageAboutNodesShowsWhatItsCommandsPrint() throws IOException {
-    check("guides/update-hosts.md");
   }
 }

@@ -34,15 +34,15 @@ import pivm.simulator.state.Hardware;
 import pivm.simulator.state.SimulatedTime;
 
 /**
- * Verifies the README, the pages in {@code docs/guides}, and the examples in {@code recovery.md},
- * {@code safety.md}, {@code versions.md} and {@code rehearsals.md}; {@code -Dpivm.docs.write=true}
- * updates them.
+ * Verifies the worked examples in the README and the manual; {@code -Dpivm.docs.write=true} updates
+ * them.
  */
 @Tag("user")
 class WorkedExamplesTest {
   private static final Path DOCS = Path.of("..", "docs");
   private static final String KEY =
       "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGwzZFcE3vIT2ZVEXHWiHF1ZqxSGWpTV5uBx0rd2Kg0j ops";
+  private static final Pattern WORD = Pattern.compile("'[^']*'|\\S+");
 
   /** What depends on the time of day or on the machine's speed, and isn't masked already. */
   private static final Pattern CLOCK =
@@ -60,6 +60,12 @@ class WorkedExamplesTest {
 
   /** The commands that the reader has run before the page begins. */
   private final List<String> earlier = new ArrayList<>();
+
+  /** For pages on which PIVM waits, as it does for the nodes to load their firewall. */
+  private boolean skipsWaits;
+
+  /** Whether PIVM uses Proxmox's commands instead of the API. */
+  private boolean onNode;
 
   @Test
   void theReadmesPlanCatchesAMissingBridge() throws IOException {
@@ -175,6 +181,138 @@ class WorkedExamplesTest {
     check("guides/troubleshooting.md", container(nodes("pve-1"), 210, "web-1"));
   }
 
+  @Test
+  void theFirewallClosesADatabaseAndKeepsItsPromise() throws IOException {
+    skipsWaits = true;
+    exits.put("pivm reach internet db-1 22", ExitCode.DIFFERENCES);
+    before.put(
+        "pivm apply",
+        cluster -> {
+          address(cluster, 210, "10.0.1.11", "web");
+          address(cluster, 220, "10.0.1.20", "db");
+        });
+    check("guides/firewall.md", container(container(nodes("pve-1"), 210, "web-1"), 220, "db-1"));
+  }
+
+  @Test
+  void aUserMayStartAGuest() throws IOException {
+    environment.put("FIRST_PASSWORD", "not a real secret");
+    check("guides/access.md", container(nodes("pve-1"), 210, "web-1"));
+  }
+
+  @Test
+  void oneNodeGetsBackupsAndUpdates() throws IOException {
+    exits.put("pivm node reboot pve-1 --dry-run", ExitCode.UNCONFIRMED);
+    check("guides/one-node.md", vm(container(nodes("pve-1"), 210, "media"), 310, "home"));
+  }
+
+  @Test
+  void aGuestIsDeclared() throws IOException {
+    check("guides/guests.md", nodes("pve-1"));
+  }
+
+  @Test
+  void aNewGuestIsSetUp() throws IOException {
+    skipsWaits = true;
+    SafeFile.write(folder.resolve("setup/web.sh"), "#!/bin/sh\ntrue\n");
+    check("guides/guest-setup.md", nodes("pve-1"));
+  }
+
+  @Test
+  void aStorageAndItsBackupJobAreCreatedTogether() throws IOException {
+    check(
+        "guides/datacenter.md", container(container(nodes("pve-1"), 210, "web-1"), 900, "scratch"));
+  }
+
+  @Test
+  void aGuestJoinsHaAndItsRule() throws IOException {
+    skipsWaits = true;
+    earlier.add("pivm import");
+    String config = "name: db-1\nmemory: 4096\nscsi0: ceph:vm-310-disk-0,size=32G\n";
+    check(
+        "guides/availability.md",
+        nodes("pve-1", "pve-2", "pve-3").guest(Kind.QEMU, 310, "pve-1", config, true));
+  }
+
+  @Test
+  void aCephPoolGetsItsStorage() throws IOException {
+    check(
+        "guides/ceph.md",
+        nodes("pve-1", "pve-2", "pve-3").with(cluster -> cluster.ceph().install(Duration.ZERO)));
+  }
+
+  @Test
+  void aVlanBecomesAVnet() throws IOException {
+    skipsWaits = true;
+    check("guides/sdn.md", nodes("pve-1", "pve-2"));
+  }
+
+  @Test
+  void aCertificateIsPlannedWithItsAccount() throws IOException {
+    onNode = true;
+    SafeFile.write(folder.resolve("cloudflare.txt"), "CF_Token=invented\n");
+    check("guides/certificates.md", nodes("pve-1"));
+  }
+
+  @Test
+  void allNodesGetTheSameSettings() throws IOException {
+    check("guides/options.md", nodes("pve-1", "pve-2"));
+  }
+
+  @Test
+  void proxmoxGetsATargetForItsErrors() throws IOException {
+    environment.put("CHAT_TOKEN", "not a real secret");
+    check("guides/notifications.md", nodes("pve-1"));
+  }
+
+  @Test
+  void aPasswordComesFromTheEnvironment() throws IOException {
+    environment.put("NAS", "not a real secret");
+    check("guides/secrets.md", nodes("pve-1"));
+  }
+
+  @Test
+  void aGuestIsTakenOverFromTerraform() throws IOException {
+    SafeFile.write(
+        folder.resolve("terraform.tfstate"),
+        """
+        {"version": 4, "resources": [
+          {"mode": "managed", "type": "proxmox_virtual_environment_vm", "name": "db",
+           "provider": "provider[\\"registry.terraform.io/bpg/proxmox\\"]",
+           "instances": [{"attributes": {"id": "310", "vm_id": 310, "name": "db-1"}}]}]}
+        """);
+    check("guides/from-terraform.md", vm(nodes("pve-1"), 310, "db-1"));
+  }
+
+  @Test
+  void aShutdownFollowsWhatGuestsNeed() throws IOException {
+    earlier.addAll(List.of("pivm import", "pivm guest set web-1 needs=db-1"));
+    check(
+        "guides/shutdown.md",
+        vm(container(nodes("pve-1", "pve-2", "pve-3"), 210, "web-1"), 310, "db-1"));
+  }
+
+  @Test
+  void aLocalBackupIsLostWithItsNode() throws IOException {
+    earlier.addAll(List.of("pivm import --all", "pivm cluster accept"));
+    exits.put("pivm rebuild --dry-run", ExitCode.DIFFERENCES);
+    var node = nodes("pve-1").with(cluster -> cluster.storages().remove("ceph"));
+    check("guides/disaster.md", container(node, 210, "web-1"), 210);
+  }
+
+  @Test
+  void aClusterIsRecorded() throws IOException {
+    check("guides/new-cluster.md", nodes("pve-1"));
+  }
+
+  private static void address(SimulatedCluster cluster, int vmid, String address, String tag) {
+    call(
+        cluster,
+        SimRequest.of("PUT", "/nodes/pve-1/lxc/" + vmid + "/config")
+            .with("net0", "name=eth0,bridge=vmbr0,gw=10.0.1.1,ip=" + address + "/24")
+            .with("tags", tag));
+  }
+
   private static SimulatedCluster.Builder nodes(String... names) {
     return SimulatedCluster.builder().nodes(names).hardware(16, 64 * Sizes.GIB);
   }
@@ -229,8 +367,11 @@ class WorkedExamplesTest {
       throws IOException {
     var page = new ConsolePage(DOCS.resolve(name)).savingManifestsIn(() -> folder);
     try (Simulation simulation =
-        Simulation.start(
-            Simulation.Options.standard(), cluster, SimulatedTime.following(Instant.now(), 300))) {
+            Simulation.start(
+                Simulation.Options.standard(),
+                cluster,
+                SimulatedTime.following(Instant.now(), 300));
+        var _ = skipsWaits ? SkippedWaits.on(simulation, Instant.now()) : null) {
       for (int vmid : backedUp) {
         simulation.cluster().addBackup(vmid, "local", Duration.ofHours(7));
       }
@@ -239,6 +380,9 @@ class WorkedExamplesTest {
           "PIVM_SIMULATOR",
           Objects.requireNonNull(simulation.offerRoot(folder.resolve("sim"))).toString());
       environment.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
+      if (onNode) {
+        environment.putAll(InProcess.onNode(simulation, folder));
+      }
       environment.put("PIVM_ACTOR", "human");
       environment.put("HOME", folder.toString());
       SafeFile.write(folder.resolve(".ssh/id_ed25519.pub"), KEY + "\n");
@@ -259,7 +403,9 @@ class WorkedExamplesTest {
    */
   private String run(String command) {
     var variables = new HashMap<>(environment);
-    var words = new ArrayList<>(List.of(command.split(" ", -1)));
+    var words =
+        new ArrayList<>(
+            WORD.matcher(command).results().map(word -> word.group().replace("'", "")).toList());
     for (String word = words.removeFirst(); !word.equals("pivm"); word = words.removeFirst()) {
       String[] assignment = word.split("=", 2);
       variables.put(assignment[0], assignment[1]);

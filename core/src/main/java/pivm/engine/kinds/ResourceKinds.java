@@ -126,7 +126,7 @@ public final class ResourceKinds {
               "",
               "",
               null),
-          "docs/guides/update-containers.md",
+          "docs/guides/updates.md",
           RequiredPrivileges.on("/vms", "see guests", "VM.Audit"),
           ResourceKind.Apply.NEVER);
 
@@ -147,7 +147,7 @@ public final class ResourceKinds {
               "",
               "",
               null),
-          "docs/guides/update-hosts.md",
+          "docs/guides/updates.md",
           RequiredPrivileges.on("/nodes", "see nodes", "Sys.Audit"),
           ResourceKind.Apply.NEVER);
 

@@ -138,7 +138,7 @@ public final class AccessRows {
       Family.of(
               "access",
               "Users and roles",
-              "docs/guides/users.md",
+              "docs/guides/access.md",
               ROLES,
               REALMS,
               GROUPS,

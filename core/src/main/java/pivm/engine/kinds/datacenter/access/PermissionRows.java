@@ -43,7 +43,7 @@ public final class PermissionRows {
           .rules(new PermissionRules());
 
   public static final Family FAMILY =
-      Family.of("permissions", "Permissions", "docs/guides/users.md", PERMISSIONS)
+      Family.of("permissions", "Permissions", "docs/guides/access.md", PERMISSIONS)
           .promising(line -> AccessPromise.parse(line).warnings());
 
   private PermissionRows() {}
