@@ -38,8 +38,8 @@ prepare_change() {
     git add .; git -c user.name=anna -c user.email=anna@example.org commit -qm "More memory"'
 }
 
-# Runs the workflow under heading $1 of docs/guides/ci.md in the current folder. Its commands are the lines
-# that start with $2, and $3 is the runner's expression for the checkout.
+# Runs the workflow under heading $1 of docs/guides/ci.md in the current folder. Its commands are
+# the lines that start with $2, and $3 is the runner's expression for the checkout.
 run_workflow() {
   local yaml trust code=0
   yaml=$(sed -n "/^## $1/,/^\`\`\`\$/p" "$linux/docs/guides/ci.md")

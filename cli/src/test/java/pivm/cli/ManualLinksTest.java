@@ -20,6 +20,16 @@ class ManualLinksTest {
   private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:)([^)#\\s]*)#?([^)\\s]*)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
 
+  /** The pages that the messages of earlier releases name, and that now point to their guides. */
+  private static final List<String> RELEASED =
+      List.of(
+          "docs/images.md",
+          "docs/kit.md",
+          "docs/monitoring.md",
+          "docs/network.md",
+          "docs/oci.md",
+          "docs/shutdown.md");
+
   private record Link(Path from, Path to, String anchor) {}
 
   @Test
@@ -35,16 +45,46 @@ class ManualLinksTest {
   }
 
   @Test
-  void everyPageIsLinkedFromAnother() throws IOException {
-    assertThat(pages(DOCS, 2))
-        .isNotEmpty()
-        .isSubsetOf(
-            links().stream().filter(link -> !link.to().equals(link.from())).map(Link::to).toList());
+  void everyPageIsWithinTwoLinksOfTheReadme() throws IOException {
+    Path index = DOCS.resolve("README.md");
+    assertThat(targets(ROOT.resolve("README.md"))).contains(index);
+    List<Path> pages = new ArrayList<>(pages(DOCS, 2));
+    pages.remove(index);
+    RELEASED.forEach(path -> pages.remove(ROOT.resolve(path)));
+    assertThat(pages).isNotEmpty().isSubsetOf(targets(index));
+  }
+
+  @Test
+  void thePathsInReleasedMessagesLeadToTheirGuides() throws IOException {
+    for (String path : RELEASED) {
+      assertThat(targets(ROOT.resolve(path)))
+          .as(path)
+          .singleElement()
+          .matches(Files::isRegularFile);
+    }
+  }
+
+  @Test
+  void thePackageHasThePageThatTheUnitsName() throws IOException {
+    var link =
+        Pattern.compile("ln -s (\\S+) \"\\$stage/usr/share/doc/pivm/setup.md\"")
+            .matcher(Files.readString(ROOT.resolve("packaging/make-deb.sh")));
+    assertThat(link.find()).isTrue();
+    assertThat(ROOT.resolve(link.group(1))).isRegularFile();
+  }
+
+  private static List<Path> targets(Path page) throws IOException {
+    return links(List.of(page)).stream().map(Link::to).toList();
   }
 
   private static List<Link> links() throws IOException {
     List<Path> pages = new ArrayList<>(pages(ROOT, 1));
     pages.addAll(pages(DOCS, 2));
+    pages.addAll(pages(ROOT.resolve("examples"), 2));
+    return links(pages);
+  }
+
+  private static List<Link> links(List<Path> pages) throws IOException {
     List<Link> links = new ArrayList<>();
     for (Path page : pages) {
       for (var found : LINK.matcher(prose(page)).results().toList()) {

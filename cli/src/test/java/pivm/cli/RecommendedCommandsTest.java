@@ -130,6 +130,8 @@ class RecommendedCommandsTest {
         texts.put(page.toString(), List.of(Files.readString(page)));
       }
     }
+    // Generated from the help texts above; the bar that ends a table row would count as a word.
+    texts.remove(ROOT.resolve("docs/reference/commands.md").toString());
     for (String page : List.of("README.md", "GEMINI.md", "CONTRIBUTING.md")) {
       texts.put(page, List.of(Files.readString(ROOT.resolve(page))));
     }

@@ -70,7 +70,8 @@ class ResourceKindsTest {
   @FieldSource("ALL")
   void itsPageNamesTheManifest(ResourceKind<?> kind) throws IOException {
     assertThat(ROOT.resolve(kind.docs())).content().contains(kind.path());
-    assertThat(Files.readString(ROOT.resolve("README.md"))).contains(kind.docs());
+    assertThat(Files.readString(ROOT.resolve("docs/README.md")))
+        .contains(kind.docs().replace("docs/", ""));
     assertThat(kind.format().fields().all()).isNotEmpty();
   }
 
