@@ -1,6 +1,7 @@
 package pivm.engine.observe;
 
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -11,7 +12,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /** Finds individual guests and reads their current state. */
-final class GuestLookup {
+public final class GuestLookup {
 
   /** Lists all guests with their nodes, even if nodes are offline. */
   static final ApiCall LIST = ApiCall.get("/cluster/resources").with("type", "vm");
@@ -20,13 +21,28 @@ final class GuestLookup {
 
   private final Proxmox proxmox;
 
-  GuestLookup(Proxmox proxmox) {
+  public GuestLookup(Proxmox proxmox) {
     this.proxmox = proxmox;
   }
 
   @Nullable GuestLocation locate(int vmid) {
     Json.Obj row = row(vmid);
     return row == null ? null : location(row, vmid);
+  }
+
+  /**
+   * Reads a guest that was listed a moment ago, and follows it if it has moved since.
+   *
+   * @param read answers a call, given the guest's API path
+   * @return an empty value if the guest is gone
+   */
+  public Json following(ObservedGuest listed, Function<String, Json> read) {
+    try {
+      return read.apply(listed.path());
+    } catch (ProxmoxException.NotFound elsewhere) {
+      GuestLocation now = locate(listed.vmid());
+      return now == null ? Json.Null.NULL : read.apply(now.path());
+    }
   }
 
   private Json.@Nullable Obj row(int vmid) {

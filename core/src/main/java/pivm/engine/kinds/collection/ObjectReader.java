@@ -33,6 +33,13 @@ public interface ObjectReader {
    */
   Proxmox.Response response(ApiCall call);
 
+  /**
+   * Reads a part of a guest, such as {@code /config}, wherever the guest is by now.
+   *
+   * @return an empty value if it was destroyed since it was listed
+   */
+  Json ofGuest(ObservedGuest guest, String part);
+
   /** Reads several things, perhaps at the same time. */
   <T, R> List<R> each(List<T> items, Function<T, R> read);
 
@@ -169,7 +176,7 @@ public interface ObjectReader {
       return known;
     }
     var values = new TreeMap<String, String>();
-    call(ApiCall.get(guest.path() + "/config"))
+    ofGuest(guest, "/config")
         .asObject()
         .members()
         .forEach((key, value) -> values.compute(key, (_, _) -> value.asText()));

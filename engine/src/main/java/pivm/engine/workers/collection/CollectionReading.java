@@ -16,7 +16,9 @@ import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ClusterOutline;
+import pivm.engine.observe.GuestLookup;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.ParallelReads;
@@ -122,6 +124,11 @@ public final class CollectionReading implements ObjectReader {
       throw new IllegalArgumentException("not a read: " + call.path());
     }
     return answers.computeIfAbsent(call, _ -> new Answer()).to(call);
+  }
+
+  @Override
+  public Json ofGuest(ObservedGuest guest, String part) {
+    return new GuestLookup(proxmox).following(guest, path -> call(ApiCall.get(path + part)));
   }
 
   @Override

@@ -12,7 +12,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /**
@@ -44,7 +43,7 @@ record VnetUsers(ObjectFacts facts, ObjectReview review) {
   }
 
   private List<Use> uses(ObservedGuest guest, Collection<String> vnets) {
-    List<Json.Obj> keys = facts.reader().call(ApiCall.get(guest.path() + "/pending")).objects();
+    List<Json.Obj> keys = facts.reader().ofGuest(guest, "/pending").objects();
     List<Use> uses = new ArrayList<>();
     for (String state : List.of("value", "pending")) {
       var values = new TreeMap<String, String>();
