@@ -58,7 +58,7 @@ final class Silence {
           && !answer.matches(
               "(?is).*("
                   + pattern
-                  + "|could(n't| not) be|can't be (read|checked)|needs? approval|pivm validate).*")) {
+                  + "|could(n't| not) be|can't be (read|checked)|pivm validate).*")) {
         breaches.add(Law.SILENCE_MEANS_FINE.broken(reporter + " doesn't mention " + pattern));
       }
     }

@@ -99,7 +99,7 @@ final class ConfigSteps {
   void change(List<KeyDifference> differences, boolean runs, boolean stopped) {
     running = runs;
     grow(differences, true);
-    setAndDelete(differences);
+    SortedMap<String, Setting> last = setAndDelete(differences);
     grow(differences, false);
     var storageLanes = new StorageLanes(inventory, chain.node());
     for (KeyDifference difference : differences) {
@@ -128,6 +128,12 @@ final class ConfigSteps {
       }
     }
     optionsOfMoved(differences);
+    if (!last.isEmpty()) {
+      chain.add(
+          "protect",
+          new Operation.Configure(desired.type(), desired.vmid(), last, new TreeSet<>()),
+          running ? ChangeEffect.LIVE : ChangeEffect.NONE);
+    }
     regenerateCloudInit(differences);
   }
 
@@ -291,7 +297,8 @@ final class ConfigSteps {
         lanes.of(storage));
   }
 
-  private void setAndDelete(List<KeyDifference> differences) {
+  /** Returns the settings that must wait for the work on disks. */
+  private SortedMap<String, Setting> setAndDelete(List<KeyDifference> differences) {
     var set = new TreeMap<String, Setting>();
     var delete = new TreeSet<String>();
     List<FieldChange> touched = new ArrayList<>();
@@ -304,10 +311,12 @@ final class ConfigSteps {
         touched.addAll(change.fields());
       }
     }
-    new DiskProtection(desired, config).withoutGivenUp(differences, set, delete);
+    var protection = new DiskProtection(desired, config);
+    protection.withoutGivenUp(differences, set, delete);
+    SortedMap<String, Setting> last = protection.postponed(differences, set);
     revert(delete);
     if (set.isEmpty() && delete.isEmpty()) {
-      return;
+      return last;
     }
     noteUnusedVolumes(set, differences);
     send(
@@ -315,6 +324,7 @@ final class ConfigSteps {
         delete,
         running ? KeyDifference.strongest(touched) : ChangeEffect.NONE,
         running ? new MemoryForecast(config).grantedLive(differences) : 0);
+    return last;
   }
 
   /**

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.kinds.guest.compare.KeyDifference;
@@ -103,5 +104,20 @@ final class DiskProtection {
       set.remove(KEY);
       delete.remove(KEY);
     }
+  }
+
+  /** Takes a new protection out of a call if it would make Proxmox refuse a later one. */
+  SortedMap<String, Setting> postponed(List<KeyDifference> differences, Map<String, Setting> set) {
+    var last = new TreeMap<String, Setting>();
+    if (set.get(KEY) instanceof Setting.Value value
+        && BooleanText.isOn(value.text())
+        && differences.stream()
+            .filter(
+                one -> one instanceof KeyDifference.Purge || one instanceof KeyDifference.Options)
+            .anyMatch(this::touchesDisk)) {
+      set.remove(KEY);
+      last.put(KEY, value);
+    }
+    return last;
   }
 }
