@@ -15,6 +15,9 @@ public sealed interface VerdictDetail {
    */
   record Protection(Substitute means, String note) implements VerdictDetail {}
 
+  /** A step may run, but has to wait for something that the plan should name. */
+  record Waiting() implements VerdictDetail {}
+
   /** The substitute for a snapshot. */
   enum Substitute {
     RECENT_BACKUP,
