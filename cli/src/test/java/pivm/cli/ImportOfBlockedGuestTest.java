@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,18 @@ class ImportOfBlockedGuestTest {
 
       assertThat(scene.run("import 300")).doesNotContain("already matches");
       assertThat(scene.run("plan --detailed-exitcode")).endsWith("exit DONE");
+    }
+  }
+
+  @Test
+  void anEntryOfTheOtherTypeIsNoMatch(@TempDir Path folder) throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.run("guest add 300 type=lxc hostname=app template=EXISTING");
+      scene.api("POST", "/nodes/pve-1/qemu", "vmid=300", "name=app");
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+      assertThat(scene.run("import 300"))
+          .contains("type still differs")
+          .doesNotContain("already matches");
     }
   }
 }

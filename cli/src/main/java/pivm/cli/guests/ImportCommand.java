@@ -277,7 +277,10 @@ public final class ImportCommand implements Command {
     call.output()
         .line(
             result.changed().isEmpty()
-                ? guest.subject() + " already matches its entry."
+                ? guest.subject()
+                    + (result.left().isEmpty()
+                        ? " already matches its entry."
+                        : " keeps its entry as it is.")
                 : "Updated "
                     + guest.subject()
                     + " in "

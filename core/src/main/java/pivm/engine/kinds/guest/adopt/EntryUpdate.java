@@ -103,6 +103,10 @@ public final class EntryUpdate {
       text = revived(text);
       changed.add("state absent → " + present.text("state", "present"));
     }
+    if (entry(text).type() != guest.type()) {
+      // The entry describes another guest, so none of its fields is overwritten.
+      return new Result(text, List.of(), List.of("type"));
+    }
     for (int round = 0; round < ROUNDS; round++) {
       for (FieldChange field : differing(text)) {
         String edited = write(text, field, round > 0);
@@ -178,7 +182,7 @@ public final class EntryUpdate {
   private List<FieldChange> despiteObstacles(DesiredGuest entry) {
     GuestConfig config = guest.config();
     List<FieldChange> fields = new ArrayList<>();
-    if (config == null || entry.type() != guest.type()) {
+    if (config == null) {
       return fields;
     }
     String pool = entry.pool();
