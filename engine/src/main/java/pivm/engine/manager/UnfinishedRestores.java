@@ -89,9 +89,7 @@ record UnfinishedRestores(Store store, TimeSource time) {
 
   /** True if the guest runs after the operation. */
   private static boolean starts(Operation done) {
-    return done instanceof Operation.Start
-        || done instanceof Operation.Reboot
-        || (done instanceof Operation.SetHa ha && ha.starts());
+    return done.startsGuest() || done instanceof Operation.Reboot;
   }
 
   /** True if a later run has configured, started or stopped the guest. */

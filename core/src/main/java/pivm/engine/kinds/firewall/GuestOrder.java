@@ -73,9 +73,7 @@ final class GuestOrder {
   }
 
   private static boolean starts(Step step) {
-    return step.operation() instanceof Operation.Start
-        || (step.operation() instanceof Operation.SetHa ha && ha.starts())
-        || reattaches(step, GuestAttachment.Kind.HA_RESOURCE);
+    return step.operation().startsGuest() || reattaches(step, GuestAttachment.Kind.HA_RESOURCE);
   }
 
   private static boolean reattaches(Step step, GuestAttachment.Kind kind) {

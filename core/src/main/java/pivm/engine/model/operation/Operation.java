@@ -58,6 +58,11 @@ public sealed interface Operation permits Operation.Call, Work {
     return this instanceof Destroy || (this instanceof Create create && create.overwrites());
   }
 
+  /** True if it starts its guest, or asks HA to. */
+  default boolean startsGuest() {
+    return this instanceof Start || (this instanceof SetHa ha && ha.starts());
+  }
+
   /** True if the guest is powered off after this operation. */
   default boolean stopsGuest() {
     return this instanceof Shutdown || this instanceof Stop;

@@ -130,8 +130,7 @@ final class Carryover {
   }
 
   static boolean startsGuest(Step step) {
-    return step.operation() instanceof Operation.Start
-        || (step.operation() instanceof Operation.SetHa ha && ha.starts());
+    return step.operation().startsGuest();
   }
 
   private static boolean isStartOrLater(Step step, List<Step> steps) {
