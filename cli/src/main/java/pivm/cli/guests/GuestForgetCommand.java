@@ -1,6 +1,7 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -17,7 +18,9 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.proxmox.ProxmoxException;
 
 /** {@code pivm guest forget}: removes guests' entries, and leaves the guests as they are. */
 record GuestForgetCommand(FollowedCluster followed) implements Command {
@@ -52,9 +55,20 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
           ExitCode.FAILED, "No manifest declares " + named + ", so there is nothing to forget.");
     }
     String ids = vmids.stream().map(String::valueOf).collect(Collectors.joining(" "));
-    return edit.save(
-        changes,
-        "Stop managing " + named,
-        "Nothing changes in Proxmox. To declare again what runs there: pivm import " + ids);
+    ExitCode exit =
+        edit.save(
+            changes,
+            "Stop managing " + named,
+            "Nothing changes in Proxmox. To declare again what runs there: pivm import " + ids);
+    if (exit == ExitCode.DONE) {
+      // Otherwise, a new entry with the same VMID would count as renaming the forgotten guest.
+      try (ClusterManager manager = edit.manager()) {
+        new DeclaredStore(manager.context().store()).change(before -> before.withoutNames(vmids));
+      } catch (PivmException | ProxmoxException | UncheckedIOException outOfReach) {
+        call.printProgress(
+            "warning: PIVM's record of earlier entries stays: " + outOfReach.getMessage());
+      }
+    }
+    return exit;
   }
 }

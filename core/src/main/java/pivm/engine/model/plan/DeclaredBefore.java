@@ -70,6 +70,13 @@ public record DeclaredBefore(
     return new DeclaredBefore(whole, parts, all);
   }
 
+  /** Returns a copy in which nothing ties these guests to an entry with another name. */
+  public DeclaredBefore withoutNames(Collection<Integer> vmids) {
+    var rest = new TreeMap<>(names);
+    rest.keySet().removeAll(vmids);
+    return new DeclaredBefore(whole, parts, rest);
+  }
+
   /**
    * True if the guest and its entry previously shared this name. In that case, a different name in
    * the entry means that the guest is to be renamed.
