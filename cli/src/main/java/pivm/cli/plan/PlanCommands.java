@@ -50,7 +50,7 @@ public final class PlanCommands {
         CommandEntry.of(
             "apply",
             "apply the manifests, within the safety rails",
-            "Shows the plan and asks for confirmation before applying it. Changes nothing if a safety rail blocks the plan. To destroy"
+            "Shows the plan and asks for confirmation before applying it. What a safety rail blocks is left out, and the rest only runs with your consent or --yes. To destroy"
                 + " a guest, you have to type its name.",
             ApplyCommand::new,
             "pivm apply",
