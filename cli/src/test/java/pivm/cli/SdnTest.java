@@ -3,14 +3,19 @@ package pivm.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import pivm.engine.ExitCode;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.config.Kind;
 import pivm.simulator.json.Doc;
 import pivm.simulator.settings.Pending;
 import pivm.simulator.state.Access;
@@ -82,6 +87,26 @@ class SdnTest extends CollectionsFixture {
     sdn(LAN, "{'id': 'shop', 'tag': 30}, {'id': 'next', 'zone': 'lan', 'tag': 21}", "");
     assertThat(pivm("apply", "--yes")).contains("db-101 to another network");
     assertThat(vnets()).containsExactly("shop");
+  }
+
+  @Test
+  void aGuestThatGoesWhileItIsReadDoesNotKeepAVnet() throws IOException {
+    sdn(LAN, SHOP, "");
+    applied(here().run("apply", "--yes"));
+    sdn(LAN, "{'id': 'shop', 'state': 'absent'}", "");
+    SimulatedCluster cluster = simulation.cluster();
+    cluster.addGuest(Kind.QEMU, 400, "pve-1", "name: brief\n", false);
+    var gone = new AtomicBoolean();
+    cluster.intercept((request, answer) -> {
+      if (request.path().endsWith("/400/pending") && !gone.getAndSet(true)) {
+        answer.apply(SimRequest.of("DELETE", "/nodes/pve-1/qemu/400").root());
+        cluster.advance(Duration.ofMinutes(1));
+      }
+      return answer.apply(request);
+    });
+
+    assertThat(pivm("plan")).contains("needs approval").doesNotContain("can't be read");
+    assertThat(gone).isTrue();
   }
 
   @Test
