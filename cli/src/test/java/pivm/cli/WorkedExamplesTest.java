@@ -305,6 +305,18 @@ class WorkedExamplesTest {
     check("guides/new-cluster.md", nodes("pve-1"));
   }
 
+  @Test
+  void aTimerRevertsAManualChange() throws IOException {
+    earlier.add("pivm import");
+    before.put(
+        "PIVM_ACTOR=timer pivm apply guests --yes",
+        cluster ->
+            call(
+                cluster,
+                SimRequest.of("PUT", "/nodes/pve-1/lxc/210/config").with("memory", "512")));
+    check("guides/timers.md", container(nodes("pve-1"), 210, "web-1"));
+  }
+
   private static void address(SimulatedCluster cluster, int vmid, String address, String tag) {
     call(
         cluster,
