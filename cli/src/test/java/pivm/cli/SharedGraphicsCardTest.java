@@ -39,6 +39,12 @@ class SharedGraphicsCardTest {
   }
 
   @Test
+  void norIsItBackedUp() {
+    assertThat(scene.run("guest backup 204 --yes"))
+        .contains("can't be backed up", "is in use by vm 205 desktop");
+  }
+
+  @Test
   void norIsHaAskedToStartIt() {
     scene.run("import 204");
     scene.run("guest set 204 state= ha.state=started");

@@ -89,7 +89,13 @@ final class WayBack {
     return !left.isWhole()
         && ((left.field().startsWith("pending.") && left.from().isEmpty())
             || (now.equals("0") && left.from().isEmpty())
-            || now.replaceAll(RENAMED, "").equals(left.from().replaceAll(RENAMED, "")));
+            || isSame(now, left.from())
+            || (pending.equals(run.before().value(left.item(), "pending." + left.field()))
+                && isSame(left.to(), left.from())));
+  }
+
+  private static boolean isSame(String one, String other) {
+    return one.replaceAll(RENAMED, "").equals(other.replaceAll(RENAMED, ""));
   }
 
   /** PIVM's snapshots and backups stay, as does a detached disk. Its IP sets follow the guests. */

@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.ReviewRequest;
@@ -160,8 +161,10 @@ sealed interface FallbackBackup {
       @Nullable String wanted,
       Set<String> withdrawn) {
     Inventory inventory = served.inventory();
-    // Proxmox starts a stopped VM, paused, to back it up (qemu-server,
-    // src/PVE/VZDump/QemuServer.pm).
+    StartCheck.Finding obstacle = BackupStart.obstacle(guest, inventory);
+    if (obstacle != null) {
+      return new None(BackupStart.WHY + obstacle.reason(), Advice.of(obstacle.remedy()));
+    }
     SharedDisks.Sharing locked = new SharedDisks(guest, inventory).locked(_ -> true);
     if (locked != null) {
       return new None(

@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.GuestJobs;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -22,6 +23,7 @@ import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.backup.BackupStart;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -70,9 +72,19 @@ public final class ConsequenceNeeds {
   }
 
   private boolean takesPciDevice(Step step) {
-    ObservedGuest guest = step.starts(before.guest(step.vmid())) ? after.guest(step.vmid()) : null;
+    ObservedGuest was = before.guest(step.vmid());
+    return (step.starts(was) && hasPciDevice(after.guest(step.vmid())))
+        || (startsForBackup(step) && hasPciDevice(was));
+  }
+
+  private static boolean hasPciDevice(@Nullable ObservedGuest guest) {
     GuestConfig config = guest == null ? null : guest.config();
     return config != null && !PciDevice.named(config.nextValues()).isEmpty();
+  }
+
+  private boolean startsForBackup(Step step) {
+    ObservedGuest was = before.guest(step.vmid());
+    return was != null && BackupStart.mayPrecede(step.operation(), was, before);
   }
 
   private boolean concernsUnreadGuests(Step step) {
@@ -99,7 +111,7 @@ public final class ConsequenceNeeds {
             .anyMatch(will -> HostingChanges.addsLoad(before.guest(will.vmid()), will));
     Set<Integer> started =
         steps.stream()
-            .filter(step -> step.starts(before.guest(step.vmid())))
+            .filter(step -> step.starts(before.guest(step.vmid())) || startsForBackup(step))
             .map(Step::vmid)
             .collect(Collectors.toSet());
     Set<Integer> made =

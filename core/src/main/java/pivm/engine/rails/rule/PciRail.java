@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.PciDevice;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
@@ -14,6 +16,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.backup.BackupStart;
 import pivm.proxmox.config.GuestConfig;
 
 /** Blocks the start of a VM whose PCI device another VM is running with. */
@@ -33,8 +36,9 @@ public final class PciRail implements RailRule {
                     Rail.PLAN,
                     step.id(),
                     before.subject(step),
-                    "can't start: the device of its %s is in use by %s"
-                        .formatted(device.key(), SpelledNumbers.list(holders)))
+                    StartRail.refusal(step)
+                        + "the device of its %s is in use by %s"
+                            .formatted(device.key(), SpelledNumbers.list(holders)))
                 .advising("shut that down first, or remove " + device.key()));
       }
     }
@@ -61,11 +65,19 @@ public final class PciRail implements RailRule {
   }
 
   private static List<PciDevice> wanted(Step step, ProjectedCluster before) {
-    ObservedGuest guest = before.started(step);
+    ObservedGuest guest =
+        step.operation() instanceof Operation.Backup
+            ? startedForBackup(step, before)
+            : before.started(step);
     GuestConfig config = guest == null ? null : guest.config();
     return config == null
         ? List.of()
         : PciDevice.in(config.nextValues(), before.node(step), before.inventory().hosting());
+  }
+
+  private static @Nullable ObservedGuest startedForBackup(Step step, ProjectedCluster before) {
+    ObservedGuest guest = before.predicted(step.vmid());
+    return guest != null && BackupStart.concerns(guest) && !guest.template() ? guest : null;
   }
 
   private static boolean holds(

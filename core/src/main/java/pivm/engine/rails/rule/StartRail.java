@@ -16,6 +16,7 @@ import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.backup.BackupStart;
 import pivm.proxmox.GuestType;
 
 /**
@@ -30,6 +31,7 @@ public final class StartRail implements RailRule {
       case Operation.Create create when !create.restores() ->
           attaching(step, create.type(), create.parameters(), before);
       case Operation.Configure change -> attaching(step, change.type(), change.set(), before);
+      case Operation.Backup _ -> backingUp(step, before);
       default -> starting(step, before);
     };
   }
@@ -58,6 +60,25 @@ public final class StartRail implements RailRule {
                     "can't get its " + one.key() + ": " + one.reason())
                 .advising("put the file there, or name another one"))
         .toList();
+  }
+
+  private static List<Verdict> backingUp(Step step, ProjectedCluster before) {
+    ObservedGuest guest = before.predicted(step.vmid());
+    StartCheck.Finding obstacle =
+        guest == null ? null : BackupStart.obstacle(guest, before.inventory());
+    return obstacle == null
+        ? List.of()
+        : List.of(
+            Verdict.blocked(
+                    Rail.PLAN, step.id(), before.subject(step), refusal(step) + obstacle.reason())
+                .advising(obstacle.remedy()));
+  }
+
+  /** Begins the reason why a step that starts its guest is blocked. */
+  static String refusal(Step step) {
+    return step.operation() instanceof Operation.Backup
+        ? "can't be backed up: " + BackupStart.WHY
+        : "can't start: ";
   }
 
   private static List<Verdict> starting(Step step, ProjectedCluster before) {
@@ -95,7 +116,7 @@ public final class StartRail implements RailRule {
                 Rail.PLAN,
                 step.id(),
                 before.subject(step),
-                (now != null && now.running() ? "wouldn't start again: " : "can't start: ")
+                (now != null && now.running() ? "wouldn't start again: " : refusal(step))
                     + obstacle.reason())
             .advising(obstacle.remedy()));
   }

@@ -96,6 +96,14 @@ public final class Power {
     }
   }
 
+  /** A stopped VM is started, paused, for its backup. A template only gets its drives. */
+  static void checkBackupStart(Cluster cluster, Guest guest) {
+    checkVolumes(cluster, guest);
+    if (!guest.isTemplate()) {
+      checkNode(cluster, guest, cluster.node(guest.node()));
+    }
+  }
+
   private static void checkStartable(Guest guest, boolean skipLock, String template) {
     if (!skipLock) {
       guest.checkLock();

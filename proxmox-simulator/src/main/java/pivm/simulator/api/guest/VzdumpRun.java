@@ -12,6 +12,7 @@ import pivm.simulator.api.call.Pace;
 import pivm.simulator.api.call.Permissions;
 import pivm.simulator.config.Drive;
 import pivm.simulator.config.Keys;
+import pivm.simulator.config.Kind;
 import pivm.simulator.config.Sizes;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Backups;
@@ -191,6 +192,10 @@ final class VzdumpRun {
           }
         });
     task.log("INFO: backup mode: " + mode);
+    if (guest.kind() == Kind.QEMU && !guest.isRunning()) {
+      task.log("INFO: starting kvm to execute backup task");
+      Power.checkBackupStart(cluster, guest);
+    }
     guest.config().put("lock", "backup");
     holdsLock = true;
     task.onEnd(() -> unlock(guest));

@@ -1,0 +1,53 @@
+package pivm.engine.rails.backup;
+
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.outage.GuestOutcome.Cause;
+import pivm.engine.model.outage.StartCheck;
+import pivm.proxmox.GuestType;
+
+/**
+ * Proxmox starts a stopped VM, paused, to back it up (qemu-server, src/PVE/VZDump/QemuServer.pm),
+ * so what keeps it from starting fails its backup too. A template starts with only its drives
+ * (src/PVE/QemuServer.pm {@code config_to_command}).
+ */
+public final class BackupStart {
+  /** Explains why an obstacle to a start concerns a backup. */
+  public static final String WHY = "a backup starts the VM briefly, and ";
+
+  /** Disks have their own checks, and a bridge that isn't listed is worth trying. */
+  private static final Set<Cause> CAUSES =
+      Set.of(Cause.ISO, Cause.SNIPPET, Cause.DEVICE, Cause.CPUS, Cause.VOLUME);
+
+  private BackupStart() {}
+
+  /** True if a backup would start the guest. */
+  public static boolean concerns(ObservedGuest guest) {
+    return guest.type() == GuestType.QEMU && guest.power() == PowerState.STOPPED;
+  }
+
+  /** True if an operation is a backup, or may get one as its safeguard, which starts the guest. */
+  public static boolean mayPrecede(Operation operation, ObservedGuest guest, Inventory inventory) {
+    return concerns(guest)
+        && (operation instanceof Operation.Backup
+            || operation.destroysGuest()
+            || SnapshotRail.refusesSnapshots(operation)
+            || (SnapshotRail.changes(operation)
+                && !SnapshotAbility.forSafety(guest, inventory).possible()));
+  }
+
+  /** Returns why that start would fail; null if no reason is known. */
+  public static StartCheck.@Nullable Finding obstacle(ObservedGuest guest, Inventory inventory) {
+    if (!concerns(guest)) {
+      return null;
+    }
+    return StartCheck.on(inventory, guest, guest.node()).with(StartCheck.Answer.NO).stream()
+        .filter(one -> guest.template() ? one.cause() == Cause.ISO : CAUSES.contains(one.cause()))
+        .findFirst()
+        .orElse(null);
+  }
+}
