@@ -125,7 +125,7 @@ public record QuestionBinding(
   public List<String> changed(QuestionBinding now) {
     List<String> changed = new ArrayList<>();
     note(changed, type != now.type || vmid != now.vmid, "it is another guest");
-    note(changed, !name.equals(now.name), "its name was " + name + " and is " + now.name);
+    note(changed, isRenamed(now), "its name was " + name + " and is " + now.name);
     note(changed, !meaning.equals(now.meaning), "its configuration has changed");
     note(changed, !power.equals(now.power), "it was " + word(power) + " and is " + word(now.power));
     note(changed, bootedAnew(now), "it has been restarted");
@@ -148,7 +148,7 @@ public record QuestionBinding(
   public List<String> lostSince(QuestionBinding now) {
     List<String> more = new ArrayList<>();
     note(more, type != now.type || vmid != now.vmid, "it is another guest");
-    note(more, !name.equals(now.name), "its name was " + name + " and is " + now.name);
+    note(more, isRenamed(now), "its name was " + name + " and is " + now.name);
     note(more, !disks.containsAll(now.disks), "it has other disks");
     note(more, !snapshots.containsAll(now.snapshots), "it has more snapshots");
     note(more, !protection && now.protection, "it has been protected");
@@ -210,5 +210,14 @@ public record QuestionBinding(
 
   private static String word(String power) {
     return power.toLowerCase(Locale.ROOT);
+  }
+
+  private boolean isRenamed(QuestionBinding now) {
+    return !ownName().equals(now.ownName());
+  }
+
+  /** Proxmox's lists make up a name for a guest whose config has none. */
+  private String ownName() {
+    return name.equals((type == GuestType.QEMU ? "VM " : "CT") + vmid) ? "" : name;
   }
 }
