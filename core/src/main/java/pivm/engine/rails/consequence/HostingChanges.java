@@ -64,7 +64,7 @@ final class HostingChanges {
                 + (doubt.cause() == GuestOutcome.Cause.BRIDGE ? StartCheck.UNLESS_UNLISTED : ""));
       }
     }
-    if (was == null || will.template() || (!needsDiffer(was, will) && guest.sameHosting())) {
+    if (was == null || (!needsDiffer(was, will) && guest.sameHosting())) {
       return;
     }
     StartCheck before = guest.before().start(was);
@@ -76,7 +76,12 @@ final class HostingChanges {
                     .noneMatch(old -> isSame(old, one, was, will)))
             .findFirst()
             .orElse(null);
-    if (added != null) {
+    if (will.template()) {
+      if (added != null) {
+        guest.note(
+            Topic.START, Direction.CHANGED, "makes clones that can't start: " + added.reason());
+      }
+    } else if (added != null) {
       // Proxmox disconnects a card before it looks for the new bridge (qemu-server,
       // src/PVE/QemuServer.pm vmconfig_update_net).
       String cut =

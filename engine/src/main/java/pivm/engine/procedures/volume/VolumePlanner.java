@@ -94,8 +94,12 @@ public final class VolumePlanner {
   }
 
   private @Nullable String problem(VolumeName name) {
-    if (survey.inventory().storage(name.storage()) == null) {
+    Storage storage = survey.inventory().storage(name.storage());
+    if (storage == null) {
       return "there is no storage " + name.storage() + ", or PIVM can't see it";
+    }
+    if (!storage.enabled()) {
+      return "its storage is disabled; to enable it: pvesm set " + storage.id() + " --disable 0";
     }
     List<Found> found = survey.find(name);
     if (found.isEmpty()) {

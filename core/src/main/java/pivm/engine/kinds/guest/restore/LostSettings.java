@@ -86,6 +86,14 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
   List<String> byRestore(List<String> raw) {
     List<String> lost = keys();
     lost.addAll(returning(lost));
+    GuestConfig config = old.config();
+    // A name that is replaced has a note of its own.
+    if (config != null && (config.name() == null) != (next.name() == null)) {
+      lost.add("name");
+    }
+    if (old.template() != next.template()) {
+      lost.add("template");
+    }
     Stream.of(onlyIn(raw, nextRaw()), onlyIn(nextRaw(), raw))
         .flatMap(List::stream)
         .distinct()
