@@ -176,6 +176,11 @@ final class DumpReader {
     put(Dump.GUESTS, vmid, listed.only(List.of("node", "type", "pool")));
     Json.Obj config = testbed.get(path + "/config", "current", "1").asObject();
     put(Dump.GUESTS, vmid, config.without("lxc"));
+    // A hibernated VM counts as stopped. Its saved memory goes when it starts.
+    if (fields.remove("lock", "suspended")) {
+      fields.keySet().removeIf(key -> key.equals("vmstate") || key.startsWith("running"));
+      items.keySet().removeIf(one -> one.isVolume() && one.name().equals(config.text("vmstate")));
+    }
     for (Json line : config.list("lxc")) {
       fields.merge(
           text(line.elements().getFirst()),

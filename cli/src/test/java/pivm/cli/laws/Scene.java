@@ -40,6 +40,9 @@ final class Scene {
   /** True while nothing has been edited or changed by hand since a plan was empty. */
   boolean inSync;
 
+  /** True if the latest run has failed. A resume would finish that one too. */
+  boolean failed;
+
   Scene(Testbed testbed, Path folder) throws IOException {
     this.testbed = testbed;
     this.folder = folder;
