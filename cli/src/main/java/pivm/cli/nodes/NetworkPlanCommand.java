@@ -49,7 +49,7 @@ final class NetworkPlanCommand implements Command {
         NetworkApplyCommand.diffs(call, manager, planned);
       }
       if (staged(planned)) {
-        call.printProgress("\nNothing was changed. Next: pivm network apply");
+        call.printProgress("\nNothing was changed. Next: " + call.parsed().lineOf("network apply"));
       }
       return call.parsed().has("--detailed-exitcode") ? PlanPrinter.found(planned) : ExitCode.DONE;
     }

@@ -138,7 +138,8 @@ public final class PlanCommand implements Command {
   /** On a cluster that follows git, a manual apply would be refused. */
   private static String next(CommandCall call, PlanningResult planned, boolean follows) {
     if (!follows || !PlanPrinter.isApplyNext(planned.reviewed())) {
-      return PlanPrinter.next(planned);
+      return PlanPrinter.next(
+          planned, call.parsed()::lineOf, !call.parsed().parameters().isEmpty());
     }
     return FollowedCluster.usesRepository(call)
         ? "Next: pivm drift     shows how to resolve the drift"

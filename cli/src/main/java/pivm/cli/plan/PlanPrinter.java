@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
@@ -39,7 +40,6 @@ import pivm.proxmox.config.GuestConfig;
 
 /** Shows judged plans. */
 public final class PlanPrinter {
-  private static final String APPLY = "Next: pivm apply";
 
   public static PlanReport report(PlanningResult planned) {
     return PlanReport.of(
@@ -171,29 +171,41 @@ public final class PlanPrinter {
 
   /** Returns the command that the user should run next; empty if there is none. */
   public static String next(PlanningResult planned) {
+    return next(planned, command -> "pivm " + command, false);
+  }
+
+  /**
+   * @param line completes the name of a command that applies the plan, so that it covers no more
+   * @param selected true if the user has named what to plan; apply takes a network that is named
+   */
+  static String next(PlanningResult planned, UnaryOperator<String> line, boolean selected) {
+    String apply = line.apply("apply");
     ReviewedPlan reviewed = planned.reviewed();
     if ((reviewed.stopped() || !isApplyNext(reviewed))
         && reviewed.verdicts().stream().anyMatch(RightsRail::lacksShell)) {
       return "Next: " + RightsRail.AS_ROOT;
     }
     if (reviewed.isReadOnly()) {
-      return APPLY
+      return "Next: "
+          + apply
           + "     with PIVM_TOKEN set to the read-write token; the current token is read-only";
     }
     if (isApplyNext(reviewed)) {
-      if (planned.plan().steps().stream()
-          .filter(SkippedNetwork::includes)
-          .anyMatch(step ->
-              reviewed.runnable().contains(step)
-                  || reviewed.openConfirmations().stream()
-                      .anyMatch(one -> one.steps().contains(step.id())))) {
-        return "Next: pivm network apply"
+      if (!selected
+          && planned.plan().steps().stream()
+              .filter(SkippedNetwork::includes)
+              .anyMatch(step ->
+                  reviewed.runnable().contains(step)
+                      || reviewed.openConfirmations().stream()
+                          .anyMatch(one -> one.steps().contains(step.id())))) {
+        return "Next: "
+            + line.apply("network apply")
             + applyHint(planned)
             + (planned.plan().steps().stream().allMatch(SkippedNetwork::includes)
                 ? ""
-                : "\n      pivm apply     afterwards, for the rest");
+                : "\n      " + apply + "     afterwards, for the rest");
       }
-      return APPLY + applyHint(planned);
+      return "Next: " + apply + applyHint(planned);
     }
     if (reviewed.blocked()) {
       return unblocking(reviewed)

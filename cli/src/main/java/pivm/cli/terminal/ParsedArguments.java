@@ -100,6 +100,20 @@ public final class ParsedArguments {
     return places;
   }
 
+  /** Returns another command for the same objects, manifests and cluster. */
+  public String lineOf(String other) {
+    var line = new StringBuilder("pivm " + other);
+    parameters().forEach(word -> line.append(' ').append(NodeCommand.quoted(word)));
+    for (String option : PLACES) {
+      String value = given(option);
+      // A token is only repeated if it is a reference.
+      if (value != null && (!option.equals("--token") || value.matches("(env|file|systemd):.*"))) {
+        line.append(' ').append(option).append(' ').append(NodeCommand.quoted(value));
+      }
+    }
+    return line.toString();
+  }
+
   public String text(String option, String otherwise) {
     String given = text(option);
     return given == null ? otherwise : given;
