@@ -3,6 +3,7 @@ package pivm.engine.report.plan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.LineWrapper;
 
 /**
@@ -46,7 +47,9 @@ public record PlanSubject(String type, int vmid, String name, String node) {
     PlanSubject first = subjects.getFirst();
     boolean alike = subjects.stream().allMatch(subject -> subject.type().equals(first.type()));
     if (!first.isGuest()) {
-      return subjects.size() == 1 ? first.type() : subjects.size() + " " + first.type() + "s";
+      return subjects.size() == 1
+          ? first.type()
+          : subjects.size() + " " + CountedNouns.plural(first.type());
     }
     if (subjects.size() == 1) {
       return first.type() + " " + first.vmid();
