@@ -160,7 +160,10 @@ record FormerGuest(
 
     /** HA controls the power state of its guests. A template has none. */
     private void power(FieldChange field) {
-      if (!now.template() && isRestorable(field, now.power().name().toLowerCase(Locale.ROOT))) {
+      if ("suspended".equals(field.from())) {
+        stays("it isn't hibernated again", "");
+      } else if (!now.template()
+          && isRestorable(field, now.power().name().toLowerCase(Locale.ROOT))) {
         power = PowerState.valueOf(known(field).toUpperCase(Locale.ROOT));
         if (ha != null && !ha.ignores()) {
           String state = power == PowerState.RUNNING ? "started" : "stopped";
