@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
@@ -39,6 +40,16 @@ public final class DiskReachRail implements RailRule {
                     before.subject(step),
                     "needs the disk " + disk.key() + ", and that " + problem)
                 .advising("see pvesm status on " + node));
+      }
+      if (lacksRootdir(disk, step, before)) {
+        return List.of(
+            Verdict.blocked(
+                    Rail.PLAN,
+                    step.id(),
+                    before.subject(step),
+                    "can't change its %s while %s doesn't allow the content type rootdir"
+                        .formatted(disk.key(), disk.storage()))
+                .advising("allow it, or move the disk in a run of its own first"));
       }
       if (isDestroyed(disk, step, before)) {
         return List.of(
@@ -77,6 +88,22 @@ public final class DiskReachRail implements RailRule {
       }
     }
     return List.of();
+  }
+
+  /** See {@code update_pct_config} in pve-container, src/PVE/LXC/Config.pm. */
+  private static boolean lacksRootdir(GuestDisk disk, Step step, ProjectedCluster before) {
+    String id = disk.storage();
+    return id != null
+        && disk.type() == GuestType.LXC
+        && step.operation() instanceof Operation.Configure
+        && lacksRootdir(before.inventory().storage(id))
+        && lacksRootdir(before.outcome().storage(id));
+  }
+
+  private static boolean lacksRootdir(@Nullable Storage storage) {
+    return storage != null
+        && !storage.content().isEmpty()
+        && !storage.content().contains("rootdir");
   }
 
   private static boolean isDestroyed(GuestDisk disk, Step step, ProjectedCluster before) {
