@@ -62,7 +62,7 @@ final class Attempt {
       case IN_TWO -> plan.asks() ? inTwo() : plain();
       case PASTED -> plan.passes() ? paste() : plain();
       case KILLED ->
-          plan.passes() && scene.testbed instanceof SimulatedTestbed simulated
+          plan.passes() && !scene.failed && scene.testbed instanceof SimulatedTestbed simulated
               ? kill(simulated, random)
               : plain();
       case PLAIN, COMPARED, BLIND, UNDONE -> plain();

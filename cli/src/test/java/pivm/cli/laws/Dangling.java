@@ -175,6 +175,10 @@ final class Dangling {
     String id = dump.has(Dump.VOLUMES, volume) ? volume : volume + "@" + node;
     if (dump.value(new Item("mounts", storage + "@" + node), "usable").equals("true")
         && !dump.has(Dump.VOLUMES, id)
+        // A storage only lists the content types that it allows.
+        && (!volume.contains("-disk-")
+            || dump.value(new Item("storages", storage), "content")
+                .contains(dump.value(guest, "type").equals("lxc") ? "rootdir" : "images"))
         // The next start makes it again.
         && !volume.contains("cloudinit")) {
       found.add(new Loose(guest.id(), "lacks the volume", volume.replaceFirst(".*[:/]", "")));

@@ -150,6 +150,9 @@ final class Referee {
     Run run =
         new Attempt(scene, tally, this::add, command, asked).in(manner, order.isApply(), random);
     tally.count(run);
+    if (!Words.all("(?m)^Run (\\S+): ", run.text()).isEmpty()) {
+      scene.failed = run.text().contains("\n✗ ");
+    }
     List<Breach> found = new ArrayList<>(WholeStory.judge(run));
     found.addAll(Finished.judge(run));
     found.addAll(
