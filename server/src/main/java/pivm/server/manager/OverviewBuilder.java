@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -234,6 +235,9 @@ record OverviewBuilder(
     if (GitSource.of(view.store()) != null) {
       addUncompared(headline, view);
     }
+    if (!headline.isEmpty() && asked == 0 && visibility().seesEverything()) {
+      addOtherObjects(headline, view);
+    }
     return headline.isEmpty()
         ? headline.add(
             ClusterConcern.WELL,
@@ -241,6 +245,20 @@ record OverviewBuilder(
                 ? statusText(guests)
                 : view.report().status() + absent(view))
         : headline;
+  }
+
+  /** The other concerns only count guests, and replace the sentence that sums the plan up. */
+  private static void addOtherObjects(ClusterHeadline headline, ClusterCache.View view) {
+    long objects =
+        view.report().changes().stream()
+            .filter(one -> one.vmid() == null && one.action() != ChangeAction.REPORT)
+            .count();
+    if (objects > 0) {
+      headline.add(
+          ClusterConcern.WELL,
+          CountedNouns.of(objects, "other object differs", "other objects differ")
+              + " from the manifests.");
+    }
   }
 
   /** Keeps the page from saying "in sync" about a commit that it hasn't compared. */
