@@ -49,6 +49,19 @@ public record Verdict(
     return new Verdict(rail, step, Result.ALLOWED, message);
   }
 
+  /** Allows a step, with a warning that starts with its object. */
+  public static Verdict caveat(Rail rail, String step, String subject, String finding) {
+    return new Verdict(
+        rail,
+        step,
+        Result.ALLOWED,
+        subject,
+        finding,
+        Advice.NONE,
+        new VerdictDetail.Caveat(),
+        null);
+  }
+
   public static Verdict confirm(Rail rail, @Nullable String step, String message) {
     return new Verdict(rail, step, Result.CONFIRM, message);
   }

@@ -15,8 +15,8 @@ public sealed interface VerdictDetail {
    */
   record Protection(Substitute means, String note) implements VerdictDetail {}
 
-  /** A step may run, but has to wait for something that the plan should name. */
-  record Waiting() implements VerdictDetail {}
+  /** A step is allowed, but may have to wait or fail. The guest's line in a plan says so. */
+  record Caveat() implements VerdictDetail {}
 
   /** The substitute for a snapshot. */
   enum Substitute {

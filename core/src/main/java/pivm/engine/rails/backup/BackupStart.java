@@ -42,11 +42,22 @@ public final class BackupStart {
 
   /** Returns why that start would fail; null if no reason is known. */
   public static StartCheck.@Nullable Finding obstacle(ObservedGuest guest, Inventory inventory) {
+    return first(guest, inventory, guest.template() ? Set.of(Cause.ISO) : CAUSES);
+  }
+
+  /** Returns the finding that one of its bridges isn't listed; null if there is none. */
+  public static StartCheck.@Nullable Finding missingBridge(
+      ObservedGuest guest, Inventory inventory) {
+    return guest.template() ? null : first(guest, inventory, Set.of(Cause.BRIDGE));
+  }
+
+  private static StartCheck.@Nullable Finding first(
+      ObservedGuest guest, Inventory inventory, Set<Cause> causes) {
     if (!concerns(guest)) {
       return null;
     }
     return StartCheck.on(inventory, guest, guest.node()).with(StartCheck.Answer.NO).stream()
-        .filter(one -> guest.template() ? one.cause() == Cause.ISO : CAUSES.contains(one.cause()))
+        .filter(one -> causes.contains(one.cause()))
         .findFirst()
         .orElse(null);
   }

@@ -8,14 +8,12 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.operation.RebuildOperation;
-import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
-import pivm.engine.rails.VerdictDetail;
 import pivm.proxmox.GuestType;
 
 /** Waits for a limited time if another operation has locked a guest. */
@@ -82,19 +80,15 @@ public final class LockRail implements RailRule {
                     guest.subject(),
                     "is still locked (" + lock + ") after " + bound + " and was skipped")
                 .advising("try again once it is unlocked; " + unlocking(guest))
-            : new Verdict(
+            : Verdict.caveat(
                 Rail.LOCK,
                 step.id(),
-                Verdict.Result.ALLOWED,
                 guest.subject(),
                 "is locked ("
                     + lock
                     + "); waiting for up to "
                     + bound
-                    + (lock.matches("snapshot-delete|rollback") ? "; " + unlocking(guest) : ""),
-                Advice.NONE,
-                new VerdictDetail.Waiting(),
-                null));
+                    + (lock.matches("snapshot-delete|rollback") ? "; " + unlocking(guest) : "")));
   }
 
   static Verdict blockedByStale(Step step, ObservedGuest guest) {

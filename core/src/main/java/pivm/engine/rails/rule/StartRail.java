@@ -64,14 +64,27 @@ public final class StartRail implements RailRule {
 
   private static List<Verdict> backingUp(Step step, ProjectedCluster before) {
     ObservedGuest guest = before.predicted(step.vmid());
-    StartCheck.Finding obstacle =
-        guest == null ? null : BackupStart.obstacle(guest, before.inventory());
-    return obstacle == null
+    if (guest == null) {
+      return List.of();
+    }
+    StartCheck.Finding obstacle = BackupStart.obstacle(guest, before.inventory());
+    if (obstacle != null) {
+      return List.of(
+          Verdict.blocked(
+                  Rail.PLAN, step.id(), before.subject(step), refusal(step) + obstacle.reason())
+              .advising(obstacle.remedy()));
+    }
+    StartCheck.Finding doubt = BackupStart.missingBridge(guest, before.inventory());
+    return doubt == null
         ? List.of()
         : List.of(
-            Verdict.blocked(
-                    Rail.PLAN, step.id(), before.subject(step), refusal(step) + obstacle.reason())
-                .advising(obstacle.remedy()));
+            Verdict.caveat(
+                Rail.PLAN,
+                step.id(),
+                before.subject(step),
+                "is started briefly for its backup, and may not start: "
+                    + doubt.reason()
+                    + StartCheck.UNLESS_UNLISTED));
   }
 
   /** Begins the reason why a step that starts its guest is blocked. */

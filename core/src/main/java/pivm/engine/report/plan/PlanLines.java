@@ -48,7 +48,7 @@ public final class PlanLines {
   private final Set<String> asked = new HashSet<>();
   private final Set<String> approved = new HashSet<>();
   private final Map<String, Verdict> declined = new HashMap<>();
-  private final Map<String, Verdict> waits = new HashMap<>();
+  private final Map<String, Verdict> caveats = new HashMap<>();
   private final boolean together;
   private final List<PlanLine> lines = new ArrayList<>();
 
@@ -60,8 +60,8 @@ public final class PlanLines {
       if (step != null && verdict.isDeclined()) {
         declined.put(step, verdict);
       }
-      if (step != null && verdict.detail() instanceof VerdictDetail.Waiting) {
-        waits.put(step, verdict);
+      if (step != null && verdict.detail() instanceof VerdictDetail.Caveat) {
+        caveats.put(step, verdict);
       }
       if (step != null && verdict.isBlocked()) {
         blockingVerdicts.computeIfAbsent(step, _ -> new ArrayList<>()).add(verdict);
@@ -182,11 +182,14 @@ public final class PlanLines {
     // A drain lists them in the rows of its guests.
     boolean mayRun =
         category != Category.BLOCKED && category != Category.HELD && category != Category.WAITING;
-    if (mayRun && !waits.isEmpty()) {
+    if (mayRun && !caveats.isEmpty()) {
       notes.addAll(
           sentences(
               change,
-              steps.stream().map(step -> waits.get(step.id())).filter(Objects::nonNull).toList()));
+              steps.stream()
+                  .map(step -> caveats.get(step.id()))
+                  .filter(Objects::nonNull)
+                  .toList()));
     }
     if (mayRun
         && steps.stream()
