@@ -47,7 +47,7 @@ public final class DiskReachRail implements RailRule {
                     Rail.PLAN,
                     step.id(),
                     before.subject(step),
-                    "can't change its %s while %s doesn't allow the content type rootdir"
+                    "can't get or change its %s while %s doesn't allow the content type rootdir"
                         .formatted(disk.key(), disk.storage()))
                 .advising("allow it, or move the disk in a run of its own first"));
       }
@@ -90,14 +90,21 @@ public final class DiskReachRail implements RailRule {
     return List.of();
   }
 
-  /** See {@code update_pct_config} in pve-container, src/PVE/LXC/Config.pm. */
+  /**
+   * See {@code update_pct_config} in pve-container's src/PVE/LXC/Config.pm, and {@code alloc_disk}
+   * in src/PVE/LXC.pm, which spares ZFS.
+   */
   private static boolean lacksRootdir(GuestDisk disk, Step step, ProjectedCluster before) {
     String id = disk.storage();
-    return id != null
-        && disk.type() == GuestType.LXC
-        && step.operation() instanceof Operation.Configure
-        && lacksRootdir(before.inventory().storage(id))
-        && lacksRootdir(before.outcome().storage(id));
+    Storage storage = id == null ? null : before.inventory().storage(id);
+    if (storage == null || disk.type() != GuestType.LXC) {
+      return false;
+    }
+    boolean checked =
+        step.operation() instanceof Operation.Clone clone
+            ? clone.full() && clone.storage() == null && !storage.type().equals("zfspool")
+            : step.operation() instanceof Operation.Configure;
+    return checked && lacksRootdir(storage) && lacksRootdir(before.outcome().storage(storage.id()));
   }
 
   private static boolean lacksRootdir(@Nullable Storage storage) {
