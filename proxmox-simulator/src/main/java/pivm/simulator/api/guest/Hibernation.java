@@ -5,6 +5,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import pivm.simulator.api.call.Pace;
 import pivm.simulator.config.Kind;
+import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.Storage;
@@ -101,5 +102,16 @@ public final class Hibernation {
       cluster.storages().free(storage, guest.node(), volume);
     }
     task.log("Resumed VM, removing state");
+  }
+
+  /** See {@code vm_suspend} in qemu-server, src/PVE/API2/Qemu.pm. */
+  static void check(Cluster cluster, Guest guest) {
+    var ha = cluster.haOf(guest);
+    if (ha != null && !ha.requestedState().equals("ignored")) {
+      throw ApiError.die("Cannot suspend HA managed VM to disk");
+    }
+    if (guest.config().values().keySet().stream().anyMatch(key -> key.startsWith("hostpci"))) {
+      throw ApiError.die("cannot suspend VM to disk due to passed-through PCI device(s)");
+    }
   }
 }

@@ -1,6 +1,7 @@
 package pivm.simulator.api.guest;
 
 import java.time.Duration;
+import java.util.Objects;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Locks;
 import pivm.simulator.api.call.Pace;
@@ -189,6 +190,10 @@ final class PowerApi {
   private String suspend(Call call) {
     needRunning(call, kind.label());
     boolean toDisk = call.flag("todisk");
+    if (toDisk) {
+      Hibernation.check(
+          call.cluster(), Objects.requireNonNull(call.cluster().findGuest(call.vmid())));
+    }
     return task(
         call,
         kind == Kind.LXC ? "suspend" : toDisk ? "suspend" : "pause",
