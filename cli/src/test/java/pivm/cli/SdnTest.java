@@ -99,7 +99,8 @@ class SdnTest extends CollectionsFixture {
     var gone = new AtomicBoolean();
     cluster.intercept((request, answer) -> {
       if (request.path().endsWith("/400/pending") && !gone.getAndSet(true)) {
-        answer.apply(SimRequest.of("DELETE", "/nodes/pve-1/qemu/400").root());
+        assertThat(answer.apply(SimRequest.of("DELETE", "/nodes/pve-1/qemu/400").root()).isOk())
+            .isTrue();
         cluster.advance(Duration.ofMinutes(1));
       }
       return answer.apply(request);
