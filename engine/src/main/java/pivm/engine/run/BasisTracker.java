@@ -53,6 +53,9 @@ final class BasisTracker {
   /** The guests that this run has shut down, and not started again. */
   private final Set<Integer> shutDown = ConcurrentHashMap.newKeySet();
 
+  /** The guests that got an unused disk from a snapshot that this run has deleted. */
+  private final Set<Integer> gainedUnused = ConcurrentHashMap.newKeySet();
+
   BasisTracker(SortedMap<Integer, PlanBasis> basis) {
     basis.forEach((vmid, planned) -> expected.put(vmid, new Expected.Planned(planned)));
   }
@@ -79,7 +82,15 @@ final class BasisTracker {
       case Expected.Tracked tracked
           when operation instanceof Operation.Start && shutDown.contains(operation.vmid()) ->
           power(tracked.power(), guest);
-      case Expected.Tracked tracked -> followed(tracked, guest);
+      case Expected.Tracked tracked -> {
+        String difference = followed(tracked, guest);
+        // The key that the plan names may now hold another volume.
+        yield difference == null
+                && operation instanceof Operation.DeleteVolume
+                && gainedUnused.contains(operation.vmid())
+            ? "a deleted snapshot has left it another unused disk"
+            : difference;
+      }
     };
   }
 
@@ -117,7 +128,7 @@ final class BasisTracker {
     return state.name().toLowerCase(java.util.Locale.ROOT);
   }
 
-  private static @Nullable String followed(Expected.Tracked tracked, ObservedGuest guest) {
+  private @Nullable String followed(Expected.Tracked tracked, ObservedGuest guest) {
     String power = power(tracked.power(), guest);
     GuestConfig now = guest.config();
     if (power != null || tracked.config() == null || now == null) {
@@ -130,7 +141,13 @@ final class BasisTracker {
     for (String key : keys) {
       String was = before.get(key);
       String is = after.get(key);
-      if (!java.util.Objects.equals(was, is)
+      if (was == null
+          && unused(key)
+          && tracked.since().stream().anyMatch(Operation.DeleteSnapshot.class::isInstance)) {
+        // A volume that only the snapshot had becomes unused (pve-guest-common,
+        // src/PVE/AbstractConfig.pm snapshot_delete).
+        gainedUnused.add(guest.vmid());
+      } else if (!java.util.Objects.equals(was, is)
           && !ours(tracked.since(), key, is)
           && !isAllocated(guest, key, was, is)
           && !(guest.template()
