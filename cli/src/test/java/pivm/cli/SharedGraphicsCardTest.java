@@ -39,7 +39,9 @@ class SharedGraphicsCardTest {
   }
 
   @Test
-  void norIsItBackedUp() {
+  void aBackupOnlyNeedsTheCardIfItHasADisk() {
+    assertThat(scene.run("guest backup 204 --yes")).endsWith("exit DONE");
+    scene.api("PUT", "/nodes/pve-1/qemu/204/config", "scsi0=local-lvm:1");
     assertThat(scene.run("guest backup 204 --yes"))
         .contains("can't be backed up", "is in use by vm 205 desktop");
   }

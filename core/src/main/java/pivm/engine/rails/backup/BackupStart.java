@@ -2,6 +2,7 @@ package pivm.engine.rails.backup;
 
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -25,9 +26,11 @@ public final class BackupStart {
 
   private BackupStart() {}
 
-  /** True if a backup would start the guest. */
+  /** True if a backup would start the guest, which takes a disk to copy. */
   public static boolean concerns(ObservedGuest guest) {
-    return guest.type() == GuestType.QEMU && guest.power() == PowerState.STOPPED;
+    return guest.type() == GuestType.QEMU
+        && guest.power() == PowerState.STOPPED
+        && GuestDisk.of(guest).stream().anyMatch(GuestDisk::inBackup);
   }
 
   /** True if an operation is a backup, or may get one as its safeguard, which starts the guest. */

@@ -163,7 +163,9 @@ sealed interface FallbackBackup {
     Inventory inventory = served.inventory();
     StartCheck.Finding obstacle = BackupStart.obstacle(guest, inventory);
     if (obstacle != null) {
-      return new None(BackupStart.WHY + obstacle.reason(), Advice.of(obstacle.remedy()));
+      return new None(
+          BackupStart.WHY + obstacle.reason(),
+          Advice.of("first, in Proxmox itself, " + obstacle.remedy()));
     }
     SharedDisks.Sharing locked = new SharedDisks(guest, inventory).locked(_ -> true);
     if (locked != null) {

@@ -49,7 +49,10 @@ public final class DiskReachRail implements RailRule {
                     before.subject(step),
                     "can't get or change its %s while %s doesn't allow the content type rootdir"
                         .formatted(disk.key(), disk.storage()))
-                .advising("allow it, or move the disk in a run of its own first"));
+                .advising(
+                    step.operation() instanceof Operation.Clone
+                        ? "allow it, or name another storage in its entry"
+                        : "allow it, or move the disk in a run of its own first"));
       }
       if (isDestroyed(disk, step, before)) {
         return List.of(

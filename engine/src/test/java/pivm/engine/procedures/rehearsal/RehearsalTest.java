@@ -113,7 +113,7 @@ class RehearsalTest {
                         "scsi1", "/dev/sdb",
                         "hookscript", "local:snippets/a.sh",
                         "protection", "1")));
-    world.backUp(310);
+    world.cluster.addBackup(310, "local", Duration.ZERO);
     world.cluster.advance(Duration.ofMinutes(5));
     String before = world.state();
     List<String> starts = watchStarts();
@@ -371,7 +371,7 @@ class RehearsalTest {
         ApiCall.post("/nodes/pve-01/qemu").with("vmid", 310).with("scsi0", "local-lvm:1"));
     world.cluster.advance(Duration.ofMinutes(1));
     world.guest(310, vm -> vm.config().put("ide2", "local:iso/gone.iso,media=cdrom"));
-    world.backUp(310);
+    world.cluster.addBackup(310, "local", Duration.ZERO);
     assertThat(world.plan(100).leftOut().get(310)).contains("wouldn't start", "gone.iso");
   }
 }

@@ -96,8 +96,14 @@ public final class Power {
     }
   }
 
-  /** A stopped VM is started, paused, for its backup. A template only gets its drives. */
+  /** A stopped VM is started, paused, if its backup has a disk. A template only gets its drives. */
   static void checkBackupStart(Cluster cluster, Guest guest) {
+    if (guest.config().values().entrySet().stream()
+        .filter(one -> pivm.simulator.config.Keys.isDrive(Kind.QEMU, one.getKey()))
+        .map(one -> Drive.parse(one.getValue()))
+        .allMatch(drive -> drive.isCdrom() || "0".equals(drive.option("backup")))) {
+      return;
+    }
     checkVolumes(cluster, guest);
     if (!guest.isTemplate()) {
       checkNode(cluster, guest, cluster.node(guest.node()));

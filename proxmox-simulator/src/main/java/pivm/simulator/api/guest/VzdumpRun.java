@@ -193,7 +193,7 @@ final class VzdumpRun {
         });
     task.log("INFO: backup mode: " + mode);
     if (guest.kind() == Kind.QEMU && !guest.isRunning()) {
-      task.log("INFO: starting kvm to execute backup task");
+
       Power.checkBackupStart(cluster, guest);
     }
     guest.config().put("lock", "backup");
