@@ -3,6 +3,7 @@ package pivm.cli.plan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.install.NextTimers;
@@ -108,7 +109,8 @@ public final class PlanCommand implements Command {
     if (file != null) {
       SafeFile.write(
           call.shell().directory().resolve(file), JsonText.write(PlanJson.of(report)) + "\n");
-      call.printProgress("Saved as " + file + ". Next: pivm apply " + file);
+      call.printProgress(
+          "Saved as " + file + ". Next: " + call.parsed().lineOf("apply", List.of(file)));
     } else if (tried != ExitCode.FAILED
         && !isNew
         && call.format() == CommandCall.Format.TABLE

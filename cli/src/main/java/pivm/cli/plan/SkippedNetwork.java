@@ -52,7 +52,8 @@ final class SkippedNetwork {
     if (!nodes.isEmpty()) {
       return "Left out: the network of "
           + nodes
-          + " differs, and is only changed on request.\nNext: pivm network apply";
+          + " differs, and is only changed on request.\nNext: "
+          + call.parsed().lineOf("network apply", List.of());
     }
     return Stream.concat(
                 plan.obstacles().stream().map(Obstacle::about),

@@ -102,8 +102,13 @@ public final class ParsedArguments {
 
   /** Returns another command for the same objects, manifests and cluster. */
   public String lineOf(String other) {
+    return lineOf(other, parameters());
+  }
+
+  /** Variant with other words in place of the objects. */
+  public String lineOf(String other, List<String> words) {
     var line = new StringBuilder("pivm " + other);
-    parameters().forEach(word -> line.append(' ').append(NodeCommand.quoted(word)));
+    words.forEach(word -> line.append(' ').append(NodeCommand.quoted(word)));
     for (String option : PLACES) {
       String value = given(option);
       // A token is only repeated if it is a reference.
