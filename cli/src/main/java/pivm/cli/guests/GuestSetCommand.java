@@ -165,12 +165,14 @@ public final class GuestSetCommand implements Command {
                   + DIRECT),
           null);
     }
-    call.printProgress(
-        "Guest "
-            + vmid
-            + " is not in any manifest, so this is a one-time change. To declare it: "
-            + GuestAddCommand.adopting(git, vmid));
     try (ClusterManager manager = followed.acting(call)) {
+      if (manager.connection().observer().locate(vmid) != null) {
+        call.printProgress(
+            "Guest "
+                + vmid
+                + " is not in any manifest, so this is a one-time change. To declare it: "
+                + GuestAddCommand.adopting(git, vmid));
+      }
       var once = new Request.ChangeOnce(vmid, GuestAddCommand.fields(call));
       return new ApplyFlow(call, manager, once).apply();
     }
