@@ -33,11 +33,12 @@ class GuestsUnderHaTest {
     scene.run("import 204");
   }
 
-  /** It can't start, and a disk of the node rules a snapshot out. */
+  /**
+   * It can't start, and a disk of the node rules a snapshot out. Its backup has no disk, and so
+   * needs no start.
+   */
   private void addFailingVm() {
-    addToHa(
-        "scsi0: /dev/sdb,backup=0\nscsi1: ceph:vm-204-disk-0,size=1G\nnet0: virtio,bridge=gone\n",
-        false);
+    addToHa("scsi0: /dev/sdb,backup=0\nnet0: virtio,bridge=gone\n", false);
   }
 
   @Test
