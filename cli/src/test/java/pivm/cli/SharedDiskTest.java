@@ -104,11 +104,19 @@ class SharedDiskTest {
   }
 
   @Test
-  void theOwnerWaitsWhileTheWorkerHoldsTheLock() {
+  void theOwnerWaitsWhileTheWorkerRunsOnItsImage() {
     scene.run("guest start 205 --yes");
     assertThat(change(204, "storage=files:2"))
-        .contains("locked by vm 205 worker", "pivm guest shutdown 205")
-        .doesNotContain("Failed to get");
+        .contains("vm 205 worker is running on scsi0", "pivm guest shutdown 205")
+        .doesNotContain("failed");
+  }
+
+  @Test
+  void theOwnerDoesNotStartWhileTheWorkerRunsOnItsImage() {
+    scene.run("guest start 205 --yes");
+    assertThat(scene.run("guest start 204 --yes"))
+        .contains("vm 205 worker is running on scsi0", "pivm guest shutdown 205")
+        .endsWith("exit BLOCKED");
   }
 
   @Test

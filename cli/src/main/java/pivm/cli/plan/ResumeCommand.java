@@ -257,7 +257,9 @@ public final class ResumeCommand implements Command {
         var start = new Request.Act(stopped, new GuestActionPlanner.Start());
         exit = ExitCode.of(List.of(exit, apply(new ApplyFlow(call, own, start))));
       }
-      if (exit == ExitCode.DONE && sets != null && !begun.request().equals(rest)) {
+      if (exit == ExitCode.DONE
+          && sets != null
+          && (rest instanceof Request.Undo || !begun.request().equals(rest))) {
         exit = apply(new ApplyFlow(call, own, sets));
       }
       if (own.hasOutdatedEntries()) {

@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.plan.Step;
 import pivm.engine.observe.FirewallSource;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.SameReasons;
@@ -46,7 +47,7 @@ record FirewallPlanning(PipelineContext context, DeclaredResources declared, Wor
   /** Gives the guests that a command creates their rules, and lets maintained sets follow it. */
   Pipeline.Addition following() {
     return draft ->
-        draft.plan().steps().stream().anyMatch(FirewallRequest::follows)
+        draft.plan().steps().stream().map(Step::operation).anyMatch(FirewallRequest::follows)
             ? add(FirewallRequest.following(inForce()), draft)
             : draft;
   }

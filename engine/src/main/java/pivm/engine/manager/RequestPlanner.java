@@ -26,6 +26,7 @@ import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
@@ -180,7 +181,12 @@ final class RequestPlanner {
                 ObservedGuest guest = NamedGuest.in(inventory, vmid);
                 String reason = request.action().settled(guest);
                 if (reason != null) {
-                  settled.add(reason);
+                  boolean open =
+                      request.action().power() == DesiredGuest.Power.STOPPED
+                          && inventory.cluster().hidesHaOf(vmid);
+                  settled.add(
+                      reason
+                          + (open ? ", but HA may start it: its HA settings can't be read" : ""));
                 }
                 plans.add(plan(request.action(), guest, inventory));
               }

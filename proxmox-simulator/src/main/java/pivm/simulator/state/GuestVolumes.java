@@ -36,7 +36,7 @@ public final class GuestVolumes {
     List<Volume> done = new ArrayList<>();
     try {
       for (var volume : disks(cluster, guest, guest.config().values())) {
-        checkUnlocked(cluster, guest, volume);
+        checkOnlyWriter(cluster, guest, volume);
         if (volume.snapshot(name) != null) {
           cluster
               .storages()
@@ -57,24 +57,32 @@ public final class GuestVolumes {
    * A stopped VM's images are changed with qemu-img (pve-storage, src/PVE/Storage/Plugin.pm {@code
    * volume_snapshot}, {@code volume_resize}).
    *
+   * <p>Proxmox's QEMU doesn't lock images, so it would corrupt this one without an error. The
+   * simulator fails instead, so that tests notice.
+   *
    * @throws ApiError if another VM is running with this qcow2 image
    */
-  public static void checkUnlocked(Cluster cluster, Guest guest, Volume volume) {
+  public static void checkOnlyWriter(Cluster cluster, Guest guest, Volume volume) {
     if (guest.isRunning() || !volume.format.equals("qcow2")) {
       return;
     }
     for (Guest other : cluster.guests()) {
       if (other.isRunning() && disks(cluster, other, other.config().values()).contains(volume)) {
-        throw ApiError.die(
-            "qemu-img: Could not open '" + volume.name + "': Failed to get \"write\" lock");
+        throw ApiError.die("a second writer would corrupt '" + volume.name + "'");
       }
     }
+  }
+
+  /** Checks all disks of a VM that is about to start. */
+  public static void checkOnlyWriter(Cluster cluster, Guest guest) {
+    disks(cluster, guest, guest.config().values())
+        .forEach(volume -> checkOnlyWriter(cluster, guest, volume));
   }
 
   /** Deletes the snapshot of each disk in the given section of the configuration. */
   public static void deleteSnapshot(
       Cluster cluster, Guest guest, String name, Map<String, String> snapshot) {
-    disks(cluster, guest, snapshot).forEach(volume -> checkUnlocked(cluster, guest, volume));
+    disks(cluster, guest, snapshot).forEach(volume -> checkOnlyWriter(cluster, guest, volume));
     disks(cluster, guest, snapshot).forEach(volume -> volume.deleteSnapshot(name));
   }
 

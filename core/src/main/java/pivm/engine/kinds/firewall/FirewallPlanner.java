@@ -241,7 +241,7 @@ public final class FirewallPlanner {
   /** A guest that is blocked or unknown for another reason is left alone as a whole. */
   private void select() {
     for (Step step : plan.steps()) {
-      if (FirewallRequest.follows(step)) {
+      if (FirewallRequest.follows(step.operation())) {
         members.add(step.vmid());
       }
       FirewallScope guest = FirewallScope.guest(step.vmid());

@@ -16,7 +16,6 @@ import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.plan.Step;
 
 /**
  * What a plan is to do about the firewall, apart from giving new guests theirs.
@@ -73,8 +72,8 @@ public record FirewallRequest(
   }
 
   /** True if a step may create a guest, or change which sets have which of its addresses. */
-  public static boolean follows(Step step) {
-    return switch (step.operation()) {
+  public static boolean follows(Operation operation) {
+    return switch (operation) {
       case Operation.Configure change ->
           Stream.concat(change.set().keySet().stream(), change.delete().stream())
               .anyMatch(key -> key.matches("(net|ipconfig)\\d+|tags|name|hostname"));

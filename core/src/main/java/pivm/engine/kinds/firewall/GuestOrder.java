@@ -120,7 +120,7 @@ final class GuestOrder {
     Set<String> first =
         draft.followed.stream()
             .flatMap(vmid -> of(vmid).stream())
-            .filter(FirewallRequest::follows)
+            .filter(step -> FirewallRequest.follows(step.operation()))
             .map(Step::id)
             .collect(Collectors.toCollection(HashSet::new));
     if (draft.owner.level() == FirewallScope.Level.VNET

@@ -91,7 +91,10 @@ record PlanWithFirewall(
             counts,
             both(
                 old.unseen(),
-                old.compares() || plan.steps().stream().noneMatch(FirewallRequest::follows)
+                old.compares()
+                        || plan.steps().stream()
+                            .map(Step::operation)
+                            .noneMatch(FirewallRequest::follows)
                     ? more
                     : List.of()),
             old.absent()),

@@ -175,15 +175,9 @@ sealed interface FallbackBackup {
           BackupStart.WHY + obstacle.reason(),
           Advice.of("first, in Proxmox itself, " + obstacle.remedy()));
     }
-    SharedDisks.Sharing locked = new SharedDisks(guest, inventory).locked(_ -> true);
-    if (locked != null) {
-      return new None(
-          "a backup can't open "
-              + locked.disk().key()
-              + " while "
-              + locked.other().subject()
-              + " runs",
-          locked.unlock());
+    SharedDisks.Sharing used = new SharedDisks(guest, inventory).inUse(_ -> true);
+    if (used != null) {
+      return new None("a backup would open " + used.disk().key() + " too", used.endUse());
     }
     List<GuestDisk> disks = GuestDisk.of(guest);
     long bytes = 0;

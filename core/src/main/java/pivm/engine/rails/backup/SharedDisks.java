@@ -39,11 +39,14 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
       return other.subject() + " has a snapshot of that name on " + disk.volume();
     }
 
-    public String lock() {
-      return disk.key() + " is locked by " + other.subject() + ", which is running with it";
+    public String use() {
+      return other.subject()
+          + " is running on "
+          + disk.key()
+          + ", and a second writer would corrupt it";
     }
 
-    public Advice unlock() {
+    public Advice endUse() {
       return Advice.command(
           "shut " + other.subject() + " down first", "pivm guest shutdown " + other.vmid());
     }
@@ -189,10 +192,11 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
   }
 
   /**
-   * Returns a disk that Proxmox can't write to while the VM is off, because the QEMU process of
-   * another VM holds the lock on its qcow2 image; null if there is none.
+   * Returns a qcow2 image of a stopped VM that another VM is running on; null if there is none.
+   * Nothing would stop a second process from writing to it, because Proxmox's QEMU doesn't lock
+   * images (pve-qemu, the patch "change locking default to off").
    */
-  public @Nullable Sharing locked(Predicate<GuestDisk> which) {
+  public @Nullable Sharing inUse(Predicate<GuestDisk> which) {
     return guest.running() || guest.type() != GuestType.QEMU
         ? null
         : among(GuestDisk.of(guest))

@@ -58,9 +58,9 @@ public record SnapshotAbility(List<String> obstacles) {
 
   /** Checks volumes and free space for a safety snapshot. */
   static SnapshotAbility forSafety(ObservedGuest guest, Inventory inventory) {
-    SharedDisks.Sharing locked = new SharedDisks(guest, inventory).locked(_ -> true);
-    return locked != null
-        ? new SnapshotAbility(List.of(locked.lock()))
+    SharedDisks.Sharing used = new SharedDisks(guest, inventory).inUse(_ -> true);
+    return used != null
+        ? new SnapshotAbility(List.of(used.use()))
         : of(guest, inventory).withRoom(guest, inventory, SAFETY_RESERVE);
   }
 

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ExclusiveDisks;
+import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.VolumeName;
@@ -106,9 +107,22 @@ public final class AttachedVolumes {
   private static boolean isMissing(String volume, Step step, ProjectedCluster before) {
     int owner = new VolumeName(volume, "").diskOwner();
     return owner != step.vmid()
-        // The owner's steps may create the volume, or bring it here.
-        && before.plan().steps().stream().noneMatch(one -> one.vmid() == owner)
+        && before.plan().steps().stream()
+            .noneMatch(one -> one.vmid() == owner && mayProvide(one, volume, step, before))
         && DiskReach.isMissing(volume, before.node(step), before.inventory());
+  }
+
+  /** True if a step of a volume's owner may create the volume where it is needed, or bring it. */
+  private static boolean mayProvide(Step own, String volume, Step user, ProjectedCluster before) {
+    String node = own.operation() instanceof Operation.Migrate move ? move.target() : own.node();
+    return (node.equals(before.node(user))
+            || ExclusiveDisks.isOnAllNodes(volume, before.inventory()))
+        && switch (own.operation()) {
+          case Operation.Migrate _, Operation.MoveDisk _ -> true;
+          case Operation.Configure change ->
+              change.set().keySet().stream().anyMatch(key -> GuestDisk.isDisk(change.type(), key));
+          default -> own.operation().makesGuest();
+        };
   }
 
   static List<DestructiveAction> actions(Step step, ProjectedCluster before) {

@@ -68,18 +68,24 @@ public final class SharedVolumes {
     return found != null ? found : inTheWay(step, before);
   }
 
-  /** Another guest's lock or snapshot can keep Proxmox from working on a volume. */
+  /** Another guest may be running on a volume, or have a snapshot of the same name in it. */
   private static @Nullable Verdict inTheWay(Step step, ProjectedCluster before) {
     ObservedGuest guest = before.inventory().guest(step.vmid());
     if (guest == null || before.wasDestroyed(step.vmid())) {
       return null;
     }
     var shared = new SharedDisks(guest, before.inventory());
-    SharedDisks.Sharing locked = shared.locked(disk -> opens(step.operation(), disk, guest));
-    if (locked != null) {
+    ObservedGuest then = Objects.requireNonNullElse(before.predicted(step.vmid()), guest);
+    // What a run stops, it may start again.
+    SharedDisks.Sharing used =
+        guest.running() && step.boots()
+            ? null
+            : new SharedDisks(then, before.inventory())
+                .inUse(disk -> step.boots() || opens(step.operation(), disk, guest));
+    if (used != null) {
       return Verdict.blocked(
-              Rail.LOCK, step.id(), before.subject(step), "has to wait: its " + locked.lock())
-          .advising(locked.unlock());
+              Rail.LOCK, step.id(), before.subject(step), "has to wait: " + used.use())
+          .advising(used.endUse());
     }
     if (step.operation() instanceof Operation.TakeSnapshot take) {
       SharedDisks.Sharing taken = shared.taken(take.name());
@@ -95,7 +101,7 @@ public final class SharedVolumes {
     return null;
   }
 
-  /** True if an operation on a stopped VM needs the lock on this disk's image. */
+  /** True if an operation on a stopped VM opens this disk's image for writing. */
   private static boolean opens(Operation operation, GuestDisk disk, ObservedGuest guest) {
     return switch (operation) {
       case Operation.TakeSnapshot _, Operation.Backup _ -> true;

@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.firewall.FirewallRequest;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.OpenUndo;
@@ -446,7 +447,8 @@ public record UnfinishedRuns(Store store) {
         || start == null
         || begun.targets().isEmpty()
         || !(begun.request() instanceof Request.Act
-            || begun.request() instanceof Request.ChangeOnce)) {
+            || begun.request() instanceof Request.ChangeOnce
+            || hasUndoneGuest(begun, run))) {
       return null;
     }
     // Another node's journal doesn't list the steps.
@@ -455,6 +457,15 @@ public record UnfinishedRuns(Store store) {
             ? begun.objects().size() > begun.targets().size()
             : undone(run).anyMatch(step -> step.is(FirewallOperation.class));
     return open ? new Request.UpdateSets(begun.targets()) : null;
+  }
+
+  /** The rest of an undo has no steps for a guest that is back, so no sets would follow that. */
+  private static boolean hasUndoneGuest(Begun begun, Run run) {
+    return begun.request() instanceof Request.Undo
+        && run.steps().stream()
+            .filter(step -> step.vmid() != 0 && step.ended(StepStatus.DONE.word()))
+            .flatMap(step -> step.intents().stream())
+            .anyMatch(sent -> FirewallRequest.follows(sent.operation()));
   }
 
   /** True if the journal shows that a run was to reboot its node, and hasn't done so. */

@@ -11,6 +11,7 @@ import pivm.simulator.schema.PropertyString;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
+import pivm.simulator.state.GuestVolumes;
 import pivm.simulator.state.Node;
 import pivm.simulator.state.Task;
 
@@ -67,6 +68,7 @@ public final class Power {
     var node = cluster.node(guest.node());
     Pending.apply(cluster, guest);
     checkVolumes(cluster, guest);
+    GuestVolumes.checkOnlyWriter(cluster, guest);
     checkNode(cluster, guest, node);
     if (!hibernated) {
       CloudInitDrive.write(cluster, guest);

@@ -54,7 +54,7 @@ public final class QemuDiskApi {
             throw ApiError.die("shrinking disks is not supported");
           }
           if (wanted > volume.size()) {
-            GuestVolumes.checkUnlocked(call.cluster(), guest, volume);
+            GuestVolumes.checkOnlyWriter(call.cluster(), guest, volume);
             task.after(
                 Pace.QUICK,
                 t -> {
