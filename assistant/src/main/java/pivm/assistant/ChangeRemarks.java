@@ -36,6 +36,7 @@ import pivm.engine.report.NameList;
 import pivm.engine.report.plan.RunOptionNotes;
 import pivm.engine.report.plan.ServicesText;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.OsType;
 
 /**
  * Builds the remarks below a change in a plan. Of the text that comes from inside a guest, they
@@ -193,7 +194,7 @@ record ChangeRemarks(PlanningResult planned) {
     if (entry.type() == GuestType.QEMU && !entry.settings().containsKey("agent")) {
       remarks.add("without options.agent=1 and qemu-guest-agent in it, PIVM can't update it");
     }
-    if (Setting.values(entry.settings()).getOrDefault("ostype", "").startsWith("w")) {
+    if (OsType.isWindows(Setting.values(entry.settings()).get("ostype"))) {
       remarks.add(
           "Windows only finds VirtIO disks and cards with the drivers on the virtio-win ISO; add it as a second CD drive");
     }

@@ -32,6 +32,7 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.rule.AutoName;
 import pivm.engine.workspace.GuestManifests;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.OsType;
 import pivm.proxmox.json.Json;
 
 /**
@@ -235,7 +236,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
       // Windows 11 doesn't run on the API's default, kvm64. This is the web interface's default.
       if (!defaults.containsKey("cpu")
           && !set.containsKey("options.cpu")
-          && set.getOrDefault("options.ostype", "").startsWith("win")) {
+          && OsType.isWindows(set.get("options.ostype"))) {
         set.putIfAbsent("cpu", "x86-64-v2-AES");
       }
       // A cloud image's own disk has little free space.

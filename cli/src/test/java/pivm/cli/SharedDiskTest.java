@@ -115,8 +115,8 @@ class SharedDiskTest {
   void theOwnerDoesNotStartWhileTheWorkerRunsOnItsImage() {
     scene.run("guest start 205 --yes");
     assertThat(scene.run("guest start 204 --yes"))
-        .contains("vm 205 worker is running on scsi0", "pivm guest shutdown 205")
-        .endsWith("exit BLOCKED");
+        .contains(
+            "vm 205 worker is running on scsi0", "pivm guest shutdown 205", "Nothing was changed");
   }
 
   @Test

@@ -103,17 +103,7 @@ public record ReviewRequest(
   }
 
   public ReviewRequest withPreflights(SortedMap<Integer, Preflight> gathered) {
-    return with(draft ->
-        draft.background =
-            new GuestBackground(
-                gathered,
-                background.former(),
-                background.backupTimes(),
-                background.made(),
-                background.memory(),
-                background.staleLocks(),
-                background.detached(),
-                background.refusedValues()));
+    return with(draft -> draft.preflights = gathered);
   }
 
   public ReviewRequest withGiven(List<Answer> confirmations) {
@@ -201,101 +191,31 @@ public record ReviewRequest(
   }
 
   public ReviewRequest withFormer(SortedMap<Integer, FormerGuestRecord> known) {
-    return with(draft ->
-        draft.background =
-            new GuestBackground(
-                preflights(),
-                known,
-                background.backupTimes(),
-                background.made(),
-                background.memory(),
-                background.staleLocks(),
-                background.detached(),
-                background.refusedValues()));
+    return with(draft -> draft.former = known);
   }
 
   public ReviewRequest withBackupTimes(SortedMap<Integer, Duration> known) {
-    return with(draft ->
-        draft.background =
-            new GuestBackground(
-                preflights(),
-                background.former(),
-                known,
-                background.made(),
-                background.memory(),
-                background.staleLocks(),
-                background.detached(),
-                background.refusedValues()));
+    return with(draft -> draft.backupTimes = known);
   }
 
   public ReviewRequest withMade(SortedMap<Integer, Instant> known) {
-    return with(draft ->
-        draft.background =
-            new GuestBackground(
-                preflights(),
-                background.former(),
-                background.backupTimes(),
-                known,
-                background.memory(),
-                background.staleLocks(),
-                background.detached(),
-                background.refusedValues()));
+    return with(draft -> draft.made = known);
   }
 
   public ReviewRequest withFormerMemory(Map<Integer, FormerMemory> known) {
-    return with(draft ->
-        draft.background =
-            new GuestBackground(
-                preflights(),
-                background.former(),
-                background.backupTimes(),
-                background.made(),
-                known,
-                background.staleLocks(),
-                background.detached(),
-                background.refusedValues()));
+    return with(draft -> draft.memory = known);
   }
 
   public ReviewRequest withStaleLocks(Set<Integer> vmids) {
-    return with(draft ->
-        draft.background =
-            new GuestBackground(
-                preflights(),
-                background.former(),
-                background.backupTimes(),
-                background.made(),
-                background.memory(),
-                vmids,
-                background.detached(),
-                background.refusedValues()));
+    return with(draft -> draft.staleLocks = vmids);
   }
 
   public ReviewRequest withDetached(Map<Integer, Map<String, String>> known) {
-    return with(draft ->
-        draft.background =
-            new GuestBackground(
-                preflights(),
-                background.former(),
-                background.backupTimes(),
-                background.made(),
-                background.memory(),
-                background.staleLocks(),
-                known,
-                background.refusedValues()));
+    return with(draft -> draft.detached = known);
   }
 
   public ReviewRequest withRefusedValues(List<Verdict> found) {
-    return with(draft ->
-        draft.background =
-            new GuestBackground(
-                preflights(),
-                background.former(),
-                background.backupTimes(),
-                background.made(),
-                background.memory(),
-                background.staleLocks(),
-                background.detached(),
-                found));
+    return with(draft -> draft.refusedValues = found);
   }
 
   /** Replaces the readings. */
@@ -382,7 +302,15 @@ public record ReviewRequest(
         draft.given,
         draft.approvals,
         draft.overrides,
-        draft.background,
+        new GuestBackground(
+            draft.preflights,
+            draft.former,
+            draft.backupTimes,
+            draft.made,
+            draft.memory,
+            draft.staleLocks,
+            draft.detached,
+            draft.refusedValues),
         draft.access,
         draft.time);
   }
@@ -395,7 +323,14 @@ public record ReviewRequest(
     private List<Answer> given;
     private List<Answer> approvals;
     private GuestOverrides overrides;
-    private GuestBackground background;
+    private SortedMap<Integer, Preflight> preflights;
+    private SortedMap<Integer, FormerGuestRecord> former;
+    private SortedMap<Integer, Duration> backupTimes;
+    private SortedMap<Integer, Instant> made;
+    private Map<Integer, FormerMemory> memory;
+    private Set<Integer> staleLocks;
+    private Map<Integer, Map<String, String>> detached;
+    private List<Verdict> refusedValues;
     private ConnectionAccess access;
     private ReviewTime time;
 
@@ -406,7 +341,14 @@ public record ReviewRequest(
       given = from.given;
       approvals = from.approvals;
       overrides = from.overrides;
-      background = from.background;
+      preflights = from.background.preflights();
+      former = from.background.former();
+      backupTimes = from.background.backupTimes();
+      made = from.background.made();
+      memory = from.background.memory();
+      staleLocks = from.background.staleLocks();
+      detached = from.background.detached();
+      refusedValues = from.background.refusedValues();
       access = from.access;
       time = from.time;
     }

@@ -31,7 +31,6 @@ public final class LiveChangeRules {
 
   private static final Set<String> DISK_PARTS_PENDING =
       Set.of("aio", "discard", "iothread", "queues", "product", "cache", "ssd", "vendor", "ro");
-  private static final Set<String> USB_HOTPLUG_SYSTEMS = Set.of("l26", "win8", "win10", "win11");
 
   private LiveChangeRules() {}
 
@@ -134,7 +133,6 @@ public final class LiveChangeRules {
   }
 
   private static boolean usb(GuestConfig running, Set<String> features) {
-    String system = running.value("ostype");
-    return features.contains("usb") && system != null && USB_HOTPLUG_SYSTEMS.contains(system);
+    return features.contains("usb") && OsType.hasNewUsb(running.value("ostype"));
   }
 }

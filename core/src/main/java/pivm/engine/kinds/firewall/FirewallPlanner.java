@@ -331,6 +331,7 @@ public final class FirewallPlanner {
 
   private void fill(Set<FirewallScope> keepers, Map<FirewallScope, Set<MaintainedSet>> requested) {
     SetMembers addresses = setMembers();
+    var former = new SetMembers(inventory, state(), Set.of(), Map.of());
     for (FirewallScope keeper : keepers) {
       OwnerDraft draft = draft(keeper);
       if (draft == null) {
@@ -344,10 +345,16 @@ public final class FirewallPlanner {
         draft.fill(set, addresses, _ -> true);
         gaps(draft, set, addresses);
       }
-      MaintainedSet.in(draft.after).stream()
-          .filter(set ->
-              !whole.contains(set)
-                  && !Collections.disjoint(addresses.guests(Set.of(set)), draft.followed))
+      Stream.concat(
+              MaintainedSet.in(draft.after).stream(), request.declared().of(keeper).sets().stream())
+          .distinct()
+          .filter(set -> !whole.contains(set))
+          .filter(set -> {
+            Set<Integer> guests = addresses.guests(Set.of(set));
+            return guests.isEmpty()
+                ? !Collections.disjoint(former.guests(Set.of(set)), members)
+                : !Collections.disjoint(guests, draft.followed);
+          })
           .forEach(set -> gaps(draft, set, addresses));
     }
   }

@@ -10,6 +10,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.Digits;
 import pivm.proxmox.config.HotplugFeatures;
+import pivm.proxmox.config.OsType;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -148,7 +149,7 @@ public record StartConflict(List<String> keys, String reason, String remedy, boo
       if (key.startsWith("hostpci")) {
         pci(key);
       } else if (key.startsWith("usb") && number(key.substring(3), 0) >= OLD_USB_PORTS) {
-        if (!values.getOrDefault("ostype", "").matches("l26|win(8|\\d\\d)")) {
+        if (!OsType.hasNewUsb(values.get("ostype"))) {
           add(
               key + " needs the ostype l26, or win8 or later",
               "set that, or use one of usb0 to usb4",
@@ -156,7 +157,7 @@ public record StartConflict(List<String> keys, String reason, String remedy, boo
               "ostype");
         }
       } else if (key.startsWith("virtiofs")) {
-        if (isOn(key, "expose-acl") && values.getOrDefault("ostype", "").startsWith("w")) {
+        if (isOn(key, "expose-acl") && OsType.isWindows(values.get("ostype"))) {
           add(key + " has expose-acl, which Windows can't use", "remove it", key, "ostype");
         }
       } else if (value.contains("aio=native") && CACHED.contains(part(key, "cache"))) {

@@ -10,20 +10,18 @@ import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.procedures.guestupdate.ContainerProbe.ProbeResult;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.OsType;
 
 /** Checks whether a guest can be patched. */
 record PatchEligibility(
     ContainerUpdates manifest, Inventory inventory, SortedMap<Integer, ProbeResult> probes) {
   static final String WINDOWS = "Windows isn't supported: use Windows Update";
 
-  /** All of Proxmox's Windows OS types start with a w: wxp, w2k8, wvista, win11. */
   boolean isWindows(ObservedGuest guest) {
     ProbeResult probeResult = probes.get(guest.vmid());
     String declared = guest.config() == null ? null : guest.config().value("ostype");
     return probeResult instanceof ProbeResult.Windows
-        || (!(probeResult instanceof ProbeResult.Running)
-            && declared != null
-            && declared.startsWith("w"));
+        || (!(probeResult instanceof ProbeResult.Running) && OsType.isWindows(declared));
   }
 
   /** Returns why the guest can't be patched; null if it can. */

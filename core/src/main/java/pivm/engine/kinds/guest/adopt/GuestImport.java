@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.ImportedDisk;
-import pivm.engine.kinds.guest.compare.PinnedMachine;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.GuestDisk;
@@ -24,6 +23,7 @@ import pivm.engine.model.manifest.MemoryKeys;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.OsType;
 import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
@@ -378,7 +378,7 @@ public final class GuestImport {
     if (values.entrySet().stream().anyMatch(this::isCloudInitDrive)) {
       given.add("ostype");
     }
-    if (PinnedMachine.isWindows(values.get("ostype"))) {
+    if (OsType.isWindows(values.get("ostype"))) {
       given.add("machine");
     }
     given.removeAll(values.keySet());

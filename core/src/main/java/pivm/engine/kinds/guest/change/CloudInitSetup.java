@@ -17,6 +17,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Obstacle;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.OsType;
 
 /** Passes a VM's setup to cloud-init, which must receive it before the VM's first start. */
 public final class CloudInitSetup {
@@ -79,7 +80,7 @@ public final class CloudInitSetup {
           + " {\"enable\": true}, or remove setup";
     }
     String system = config.next("ostype");
-    if (system != null && system.startsWith("w")) {
+    if (OsType.isWindows(system)) {
       return "its setup only works on Linux, but its ostype is " + system + "; remove setup";
     }
     // Unlike opennebula, the other two cloud-init formats support vendor data (qemu-server,

@@ -1,10 +1,10 @@
 package pivm.engine.kinds.guest.compare;
 
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.OsType;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 
@@ -39,8 +39,8 @@ public final class PinnedMachine {
 
   private static boolean windows(DesiredGuest desired, GuestConfig config) {
     String system = config.next("ostype");
-    return isWindows(system)
-        && isWindows(
+    return OsType.isWindows(system)
+        && OsType.isWindows(
             desired.settings().get("ostype") instanceof Setting.Value(String text) ? text : system);
   }
 
@@ -51,11 +51,6 @@ public final class PinnedMachine {
   public static boolean comesWith(Map<String, Setting> set) {
     return !set.containsKey("machine")
         && set.get("ostype") instanceof Setting.Value(String system)
-        && isWindows(system);
-  }
-
-  /** In Proxmox, only the Windows OS types start with "w". */
-  public static boolean isWindows(@Nullable String system) {
-    return system != null && system.startsWith("w");
+        && OsType.isWindows(system);
   }
 }

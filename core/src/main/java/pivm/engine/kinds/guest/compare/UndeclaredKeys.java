@@ -20,6 +20,7 @@ import pivm.engine.rails.prediction.CloneConfigForecast;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.OsType;
 import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.config.ValueComparison;
 import pivm.proxmox.schema.GuestKey;
@@ -177,8 +178,7 @@ final class UndeclaredKeys {
       // Proxmox updates the boot order itself when devices are added or removed.
       case "boot" -> true;
       case "smbios1" -> value.startsWith("uuid=") && !value.contains(",");
-      case "machine" ->
-          PinnedMachine.isWindows(config.next("ostype")) && value.startsWith("pc-i440fx-");
+      case "machine" -> OsType.isWindows(config.next("ostype")) && value.startsWith("pc-i440fx-");
       default -> desired.cloudInitDrive() && CloudInitDrive.is(name, value);
     };
   }

@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestDiff;
-import pivm.engine.kinds.guest.compare.PinnedMachine;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.MachineVersion;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -26,6 +25,7 @@ import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.ByteSize;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.OsType;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.config.RedactedValue;
@@ -104,7 +104,7 @@ final class FormerConfig {
       storage(path.substring(0, dot), field);
     } else {
       key(path, field.from(), field.to());
-      if (path.equals("ostype") && PinnedMachine.isWindows(field.to())) {
+      if (path.equals("ostype") && OsType.isWindows(field.to())) {
         reportPinnedMachine();
       }
     }
@@ -113,7 +113,7 @@ final class FormerConfig {
   /** The history doesn't say whether the run has made Proxmox pin the version. */
   private void reportPinnedMachine() {
     String machine = config.next("machine");
-    if (MachineVersion.of(machine) != null && !PinnedMachine.isWindows(values.get("ostype"))) {
+    if (MachineVersion.of(machine) != null && !OsType.isWindows(values.get("ostype"))) {
       remains.add(
           new UndoRemainder(
               subject, "machine stays " + machine + ", which Proxmox pins for Windows", ""));
