@@ -31,7 +31,6 @@ import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.FreeAddresses;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.CurrentValues;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.read.ManifestReader;
@@ -145,11 +144,8 @@ public final class GuestAddCommand implements Command {
   private ExitCode edit(CommandCall call, List<String> fields, SortedSet<Integer> vmids)
       throws IOException {
     AllManifests before =
-        !add
-                && fields.stream()
-                    .anyMatch(
-                        field -> field.startsWith("ha.rules=") || field.startsWith("replicate="))
-            ? manifests(call)
+        !add && fields.stream().anyMatch(field -> field.startsWith("ha.rules="))
+            ? EditFlow.manifests(call)
             : null;
     ManifestTexts.write(call.workspace(), changes(call, call.workspace(), fields, vmids));
     int vmid = vmids.first();
@@ -170,8 +166,9 @@ public final class GuestAddCommand implements Command {
     if (!add && fields.contains("backup_job=")) {
       call.printProgress(BackupJobMembers.STILL_LISTED);
     }
-    if (before != null) {
-      compare(call, before, vmids);
+    AllManifests after = EditFlow.reportErrors(call);
+    if (before != null && after != null) {
+      compare(call, before, after, vmids);
     }
     boolean moves = fields.stream().anyMatch(field -> field.startsWith("node="));
     if (!add && moves && entry != null && entry.node() != null && !entry.pinned()) {
@@ -185,24 +182,9 @@ public final class GuestAddCommand implements Command {
     return ExitCode.DONE;
   }
 
-  /** Returns null if a manifest can't be read, which must not prevent an edit of another. */
-  private static @Nullable AllManifests manifests(CommandCall call) {
-    try {
-      return AllManifests.read(call.workspace(), NewerKeys.remembered(call.workspace()));
-    } catch (PivmException unreadable) {
-      return null;
-    }
-  }
-
-  /** Says where other manifests contradict an edit, or keep it from having an effect. */
-  private static void compare(CommandCall call, AllManifests before, SortedSet<Integer> vmids) {
-    AllManifests after = manifests(call);
-    if (after == null) {
-      return;
-    }
-    after.findings().stream()
-        .filter(one -> one.severity() == Finding.Severity.ERROR)
-        .forEach(one -> call.printProgress("correct this before you apply: " + one));
+  /** Says where other manifests keep an edit from having an effect. */
+  private static void compare(
+      CommandCall call, AllManifests before, AllManifests after, SortedSet<Integer> vmids) {
     for (int vmid : vmids) {
       DesiredGuest now = after.value(ResourceKinds.GUESTS).guest(vmid);
       if (now != null) {

@@ -568,7 +568,10 @@ public final class ApplyFlow implements ApplyClient {
       return PlanPrinter.left(now);
     }
     long open =
-        report.changes().stream().filter(one -> one.action() != ChangeAction.PENDING).count();
+        report.changes().stream()
+            .filter(one -> one.action() != ChangeAction.PENDING)
+            .filter(one -> one.action() != ChangeAction.REPORT && !one.isLeft())
+            .count();
     int blocked = report.summary().blocked();
     String shows =
         request instanceof Request.Undo undo

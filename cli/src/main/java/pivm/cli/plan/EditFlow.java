@@ -6,9 +6,13 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.workspace.AllManifests;
 import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.json.Json;
 
@@ -58,7 +62,33 @@ public final class EditFlow {
                   ? "The manifest already says so."
                   : "Edited " + String.join(", ", files) + ".");
     }
+    reportErrors(call);
     call.printProgress(needsCommit ? "Commit and push it, because the cluster follows git." : next);
     return ExitCode.DONE;
+  }
+
+  /**
+   * Says where the manifests contradict each other after an edit. That doesn't refuse the edit,
+   * because some changes take two.
+   *
+   * @return the manifests; null if one can't be read
+   */
+  public static @Nullable AllManifests reportErrors(CommandCall call) {
+    AllManifests all = manifests(call);
+    if (all != null) {
+      all.findings().stream()
+          .filter(Finding::isError)
+          .forEach(one -> call.printProgress("correct this before you apply: " + one));
+    }
+    return all;
+  }
+
+  /** Returns null if a manifest can't be read, which must not prevent an edit of another. */
+  public static @Nullable AllManifests manifests(CommandCall call) {
+    try {
+      return AllManifests.read(call.workspace(), NewerKeys.remembered(call.workspace()));
+    } catch (PivmException unreadable) {
+      return null;
+    }
   }
 }

@@ -158,6 +158,11 @@ final class Dangling {
           } else if (key.startsWith("pending.")) {
             Words.all("([\\w-]+:iso/[^,]+)", value)
                 .forEach(image -> volume(guest, node, image, ""));
+            String disk = key.substring("pending.".length());
+            if (disk.matches(DISK) && !value.contains("cdrom")) {
+              Words.all("^([a-z][\\w-]*:[^,]+-disk-[^,]+)", value)
+                  .forEach(volume -> volume(guest, node, volume, disk));
+            }
           } else if (key.matches("net\\d+")) {
             card(guest, node, value + "," + dump.value(guest, key.replace("net", "ipconfig")));
           } else if (key.startsWith("firewall.ipsets.pivm_")) {

@@ -189,14 +189,17 @@ record Walk(List<Trait> traits, List<Step> steps) {
     }
   }
 
-  /** Types a line that has no plan to be judged by. It must still leave valid manifests valid. */
+  /**
+   * Types a line that has no plan to be judged by. If it leaves valid manifests invalid, it must
+   * say so.
+   */
   private static String typeEdit(String line, Scene scene, Referee referee) {
     if (!line.matches("(maybe )?pivm .*")) {
       return scene.type(line);
     }
     SavedFiles before = SavedFiles.of(scene.manifests);
     String error = scene.type(line);
-    if (!scene.isValid()) {
+    if (!scene.lastOutput().contains("correct this before you apply") && !scene.isValid()) {
       SavedFiles after = SavedFiles.of(scene.manifests);
       before.restore();
       if (scene.isValid()) {

@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * any other storage has one instance per node.
  */
 public final class Space {
+  private static final Pattern DISK = Pattern.compile("(?:vm|subvol)-(\\d{3,9})-disk-\\d+");
+
   /** The disks behind one or more storages. */
   private static final class Disks {
     long free;
@@ -68,8 +72,16 @@ public final class Space {
     return Collections.unmodifiableCollection(volumes.values());
   }
 
+  /** Where volumes aren't files, the base in a linked clone's name may be left out. */
   public @Nullable Volume find(String name) {
-    return volumes.get(name);
+    Volume found = volumes.get(name);
+    Matcher disk = DISK.matcher(name);
+    return found != null || !disk.matches()
+        ? found
+        : ownedBy(Integer.parseInt(disk.group(1))).stream()
+            .filter(one -> one.name.endsWith("/" + name))
+            .findAny()
+            .orElse(null);
   }
 
   List<Volume> ownedBy(int vmid) {

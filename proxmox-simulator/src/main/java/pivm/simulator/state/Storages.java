@@ -151,6 +151,13 @@ public final class Storages {
   public void resize(Volume volume, String node, long size) {
     var storage = active(volume.storage, node);
     var space = storage.space(node);
+    // pve-storage, create_base in src/PVE/Storage/Plugin.pm and BTRFSPlugin.pm.
+    if (volume.isBase()
+        && storage.type().matches("dir|btrfs")
+        && !storage.isShared()
+        && !volume.format.equals("subvol")) {
+      throw ApiError.die("qemu-img: Could not open '" + volume.name + "': Operation not permitted");
+    }
     long more = storage.rules().rounded(volume.format, size) - volume.size;
     if (storage.rules().isThick(volume.format)) {
       if (space.available() < more) {

@@ -85,7 +85,10 @@ public final class SnapshotReplication {
 
   private static boolean isBehind(ReplicationJob.Status status, ObservedGuest guest) {
     Instant synced = status.lastSync();
-    return synced == null || status.lastRollback() != null || gainedVolumeAfter(synced, guest);
+    // After a move, the job has no log that would name its volumes.
+    return synced == null
+        || status.lastRollback() != null
+        || gainedVolumeAfter(status.volumes() == null ? Instant.EPOCH : synced, guest);
   }
 
   /** True if one of the disks is known to lack the job's snapshot. */

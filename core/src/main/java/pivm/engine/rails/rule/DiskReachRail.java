@@ -54,6 +54,16 @@ public final class DiskReachRail implements RailRule {
                         ? "allow it, or name another storage in its entry"
                         : "allow it, or move the disk in a run of its own first"));
       }
+      if (isReadOnly(disk, step, before)) {
+        return List.of(
+            Verdict.blocked(
+                    Rail.PLAN,
+                    step.id(),
+                    before.subject(step),
+                    "is a template, so its %s on %s is read-only and can't grow"
+                        .formatted(disk.key(), disk.storage()))
+                .advising("declare the size that it has, and a larger one for its clones"));
+      }
       if (isDestroyed(disk, step, before)) {
         return List.of(
             Verdict.blocked(
@@ -114,6 +124,24 @@ public final class DiskReachRail implements RailRule {
     return storage != null
         && !storage.content().isEmpty()
         && !storage.content().contains("rootdir");
+  }
+
+  /**
+   * A template's file is immutable, except on network storage (pve-storage, {@code create_base} in
+   * src/PVE/Storage/Plugin.pm and BTRFSPlugin.pm).
+   */
+  private static boolean isReadOnly(GuestDisk disk, Step step, ProjectedCluster before) {
+    ObservedGuest guest = before.predicted(step.vmid());
+    String id = disk.storage();
+    Storage storage = id == null ? null : before.inventory().storage(id);
+    return step.operation() instanceof Operation.Resize
+        && guest != null
+        && guest.template()
+        && disk.isBase()
+        && !disk.format().equals("subvol")
+        && storage != null
+        && !storage.shared()
+        && (storage.type().equals("dir") || storage.type().equals("btrfs"));
   }
 
   private static boolean isDestroyed(GuestDisk disk, Step step, ProjectedCluster before) {
