@@ -587,6 +587,12 @@ public final class RecreationPlanner {
       notes.add(CopyOnly.reason(excluded));
     }
     notes.addAll(LostSettings.unusedDisks(fields));
+    if (old != null
+        && entry.pool() != null
+        && !entry.pool().isEmpty()
+        && !entry.pool().equals(old.pool())) {
+      notes.add("it joins the pool " + entry.pool());
+    }
     notes.addAll(furtherNotes);
 
     Set<String> shown = Set.copyOf(dataDisks.keySet());

@@ -425,6 +425,18 @@ public final class UndoPlanner {
         text = ManifestEditor.set(text, vmid, path, Json.Null.NULL);
       }
     }
+    // A restart only removes a device if the entry says so, even if an interrupted undo has asked
+    // for it.
+    GuestConfig config = Objects.requireNonNull(now.config());
+    for (FieldChange field : done.fields().values()) {
+      String key = field.path();
+      if (field.from() == null
+          && key.matches("[a-z]+\\d+")
+          && config.value(key) != null
+          && config.next(key) == null) {
+        text = ManifestEditor.set(text, vmid, List.of("options", key), Json.Null.NULL);
+      }
+    }
     for (var disk : was.attached().entrySet()) {
       if (disk.getKey().equals(DeclaredField.key(now.type(), STORAGE))) {
         text = ManifestEditor.unset(text, vmid, STORAGE);
