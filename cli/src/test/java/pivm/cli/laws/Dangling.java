@@ -160,7 +160,13 @@ final class Dangling {
                 .forEach(image -> volume(guest, node, image, ""));
             String disk = key.substring("pending.".length());
             if (disk.matches(DISK) && !value.contains("cdrom")) {
-              Words.all("^([a-z][\\w-]*:[^,]+-disk-[^,]+)", value)
+              Words.all("^([a-z][\\w-]*:[^,]+-disk-[^,]+)", value).stream()
+                  // It may be on its way from another key.
+                  .filter(volume ->
+                      dump.fields(guest).values().stream()
+                              .filter(one -> one.contains(volume))
+                              .count()
+                          == 1)
                   .forEach(volume -> volume(guest, node, volume, disk));
             }
           } else if (key.matches("net\\d+")) {
@@ -195,6 +201,11 @@ final class Dangling {
     String id = dump.has(Dump.VOLUMES, volume) ? volume : volume + "@" + node;
     if (dump.value(new Item("mounts", storage + "@" + node), "usable").equals("true")
         && !dump.has(Dump.VOLUMES, id)
+        // A linked clone's name may leave out its base.
+        && dump.all(Dump.VOLUMES).stream()
+            .noneMatch(one ->
+                one.id().startsWith(storage + ":")
+                    && one.id().endsWith("/" + id.substring(storage.length() + 1)))
         // A storage only lists the content types that it allows.
         && (!volume.contains("-disk-")
             || dump.value(new Item("storages", storage), "content")

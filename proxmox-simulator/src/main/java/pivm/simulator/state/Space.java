@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * any other storage has one instance per node.
  */
 public final class Space {
-  private static final Pattern DISK = Pattern.compile("(?:vm|subvol)-(\\d{3,9})-disk-\\d+");
+  private static final Pattern DISK =
+      Pattern.compile("(?:\\d+/)?(?:vm|subvol)-(\\d{3,9})-disk-[\\w.]+");
 
   /** The disks behind one or more storages. */
   private static final class Disks {
@@ -72,7 +73,7 @@ public final class Space {
     return Collections.unmodifiableCollection(volumes.values());
   }
 
-  /** Where volumes aren't files, the base in a linked clone's name may be left out. */
+  /** The base in a linked clone's name may be left out. */
   public @Nullable Volume find(String name) {
     Volume found = volumes.get(name);
     Matcher disk = DISK.matcher(name);

@@ -3,6 +3,7 @@ package pivm.engine.manager.pipeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,10 +63,17 @@ public record FormerMemories(Store store) {
         steps.stream()
             .filter(FormerMemories::mayRelease)
             .map(Step::vmid)
-            .collect(Collectors.toSet());
+            .collect(Collectors.toCollection(HashSet::new));
     if (vmids.isEmpty()) {
       return;
     }
+    // A run that gives a guest its former memory back may be interrupted before it has done so.
+    Map<Integer, FormerMemory> earlier = valid(store.read(DOCUMENT), inventory, now);
+    steps.stream()
+        .filter(step -> step.memory() > 0)
+        .flatMap(step -> Stream.ofNullable(earlier.get(step.vmid())))
+        .filter(one -> isAboveCurrent(one, inventory))
+        .forEach(one -> vmids.remove(one.vmid()));
     List<FormerMemory> found = new ArrayList<>();
     for (NodeMemory memory : NodeMemory.all(inventory).values()) {
       NodeMemory.Known node = memory.allocations();
@@ -90,6 +98,13 @@ public record FormerMemories(Store store) {
       }
     }
     add(found, inventory, now);
+  }
+
+  private static boolean isAboveCurrent(FormerMemory former, Inventory inventory) {
+    ObservedGuest guest = inventory.guest(former.vmid());
+    return guest != null
+        && guest.node().equals(former.node())
+        && former.bytes() > guest.maxMemory();
   }
 
   private static boolean mayRelease(Step step) {

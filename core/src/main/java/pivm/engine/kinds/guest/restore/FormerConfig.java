@@ -163,8 +163,16 @@ final class FormerConfig {
   }
 
   /** Removing an unused disk only deletes the guest's own volume, whose name may be reused. */
-  private boolean wasDeleted(GuestDisk unused) {
-    return unused.belongsTo(vmid) || !exists(unused.volume());
+  private void reportUnused(GuestDisk unused) {
+    if (unused.belongsTo(vmid) || !exists(unused.volume())) {
+      reportDeletedVolume(unused.key());
+    } else if (find(unused.volume(), config.nextValues()) == null) {
+      remains.add(
+          new UndoRemainder(
+              subject,
+              unused.key() + " isn't listed again, but " + unused.volume() + " still exists",
+              ""));
+    }
   }
 
   private @Nullable GuestDisk find(String volume, Map<String, String> among) {
@@ -234,8 +242,8 @@ final class FormerConfig {
     String present = values.get(name);
     GuestKey key = GuestKeys.of(type).find(name);
     if (name.startsWith("unused")) {
-      if (present == null && before != null && wasDeleted(GuestDisk.read(type, name, before))) {
-        reportDeletedVolume(name);
+      if (present == null && before != null) {
+        reportUnused(GuestDisk.read(type, name, before));
       }
     } else if (before != null && RedactedValue.isMasked(before)) {
       remains.add(

@@ -461,7 +461,7 @@ public final class UndoPlanner {
     ReadManifest<DesiredState> read = manifest(now, text);
     List<Finding> faults =
         ManifestReader.faults(read, manifest(now, FullEntry.of(now, inventory).text()));
-    faults.forEach(fault -> obstacle(now.asSubject(), fault.message()));
+    faults.stream().map(Finding::message).distinct().forEach(why -> obstacle(now.asSubject(), why));
     return faults.isEmpty() ? read.value().guest(now.vmid()) : null;
   }
 
