@@ -102,6 +102,10 @@ final class Dangling {
     manifests.forEach((file, text) ->
         uses(JsonText.read(text), "", vmid, gone)
             .distinct()
+            // A template was never a member of the sets that name it.
+            .filter(field ->
+                !(field.equals("firewall")
+                    && run.before().value(new Item(Dump.GUESTS, vmid), "template").equals("1")))
             .filter(field ->
                 !run.text()
                     .matches(

@@ -128,9 +128,10 @@ public final class StartRail implements RailRule {
             one ->
                 (kept && StartCheck.isWorthTrying(one, now, guest))
                     || mayBeMade(one, guest, before));
-    // The storages of new disks are checked when their guest is planned.
+    // The storages of new disks are checked when their guest is planned, unless they are inherited.
     if (obstacle == null
         || (now == null
+            && !inheritsStorages(step, before)
             && obstacle.cause() == GuestOutcome.Cause.STORAGE
             && GuestDisk.isDisk(guest.type(), obstacle.key()))) {
       return List.of();
@@ -143,6 +144,14 @@ public final class StartRail implements RailRule {
                 (now != null && now.running() ? "wouldn't start again: " : refusal(step))
                     + obstacle.reason())
             .advising(obstacle.remedy()));
+  }
+
+  private static boolean inheritsStorages(Step step, ProjectedCluster before) {
+    return before.plan().steps().stream()
+        .anyMatch(one ->
+            one.vmid() == step.vmid()
+                && one.operation() instanceof Operation.Clone clone
+                && clone.storage() == null);
   }
 
   /** True for a missing volume that its owner's steps may create. */

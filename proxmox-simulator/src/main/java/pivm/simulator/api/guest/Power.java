@@ -167,6 +167,14 @@ public final class Power {
     for (Map.Entry<String, String> entry : guest.config().values().entrySet()) {
       if (pivm.simulator.config.Keys.isDrive(guest.kind(), entry.getKey())) {
         var drive = Drive.parse(entry.getValue());
+        // qemu-server, src/PVE/QemuServer.pm, check_volume_storage_type.
+        if (guest.kind() == Kind.QEMU
+            && drive.storage() != null
+            && (!drive.isCdrom() || drive.isCloudInit())
+            && !cluster.storages().enabled(drive.storage(), guest.node()).allows("images")) {
+          throw ApiError.die(
+              "storage '" + drive.storage() + "' does not support content-type 'images'");
+        }
         if (drive.storage() != null
             && cluster.storages().find(guest.node(), drive.volume()) == null) {
           cluster.storages().enabled(drive.storage(), guest.node());

@@ -166,7 +166,13 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
       String from = was == null ? null : volume(name, was);
       String to = volume(name, value);
       if (was == null && to == null) {
-        return List.of(name);
+        GuestConfig config = old.config();
+        List<String> former =
+            config != null && CloudInitDrive.keys(next.values()).contains(name)
+                ? CloudInitDrive.keys(config.values())
+                : List.of();
+        return List.of(
+            former.isEmpty() ? name : "the cloud-init drive " + former.getFirst() + " → " + name);
       }
       return to == null || to.equals(from)
           ? List.of()

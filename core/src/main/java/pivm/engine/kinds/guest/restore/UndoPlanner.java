@@ -388,7 +388,7 @@ public final class UndoPlanner {
               .guest();
       edits.addAll(FormerEntry.edits(entry, FullEntry.of(left, inventory), former, was.attached()));
     }
-    FullEntry present = FullEntry.of(now, inventory);
+    FullEntry present = FullEntry.of(now.withConfig(beforeRemovals(config, done)), inventory);
     // An interrupted undo has set the former values, but not restarted the guest.
     boolean waits =
         done.restarted()
@@ -409,6 +409,19 @@ public final class UndoPlanner {
   }
 
   /**
+   * Keeps the run's keys whose removal an interrupted undo has left pending, so that it is
+   * finished.
+   */
+  private static GuestConfig beforeRemovals(GuestConfig config, GuestRunChanges done) {
+    var pending = new TreeMap<>(config.pending());
+    done.fields().values().stream()
+        .filter(
+            field -> done.restarted() && field.from() == null && config.next(field.path()) == null)
+        .forEach(field -> pending.remove(field.path()));
+    return new GuestConfig(config.type(), config.values(), pending, config.digest());
+  }
+
+  /**
    * Returns the manifest entry that is used to plan the undo. This entry declares the settings to
    * be removed as unset, and lists the disks to reattach.
    */
@@ -425,18 +438,7 @@ public final class UndoPlanner {
         text = ManifestEditor.set(text, vmid, path, Json.Null.NULL);
       }
     }
-    // A restart only removes a device if the entry says so, even if an interrupted undo has asked
-    // for it.
-    GuestConfig config = Objects.requireNonNull(now.config());
-    for (FieldChange field : done.fields().values()) {
-      String key = field.path();
-      if (field.from() == null
-          && key.matches("[a-z]+\\d+")
-          && config.value(key) != null
-          && config.next(key) == null) {
-        text = ManifestEditor.set(text, vmid, List.of("options", key), Json.Null.NULL);
-      }
-    }
+
     for (var disk : was.attached().entrySet()) {
       if (disk.getKey().equals(DeclaredField.key(now.type(), STORAGE))) {
         text = ManifestEditor.unset(text, vmid, STORAGE);
