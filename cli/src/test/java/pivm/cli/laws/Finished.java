@@ -33,6 +33,7 @@ final class Finished {
     return run.before().processes().keySet().stream()
         .filter(vmid -> run.after().has(Dump.GUESTS, vmid) && !run.after().runs(vmid))
         .filter(vmid -> !run.plan().steps(vmid).contains("--state stopped"))
+        .filter(vmid -> !run.plan().about(vmid).contains("it is left stopped, as its entry says"))
         .filter(vmid ->
             run.plan().steps(vmid).matches("(?s).*\\b(?<!no-)(start|restart|reboot|return)\\b.*")
                 || run.plan().steps(vmid).isEmpty())

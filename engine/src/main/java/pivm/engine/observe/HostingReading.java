@@ -173,7 +173,7 @@ final class HostingReading {
     Json.Obj status =
         ask(
             ApiCall.get("/cluster/ha/status/manager_status"),
-            "state of HA",
+            HostingFacts.HA_STATE,
             answer -> answer.asObject().get("manager_status").asObject());
     Json crs =
         ask(ApiCall.get("/cluster/options"), "HA's scheduler", all -> all.asObject().get("crs"));

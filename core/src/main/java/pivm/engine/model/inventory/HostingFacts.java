@@ -39,6 +39,9 @@ public record HostingFacts(
     Map<Integer, Set<Integer>> sharers,
     Set<VolumeName> lost) {
 
+  /** Names the status of HA's manager among the unread facts. */
+  public static final String HA_STATE = "state of HA";
+
   public static final HostingFacts UNREAD =
       new HostingFacts(
           ClusterVotes.UNKNOWN,
@@ -136,6 +139,10 @@ public record HostingFacts(
         Stream.concat(unread.stream(), refused.stream()).distinct().toList(),
         sharers,
         lost);
+  }
+
+  public boolean lacksHaState() {
+    return ha == null && unread.stream().anyMatch(one -> one.subject().equals(HA_STATE));
   }
 
   /** Names a node's version among the unread facts. */

@@ -124,6 +124,13 @@ public final class FirewallDiff {
     }
   }
 
+  /** Returns the same path for all rules of a list. */
+  public static String withoutPosition(String path) {
+    return path.startsWith(DeclaredFirewall.FIELD + ".")
+        ? path.replaceFirst("\\[\\d+]$", "[]")
+        : path;
+  }
+
   /** True if {@link #text} shows the field. */
   public static boolean has(FieldChange field) {
     return field.effect() != ChangeEffect.REPORTED

@@ -89,6 +89,19 @@ public final class LockRail implements RailRule {
       }
     }
     String lock = guest == null ? null : guest.lock();
+    if (guest != null
+        && lock == null
+        && guest.byHa()
+        && !guest.running()
+        && before.inventory().hosting().lacksHaState()
+        && asksHa(step, before)) {
+      return List.of(
+          Verdict.caveat(
+              Rail.LOCK,
+              step.id(),
+              guest.subject(),
+              "may be in HA's error state, which can't be read"));
+    }
     if (guest == null || lock == null || step.operation() instanceof RebuildOperation) {
       return List.of();
     }

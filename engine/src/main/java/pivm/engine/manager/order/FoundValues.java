@@ -19,6 +19,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
@@ -39,6 +40,11 @@ public record FoundValues(SortedSet<String> hashes) {
       for (FieldChange field : replaced(change)) {
         hashes.add(key(change, field));
         hashes.addAll(values(planned, change, field));
+        if (FirewallDiff.has(field) && field.to() != null) {
+          // A rule is added in its disabled form first, and perhaps after the old one has gone.
+          hashes.add(value(change, field.path(), null));
+          hashes.add(value(change, field.path(), "|" + field.to()));
+        }
       }
       hashes.addAll(bootOrders(planned, change));
       afterStop(planned, change, hashes);
@@ -157,7 +163,11 @@ public record FoundValues(SortedSet<String> hashes) {
   }
 
   private static String value(Change change, String path, @Nullable String value) {
-    return about(change).add(path).add(Objects.toString(value, "")).hex(4);
+    // The run's own edits shift the other rules of a firewall.
+    return about(change)
+        .add(FirewallDiff.withoutPosition(path))
+        .add(Objects.toString(value, ""))
+        .hex(4);
   }
 
   private static String pending(Change change, String key, @Nullable String value) {

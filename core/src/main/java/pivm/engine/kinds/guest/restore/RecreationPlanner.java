@@ -593,6 +593,9 @@ public final class RecreationPlanner {
         && !entry.pool().equals(old.pool())) {
       notes.add("it joins the pool " + entry.pool());
     }
+    if (old != null && old.running() && entry.power() == DesiredGuest.Power.STOPPED) {
+      notes.add("it is left stopped, as its entry says");
+    }
     notes.addAll(furtherNotes);
 
     Set<String> shown = Set.copyOf(dataDisks.keySet());
