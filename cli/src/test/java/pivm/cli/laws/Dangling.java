@@ -102,9 +102,9 @@ final class Dangling {
     manifests.forEach((file, text) ->
         uses(JsonText.read(text), "", vmid, gone)
             .distinct()
-            // A template was never a member of the sets that name it.
+            // A template has no connections, so no rule or promise loses any.
             .filter(field ->
-                !(field.equals("firewall")
+                !((field.equals("firewall") || file.endsWith("firewall.json"))
                     && run.before().value(new Item(Dump.GUESTS, vmid), "template").equals("1")))
             .filter(field ->
                 !run.text()

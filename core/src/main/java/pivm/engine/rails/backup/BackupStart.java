@@ -20,9 +20,16 @@ public final class BackupStart {
   /** Explains why an obstacle to a start concerns a backup. */
   public static final String WHY = "a backup starts the VM briefly, and ";
 
-  /** Disks have their own checks, and a bridge that isn't listed is worth trying. */
+  /** A bridge that isn't listed is worth trying. */
   private static final Set<Cause> CAUSES =
-      Set.of(Cause.ISO, Cause.SNIPPET, Cause.DEVICE, Cause.CPUS, Cause.SETTINGS, Cause.VOLUME);
+      Set.of(
+          Cause.ISO,
+          Cause.SNIPPET,
+          Cause.DEVICE,
+          Cause.CPUS,
+          Cause.SETTINGS,
+          Cause.VOLUME,
+          Cause.STORAGE);
 
   private BackupStart() {}
 
@@ -53,7 +60,7 @@ public final class BackupStart {
 
   /** Returns why that start would fail; null if no reason is known. */
   public static StartCheck.@Nullable Finding obstacle(ObservedGuest guest, Inventory inventory) {
-    return first(guest, inventory, guest.template() ? Set.of(Cause.ISO) : CAUSES);
+    return first(guest, inventory, guest.template() ? Set.of(Cause.ISO, Cause.STORAGE) : CAUSES);
   }
 
   /** Returns the finding that one of its bridges isn't listed; null if there is none. */
@@ -74,7 +81,7 @@ public final class BackupStart {
       return null;
     }
     return StartCheck.on(inventory, guest, guest.node()).with(StartCheck.Answer.NO).stream()
-        .filter(one -> causes.contains(one.cause()))
+        .filter(one -> causes.contains(one.cause()) && !StartCheck.isWorthTrying(one, guest, guest))
         .findFirst()
         .orElse(null);
   }
