@@ -181,7 +181,7 @@ final class RandomGuest {
       case 2, 3, 4 -> option();
       case 5 -> net();
       case 6 -> extraDisk();
-      case 7 -> root(new Disk(root().storage(), root().gib() + random.nextInt(3), ""));
+      case 7 -> root(new Disk(root().storage(), root().gib() + growth(3), ""));
       case 8 -> root(new Disk(any(STORAGES), root().gib(), ""));
       case 9 -> fields.put("pool", chance(3) ? Json.Null.NULL : Json.of(any(List.of("a", "b"))));
       case 10 -> restart();
@@ -192,6 +192,12 @@ final class RandomGuest {
       case 15 -> passthrough();
       default -> options.put("ide3", Json.of("none,media=cdrom"));
     }
+  }
+
+  /** A template's disks are read-only on some storages. */
+  private int growth(int limit) {
+    int gib = random.nextInt(limit);
+    return template() ? 0 : gib;
   }
 
   void power() {
@@ -277,7 +283,7 @@ final class RandomGuest {
       options.put(key, Json.Null.NULL);
     } else {
       String storage = chance(2) ? any(STORAGES) : present.storage();
-      disks.put(key, new Disk(storage, present.gib() + random.nextInt(2), option));
+      disks.put(key, new Disk(storage, present.gib() + growth(2), option));
     }
   }
 
