@@ -42,7 +42,7 @@ public record FoundValues(SortedSet<String> hashes) {
         hashes.addAll(values(planned, change, field));
         if (FirewallDiff.has(field) && field.to() != null) {
           // A rule is added in its disabled form first, and perhaps after the old one has gone.
-          hashes.add(value(change, field.path(), null));
+          hashes.add(value(change, field.path(), "+" + field.to()));
           hashes.add(value(change, field.path(), "|" + field.to()));
         }
       }
@@ -145,7 +145,9 @@ public record FoundValues(SortedSet<String> hashes) {
 
   /** A field shows its present value, but setting it also replaces a pending one. */
   private static List<String> values(PlanningResult planned, Change change, FieldChange field) {
-    String present = value(change, field.path(), field.from());
+    // A line that the run wasn't going to add has been deleted by somebody.
+    boolean added = FirewallDiff.has(field) && field.from() == null;
+    String present = value(change, field.path(), added ? "+" + field.to() : field.from());
     String key = FieldSelection.key(field.path());
     Integer vmid = change.vmid();
     ObservedGuest guest = vmid == null ? null : planned.inventory().guest(vmid);

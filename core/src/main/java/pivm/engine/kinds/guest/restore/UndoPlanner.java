@@ -438,7 +438,6 @@ public final class UndoPlanner {
         text = ManifestEditor.set(text, vmid, path, Json.Null.NULL);
       }
     }
-
     for (var disk : was.attached().entrySet()) {
       if (disk.getKey().equals(DeclaredField.key(now.type(), STORAGE))) {
         text = ManifestEditor.unset(text, vmid, STORAGE);
