@@ -16,6 +16,7 @@ import pivm.simulator.api.guest.LxcVolumes;
 import pivm.simulator.api.guest.Power;
 import pivm.simulator.api.guest.RestoreChecks;
 import pivm.simulator.api.qemu.Credentials;
+import pivm.simulator.api.qemu.QemuTemplate;
 import pivm.simulator.config.ConfigText;
 import pivm.simulator.config.Drive;
 import pivm.simulator.config.GuestConfig;
@@ -245,6 +246,9 @@ final class LxcCreation {
           guest.config().replaceWith(config.values());
           if (restore) {
             guest.restored(source);
+            if (guest.isTemplate()) {
+              QemuTemplate.convert(cluster, guest);
+            }
             if (call.permissions().may("/vms/" + vmid, "VM.Allocate")
                 || (pool != null && call.permissions().may("/pool/" + pool, "VM.Allocate"))) {
               cluster.firewall().restore(vmid, archive);

@@ -378,8 +378,8 @@ public final class QemuConfig {
       QemuDrives.checkTpmVersion(key, config.get(key), Drive.parse(value));
       dropPending(guest, key);
       QemuDrives.checkCloudInit(cluster, node, vmid, config, key, Drive.parse(value));
-      config.putPending(
-          key, based(guest, QemuDrives.create(cluster, node, vmid, key, value, task)));
+      String drive = QemuDrives.create(cluster, node, vmid, key, value, task);
+      config.putPending(key, Drive.parse(value).isRequest() ? based(guest, drive) : drive);
       if (Drive.parse(value).isCdrom() && !Drive.parse(value).isCloudInit() && boot.append(key)) {
         modified.add("boot");
       }

@@ -153,6 +153,9 @@ final class QemuCreation {
         t -> {
           done[0] = true;
           guest.config().replaceWith(config.values());
+          if (archive != null && guest.isTemplate()) {
+            QemuTemplate.convert(call.cluster(), guest);
+          }
           finish(t, guest);
         });
   }
