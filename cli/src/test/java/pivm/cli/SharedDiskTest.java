@@ -145,4 +145,38 @@ class SharedDiskTest {
     assertThat(change(204, "storage=files:3")).endsWith("exit DONE");
     assertThat(scene.config(204)).contains("size=3G");
   }
+
+  @Test
+  void onlyOneOfTwoVmsStartsOnAnImage() {
+    scene.run("guest set 204 state=running");
+    scene.run("guest set 205 state=running");
+
+    assertThat(scene.run("apply --yes"))
+        .contains("vm 204 data is about to start on scsi1", "start only one of them")
+        .doesNotContain("failed");
+  }
+
+  @Test
+  void aVolumeIsNotAttachedWithLessThanItsSize() {
+    assertThat(change(205, "scsi1.size=3G")).endsWith("exit DONE");
+    scene.api("PUT", "/nodes/pve-1/qemu/205/config", "delete=scsi1");
+
+    assertThat(change(205, "scsi1.size=2G"))
+        .contains("smaller than its volume " + VOLUME, "declare at least 3 GiB");
+    assertThat(scene.config(205)).doesNotContain("size=3G");
+  }
+
+  @Test
+  void aDiskIsNotMovedIfACrashHasLeftItsChangePending() {
+    String disk = "scsi0: local-lvm:vm-206-disk-0,size=1G";
+    scene
+        .simulation
+        .cluster()
+        .addGuest(
+            Kind.QEMU, 206, "pve-1", disk + "\n\n[PENDING]\n" + disk + ",cache=unsafe\n", false);
+    scene.run("import 206");
+
+    assertThat(scene.run("guest move-disk 206 scsi0 files --yes")).contains("old volume back");
+    assertThat(change(206, "storage=files:1")).contains("old volume back");
+  }
 }

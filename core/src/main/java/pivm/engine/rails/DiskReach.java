@@ -56,12 +56,18 @@ public final class DiskReach {
         || !inventory.rights().reachesDisks(storage.id(), owner)) {
       return false;
     }
-    // A linked clone may be listed with or without its base.
-    var wanted = new VolumeUses.Use(owner, "", node, "", "", volume);
-    return Stream.ofNullable(storage.listedOn(node))
-        .map(where -> storage.volumes().get(where))
-        .flatMap(listed -> listed.keySet().stream())
-        .noneMatch(wanted::names);
+    return listed(volume, node, inventory) == null;
+  }
+
+  /** Finds a guest's volume in its storage's list; a linked clone with or without its base. */
+  public static Storage.@Nullable Volume listed(String volume, String node, Inventory inventory) {
+    var wanted = new VolumeUses.Use(0, "", node, "", "", volume);
+    return Stream.ofNullable(inventory.storage(new VolumeName(volume, "").storage()))
+        .flatMap(storage -> Stream.ofNullable(storage.listedOn(node)).map(storage.volumes()::get))
+        .flatMap(volumes -> volumes.values().stream())
+        .filter(one -> wanted.names(one.id()))
+        .findFirst()
+        .orElse(null);
   }
 
   /**

@@ -26,7 +26,6 @@ import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
-import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
@@ -179,14 +178,9 @@ final class RequestPlanner {
               var plans = new ArrayList<Plan>();
               for (int vmid : vmids) {
                 ObservedGuest guest = NamedGuest.in(inventory, vmid);
-                String reason = request.action().settled(guest);
+                String reason = request.action().settled(guest, inventory);
                 if (reason != null) {
-                  boolean open =
-                      request.action().power() == DesiredGuest.Power.STOPPED
-                          && inventory.cluster().hidesHaOf(vmid);
-                  settled.add(
-                      reason
-                          + (open ? ", but HA may start it: its HA settings can't be read" : ""));
+                  settled.add(reason);
                 }
                 plans.add(plan(request.action(), guest, inventory));
               }

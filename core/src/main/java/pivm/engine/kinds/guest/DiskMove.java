@@ -102,8 +102,8 @@ public record DiskMove(ObservedGuest guest, String key, String target) {
     if (isDone()) {
       return null;
     }
-    if (config.pending().containsKey(key)) {
-      return key + " has a pending change; restart the guest first";
+    if (GuestDisk.isReplaced(config, key)) {
+      return key + " loses its volume at the next stop; restart the guest first";
     }
     List<Storage> fitting = storages(guest, inventory);
     Storage storage = inventory.storage(target);

@@ -129,6 +129,16 @@ public sealed interface GuestActionPlanner {
     };
   }
 
+  /** Variant that also says what can't be known. */
+  default @Nullable String settled(ObservedGuest guest, Inventory inventory) {
+    String reason = settled(guest);
+    return reason != null
+            && power() == DesiredGuest.Power.STOPPED
+            && inventory.cluster().hidesHaOf(guest.vmid())
+        ? reason + ", but HA may start it: its HA settings can't be read"
+        : reason;
+  }
+
   /** True for a stopped guest that HA tries to start. */
   private static boolean isWantedByHa(ObservedGuest guest) {
     return guest.power() == PowerState.STOPPED && guest.ha() != null && guest.ha().keepsRunning();

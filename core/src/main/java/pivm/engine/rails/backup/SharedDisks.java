@@ -41,14 +41,16 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
 
     public String use() {
       return other.subject()
-          + " is running on "
+          + (other.running() ? " is running on " : " is about to start on ")
           + disk.key()
           + ", and a second writer would corrupt it";
     }
 
     public Advice endUse() {
-      return Advice.command(
-          "shut " + other.subject() + " down first", "pivm guest shutdown " + other.vmid());
+      return other.running()
+          ? Advice.command(
+              "shut " + other.subject() + " down first", "pivm guest shutdown " + other.vmid())
+          : Advice.of("start only one of them");
     }
   }
 
@@ -197,12 +199,17 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
    * images (pve-qemu, the patch "change locking default to off").
    */
   public @Nullable Sharing inUse(Predicate<GuestDisk> which) {
+    return inUse(which, ObservedGuest::running);
+  }
+
+  /** Variant that is told which of the other guests run. */
+  public @Nullable Sharing inUse(Predicate<GuestDisk> which, Predicate<ObservedGuest> runs) {
     return guest.running() || guest.type() != GuestType.QEMU
         ? null
         : among(GuestDisk.of(guest))
             .filter(one -> one.disk().format().equals("qcow2") && which.test(one.disk()))
             .filter(one ->
-                one.other().running()
+                runs.test(one.other())
                     && ExclusiveDisks.of(one.other()).containsValue(one.disk().volume()))
             .findFirst()
             .orElse(null);

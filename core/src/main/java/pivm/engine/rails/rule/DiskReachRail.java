@@ -23,84 +23,78 @@ import pivm.proxmox.config.GuestConfig;
 
 /** Blocks a step that needs an existing volume which its node can't get at. */
 public final class DiskReachRail implements RailRule {
+  private record Problem(String reason, String advice) {}
+
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {
+    return needed(step, before).stream()
+        .flatMap(disk -> Stream.ofNullable(problem(disk, step, before)))
+        .limit(1)
+        .map(one ->
+            Verdict.blocked(Rail.PLAN, step.id(), before.subject(step), one.reason())
+                .advising(one.advice()))
+        .toList();
+  }
+
+  private static @Nullable Problem problem(GuestDisk disk, Step step, ProjectedCluster before) {
     String node = before.node(step);
-    for (GuestDisk disk : needed(step, before)) {
-      // The plan may add or enable the storage first.
-      String problem =
-          DiskReach.problem(disk, node, before.inventory()) == null
-              ? null
-              : DiskReach.problem(disk, node, before.outcome());
-      if (problem != null) {
-        return List.of(
-            Verdict.blocked(
-                    Rail.PLAN,
-                    step.id(),
-                    before.subject(step),
-                    "needs the disk " + disk.key() + ", and that " + problem)
-                .advising("see pvesm status on " + node));
-      }
-      if (lacksRootdir(disk, step, before)) {
-        return List.of(
-            Verdict.blocked(
-                    Rail.PLAN,
-                    step.id(),
-                    before.subject(step),
-                    "can't get or change its %s while %s doesn't allow the content type rootdir"
-                        .formatted(disk.key(), disk.storage()))
-                .advising(
-                    step.operation() instanceof Operation.Clone
-                        ? "allow it, or name another storage in its entry"
-                        : "allow it, or move the disk in a run of its own first"));
-      }
-      if (isReadOnly(disk, step, before)) {
-        return List.of(
-            Verdict.blocked(
-                    Rail.PLAN,
-                    step.id(),
-                    before.subject(step),
-                    "is a template, so its %s on %s is read-only and can't grow"
-                        .formatted(disk.key(), disk.storage()))
-                .advising("declare the size that it has, and a larger one for its clones"));
-      }
-      if (isDestroyed(disk, step, before)) {
-        return List.of(
-            Verdict.blocked(
-                    Rail.PLAN,
-                    step.id(),
-                    before.subject(step),
-                    "can't get %s as %s: that volume is destroyed with the old guest"
-                        .formatted(disk.volume(), disk.key()))
-                .advising(
-                    "in its entry, declare " + disk.key() + " by storage and size, or remove it"));
-      }
-      String twin = otherKey(disk, step, before);
-      if (twin != null) {
-        return List.of(
-            Verdict.blocked(
-                    Rail.PLAN,
-                    step.id(),
-                    before.subject(step),
-                    "can't get %s as %s: that is its %s".formatted(disk.volume(), disk.key(), twin))
-                .advising(
-                    "a restore or a move may have renamed its volumes; correct %s in its entry, or declare %s as null to move the disk"
-                        .formatted(disk.key(), twin)));
-      }
-      if (isRenamed(disk, step, before)) {
-        return List.of(
-            Verdict.blocked(
-                    Rail.PLAN,
-                    step.id(),
-                    before.subject(step),
-                    "can't get %s as %s: %s has no such volume"
-                        .formatted(disk.volume(), disk.key(), node))
-                .advising(
-                    "a restore or a move may have renamed it; correct %s in this guest's entry"
-                        .formatted(disk.key())));
-      }
+    // The plan may add or enable the storage first.
+    String reach =
+        DiskReach.problem(disk, node, before.inventory()) == null
+            ? null
+            : DiskReach.problem(disk, node, before.outcome());
+    if (reach != null) {
+      return new Problem(
+          "needs the disk " + disk.key() + ", and that " + reach, "see pvesm status on " + node);
     }
-    return List.of();
+    if (lacksRootdir(disk, step, before)) {
+      return new Problem(
+          "can't get or change its %s while %s doesn't allow the content type rootdir"
+              .formatted(disk.key(), disk.storage()),
+          step.operation() instanceof Operation.Clone
+              ? "allow it, or name another storage in its entry"
+              : "allow it, or move the disk in a run of its own first");
+    }
+    if (isReadOnly(disk, step, before)) {
+      return new Problem(
+          "is a template, so its %s on %s is read-only and can't grow"
+              .formatted(disk.key(), disk.storage()),
+          "declare the size that it has, and a larger one for its clones");
+    }
+    if (wouldReturn(disk, step, before)) {
+      return new Problem(
+          "has a pending change of %s, which would give it the old volume back after the move"
+              .formatted(disk.key()),
+          "restart the guest first");
+    }
+    String refusal = "can't get %s as %s: ".formatted(disk.volume(), disk.key());
+    if (isDestroyed(disk, step, before)) {
+      return new Problem(
+          refusal + "that volume is destroyed with the old guest",
+          "in its entry, declare " + disk.key() + " by storage and size, or remove it");
+    }
+    String twin = otherKey(disk, step, before);
+    if (twin != null) {
+      return new Problem(
+          refusal + "that is its " + twin,
+          "a restore or a move may have renamed its volumes; correct %s in its entry, or declare %s as null to move the disk"
+              .formatted(disk.key(), twin));
+    }
+    return isRenamed(disk, step, before)
+        ? new Problem(
+            refusal + node + " has no such volume",
+            "a restore or a move may have renamed it; correct %s in this guest's entry"
+                .formatted(disk.key()))
+        : null;
+  }
+
+  /** A move leaves the disk's pending value as it is, and that names the old volume. */
+  private static boolean wouldReturn(GuestDisk disk, Step step, ProjectedCluster before) {
+    ObservedGuest guest = before.predicted(step.vmid());
+    GuestConfig config = guest == null ? null : guest.config();
+    return step.operation() instanceof Operation.MoveDisk
+        && config != null
+        && config.pending().containsKey(disk.key());
   }
 
   /**

@@ -4,40 +4,48 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import pivm.engine.model.inventory.ExclusiveDisks;
 import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.Size;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.Verdict;
 import pivm.proxmox.GuestType;
 
-/** Blocks a disk that is declared smaller than its image, because Proxmox can't shrink it. */
+/** Blocks a disk that is declared smaller than its image or volume: Proxmox can't shrink it. */
 public final class ImportSizeRail implements RailRule {
   /** Returns the images that a step imports, by the keys of their disks. */
   public static Map<String, String> images(Step step) {
-    Map<String, Setting> settings =
-        switch (step.operation()) {
-          case Operation.Create create -> create.parameters();
-          case Operation.Configure configure -> configure.set();
-          default -> Map.of();
-        };
     var images = new TreeMap<String, String>();
-    settings.forEach((key, setting) -> {
-      if (setting instanceof Setting.Value(String text)
-          && text.contains("import-from=")
-          && GuestDisk.isDisk(GuestType.QEMU, key)
-          && GuestDisk.read(GuestType.QEMU, key, text).setting()
-              instanceof DiskSetting.Import disk) {
-        images.put(key, disk.source());
-      }
-    });
+    settings(step)
+        .forEach((key, setting) -> {
+          if (setting instanceof Setting.Value(String text)
+              && text.contains("import-from=")
+              && GuestDisk.isDisk(GuestType.QEMU, key)
+              && GuestDisk.read(GuestType.QEMU, key, text).setting()
+                  instanceof DiskSetting.Import disk) {
+            images.put(key, disk.source());
+          }
+        });
     return images;
+  }
+
+  private static Map<String, Setting> settings(Step step) {
+    return switch (step.operation()) {
+      case Operation.Create create -> create.parameters();
+      case Operation.Configure configure -> configure.set();
+      default -> Map.of();
+    };
   }
 
   @Override
@@ -52,17 +60,50 @@ public final class ImportSizeRail implements RailRule {
                       && resize.vmid() == step.vmid()
                       && resize.disk().equals(key)
                       && resize.bytes() < size)) {
-            verdicts.add(
-                Verdict.blocked(
-                        Rail.EXISTENCE,
-                        step.id(),
-                        before.subject(step),
-                        "declares %s smaller than its image %s, and Proxmox can't shrink a disk"
-                            .formatted(key, image))
-                    .advising("declare at least " + Math.ceilDiv(size, Size.GIB) + " GiB"));
+            verdicts.add(tooSmall(step, key, "its image " + image, size, before));
           }
         });
+    for (GuestDisk disk : attached(step, before)) {
+      Storage.Volume volume = DiskReach.listed(disk.volume(), step.node(), before.inventory());
+      Long declared = disk.size();
+      if (volume != null && declared != null && declared + Size.MIB <= volume.size()) {
+        verdicts.add(
+            tooSmall(step, disk.key(), "its volume " + disk.volume(), volume.size(), before));
+      }
+    }
     return verdicts;
+  }
+
+  /**
+   * Returns the existing volumes that a step puts into a VM's slots, as its entry declares them.
+   */
+  private static List<GuestDisk> attached(Step step, ProjectedCluster before) {
+    DesiredGuest entry = before.request().entry(step.vmid());
+    Map<String, Setting> sent = settings(step);
+    if (entry == null || entry.type() != GuestType.QEMU || sent.isEmpty()) {
+      return List.of();
+    }
+    ObservedGuest guest = before.inventory().guest(step.vmid());
+    Map<String, String> held = guest == null ? Map.of() : ExclusiveDisks.of(guest);
+    Map<String, String> declared = Setting.values(entry.compared().settings());
+    return ExclusiveDisks.in(GuestType.QEMU, Setting.values(sent)).entrySet().stream()
+        .filter(one ->
+            !one.getValue().equals(held.get(one.getKey())) && !DiskSetting.isFirmware(one.getKey()))
+        .flatMap(one ->
+            Stream.ofNullable(declared.get(one.getKey()))
+                .map(text -> GuestDisk.read(GuestType.QEMU, one.getKey(), text))
+                .filter(disk -> disk.volume().equals(one.getValue()) && !disk.isPath()))
+        .toList();
+  }
+
+  private static Verdict tooSmall(
+      Step step, String key, String source, long size, ProjectedCluster before) {
+    return Verdict.blocked(
+            Rail.EXISTENCE,
+            step.id(),
+            before.subject(step),
+            "declares %s smaller than %s, and Proxmox can't shrink a disk".formatted(key, source))
+        .advising("declare at least " + Math.ceilDiv(size, Size.GIB) + " GiB");
   }
 
   /** Returns 0 if the image isn't there yet. */

@@ -81,7 +81,12 @@ public final class SharedVolumes {
         guest.running() && step.boots()
             ? null
             : new SharedDisks(then, before.inventory())
-                .inUse(disk -> step.boots() || opens(step.operation(), disk, guest));
+                .inUse(
+                    disk -> step.boots() || opens(step.operation(), disk, guest),
+                    other ->
+                        other.running()
+                            || Objects.requireNonNullElse(before.predicted(other.vmid()), other)
+                                .running());
     if (used != null) {
       return Verdict.blocked(
               Rail.LOCK, step.id(), before.subject(step), "has to wait: " + used.use())

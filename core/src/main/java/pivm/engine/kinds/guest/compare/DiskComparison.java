@@ -153,14 +153,7 @@ final class DiskComparison {
               name
                   + " gets another volume at the next stop, so Proxmox would move or enlarge the wrong one; restart the guest first"));
     }
-    if (!next.equals(config.value(name))
-        && differences.stream().anyMatch(one -> one instanceof KeyDifference.Move && isLive(one))) {
-      return List.of(
-          new KeyDifference.Impossible(
-              name,
-              name
-                  + " has a pending change, which would give the guest its old volume back after the move; restart the guest first"));
-    }
+
     List<KeyDifference> options = options(key, name, declared, present, next);
     differences.addAll(volumes.withoutOld(declared, options, differences));
     if (present instanceof DiskSetting.CdRom
