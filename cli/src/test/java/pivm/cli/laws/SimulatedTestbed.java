@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.InProcess;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.testing.SimulatedProxmox;
+import pivm.proxmox.TaskErrors;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Credentials;
 import pivm.proxmox.json.Json;
@@ -123,7 +124,12 @@ final class SimulatedTestbed implements Testbed, TimeSource {
     }
     var terminal = new Terminal.Buffered();
     int exit = cluster().shell(node).run(words, terminal);
-    return exit == 0 ? "" : "exit " + exit + ": " + terminal.errors().strip();
+    return exit == 0
+        ? ""
+        : "exit "
+            + exit
+            + ": "
+            + TaskErrors.reason(terminal.errors().strip(), terminal.output().lines().toList());
   }
 
   @Override
