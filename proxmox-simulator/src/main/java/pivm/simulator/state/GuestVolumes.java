@@ -54,8 +54,8 @@ public final class GuestVolumes {
   }
 
   /**
-   * A stopped VM's images are changed with qemu-img (pve-storage, src/PVE/Storage/Plugin.pm {@code
-   * volume_snapshot}, {@code volume_resize}).
+   * Images that a VM isn't running on are changed with qemu-img (pve-storage,
+   * src/PVE/Storage/Plugin.pm {@code volume_snapshot}, {@code volume_resize}).
    *
    * <p>Proxmox's QEMU doesn't lock images, so it would corrupt this one without an error. The
    * simulator fails instead, so that tests notice.
@@ -63,14 +63,18 @@ public final class GuestVolumes {
    * @throws ApiError if another VM is running with this qcow2 image
    */
   public static void checkOnlyWriter(Cluster cluster, Guest guest, Volume volume) {
-    if (guest.isRunning() || !volume.format.equals("qcow2")) {
+    if (!volume.format.equals("qcow2") || runsOn(cluster, guest, volume)) {
       return;
     }
     for (Guest other : cluster.guests()) {
-      if (other.isRunning() && disks(cluster, other, other.config().values()).contains(volume)) {
+      if (runsOn(cluster, other, volume)) {
         throw ApiError.die("a second writer would corrupt '" + volume.name + "'");
       }
     }
+  }
+
+  private static boolean runsOn(Cluster cluster, Guest guest, Volume volume) {
+    return guest.isRunning() && disks(cluster, guest, guest.config().values()).contains(volume);
   }
 
   /** Checks all disks of a VM that is about to start. */

@@ -204,10 +204,23 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
 
   /** Variant that is told which of the other guests run. */
   public @Nullable Sharing inUse(Predicate<GuestDisk> which, Predicate<ObservedGuest> runs) {
-    return guest.running() || guest.type() != GuestType.QEMU
+    return openedBy(runs, GuestDisk.of(guest).stream().filter(which).toList());
+  }
+
+  /** Variant for the images that a snapshot's deletion writes to, also those detached since. */
+  public @Nullable Sharing inUse(String snapshot, Predicate<ObservedGuest> runs) {
+    Snapshot own = SnapshotTree.named(snapshot, snapshots(guest));
+    return openedBy(runs, own == null ? GuestDisk.of(guest) : WayBack.disks(own, guest));
+  }
+
+  /** A running VM changes its attached images by itself, so that adds no writer. */
+  private @Nullable Sharing openedBy(Predicate<ObservedGuest> runs, List<GuestDisk> disks) {
+    return guest.type() != GuestType.QEMU
         ? null
-        : among(GuestDisk.of(guest))
-            .filter(one -> one.disk().format().equals("qcow2") && which.test(one.disk()))
+        : among(disks)
+            .filter(one -> one.disk().format().equals("qcow2"))
+            .filter(one ->
+                !guest.running() || !ExclusiveDisks.of(guest).containsValue(one.disk().volume()))
             .filter(one ->
                 runs.test(one.other())
                     && ExclusiveDisks.of(one.other()).containsValue(one.disk().volume()))

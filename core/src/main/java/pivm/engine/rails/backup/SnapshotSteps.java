@@ -125,8 +125,11 @@ final class SnapshotSteps {
       Instant until =
           OwnSnapshot.keptUntil(one, request.policy().keepUpdateSnapshot(), request.now());
       SharedDisks.Sharing twice = shared.endangered(one.name());
+      SharedDisks.Sharing used = shared.inUse(one.name(), ObservedGuest::running);
       if (twice != null) {
         remarks.add(one.name() + " stays, because " + twice.namesake());
+      } else if (used != null) {
+        remarks.add(one.name() + " stays, because " + used.use());
       } else if (until == null) {
         obsolete.add(one);
       } else {

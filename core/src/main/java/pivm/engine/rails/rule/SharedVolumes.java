@@ -21,7 +21,6 @@ import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.SharedDisks;
-import pivm.engine.rails.backup.WayBack;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -76,17 +75,20 @@ public final class SharedVolumes {
     }
     var shared = new SharedDisks(guest, before.inventory());
     ObservedGuest then = Objects.requireNonNullElse(before.predicted(step.vmid()), guest);
-    // What a run stops, it may start again.
+    var later = new SharedDisks(then, before.inventory());
+    Predicate<ObservedGuest> runs =
+        other ->
+            other.running()
+                || Objects.requireNonNullElse(before.predicted(other.vmid()), other).running();
     SharedDisks.Sharing used =
-        guest.running() && step.boots()
-            ? null
-            : new SharedDisks(then, before.inventory())
-                .inUse(
-                    disk -> step.boots() || opens(step.operation(), disk, guest),
-                    other ->
-                        other.running()
-                            || Objects.requireNonNullElse(before.predicted(other.vmid()), other)
-                                .running());
+        switch (step.operation()) {
+          case Operation.DeleteSnapshot delete -> later.inUse(delete.name(), runs);
+          // What a run stops, it may start again.
+          default ->
+              guest.running() && step.boots()
+                  ? null
+                  : later.inUse(disk -> step.boots() || opens(step.operation(), disk), runs);
+        };
     if (used != null) {
       return Verdict.blocked(
               Rail.LOCK, step.id(), before.subject(step), "has to wait: " + used.use())
@@ -107,16 +109,11 @@ public final class SharedVolumes {
   }
 
   /** True if an operation on a stopped VM opens this disk's image for writing. */
-  private static boolean opens(Operation operation, GuestDisk disk, ObservedGuest guest) {
+  private static boolean opens(Operation operation, GuestDisk disk) {
     return switch (operation) {
       case Operation.TakeSnapshot _, Operation.Backup _ -> true;
       case Operation.Resize resize -> resize.disk().equals(disk.key());
       case Operation.MoveDisk move -> move.disk().equals(disk.key());
-      case Operation.DeleteSnapshot delete -> {
-        List<Snapshot> all = guest.snapshots();
-        Snapshot snapshot = all == null ? null : SnapshotTree.named(delete.name(), all);
-        yield snapshot == null || WayBack.volumes(snapshot, guest).contains(disk.volume());
-      }
       default -> false;
     };
   }
