@@ -1,7 +1,6 @@
 package pivm.cli.laws;
 
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The exceptions to the laws, from {@code exceptions.txt}. */
@@ -14,16 +13,13 @@ final class Exceptions {
    * True if an exception allows the breach.
    *
    * @param text what PIVM printed, which must have the words that tell the user
-   * @param isDeclared tells whether a guest has an entry
    */
-  static boolean cover(
-      Breach breach, String text, List<String> traits, Predicate<String> isDeclared, Tally tally) {
+  static boolean cover(Breach breach, String text, List<String> traits, Tally tally) {
     for (Block exception : ALL) {
       if (exception.all("with").stream()
               .allMatch(one -> traits.stream().anyMatch(trait -> trait.matches(one)))
           && exception.all("breach").stream().anyMatch(one -> finds(one, breach.toString()))
-          && exception.all("says").stream().allMatch(one -> finds(one, text + "\n" + breach))
-          && exception.all("undeclared").stream().noneMatch(isDeclared)) {
+          && exception.all("says").stream().allMatch(one -> finds(one, text + "\n" + breach))) {
         tally.except(exception.name());
         return true;
       }

@@ -3,7 +3,6 @@ package pivm.cli.laws;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.regex.Pattern;
 import pivm.cli.InProcess.Result;
 import pivm.engine.ExitCode;
 
@@ -34,13 +33,8 @@ final class Referee {
 
   void add(List<Breach> found, String text) {
     found.stream()
-        .filter(one -> !Exceptions.cover(one, text, traits, this::isDeclared, tally))
+        .filter(one -> !Exceptions.cover(one, text, traits, tally))
         .forEach(breaches::add);
-  }
-
-  private boolean isDeclared(String guest) {
-    Pattern entry = Pattern.compile("\"vmid\": " + scene.fill(guest) + "\\b");
-    return scene.manifestTexts().values().stream().anyMatch(text -> entry.matcher(text).find());
   }
 
   /**

@@ -25,6 +25,7 @@ public record VolumeName(String id, String node) {
 
   private static final Pattern IN_FOLDER =
       Pattern.compile("[^:]+:(?:\\d+/[^/]+/)?(\\d{1,9})/[^/]+");
+  private static final Pattern BASE = Pattern.compile("(?<=:)(?:\\d+/)?base(?:vol)?-\\d+-[^/]+/");
   private static final Pattern LUN = Pattern.compile("[^:]+:(?:\\d+\\.\\d+\\.\\d+\\.\\S+|lun\\d+)");
   private static final Pattern OF_PROXMOX =
       Pattern.compile("(?:vm|subvol|base|basevol)-\\d+-(?:disk-|state-|fleece-|cloudinit).*");
@@ -93,5 +94,10 @@ public record VolumeName(String id, String node) {
     return volume
         .replaceFirst("(?<=[:/])basevol-(?=[^/,]*(,|$))", "subvol-")
         .replaceFirst("(?<=[:/])base-(?=[^/,]*(,|$))", "vm-");
+  }
+
+  /** Proxmox finds a linked clone's volume with or without the base that its name begins with. */
+  public static String withoutBase(String volume) {
+    return BASE.matcher(volume).replaceFirst("");
   }
 }

@@ -1,5 +1,6 @@
 package pivm.engine.rails.backup;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,12 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
           + ", and a second writer would corrupt it";
     }
 
+    private boolean isAmong(Collection<String> volumes) {
+      return volumes.stream()
+          .map(VolumeName::withoutBase)
+          .anyMatch(VolumeName.withoutBase(disk.volume())::equals);
+    }
+
     public Advice endUse() {
       return other.running()
           ? Advice.command(
@@ -73,7 +80,7 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
       SortedSet<Integer> others = new TreeSet<>();
       for (String volume : movedWith(guest)) {
         Stream.concat(
-                borrowers.getOrDefault(volume, Set.of()).stream(),
+                borrowers.getOrDefault(VolumeName.withoutBase(volume), Set.of()).stream(),
                 Stream.of(new VolumeName(volume, "").diskOwner()))
             .filter(other -> other != vmid)
             .flatMap(other -> Stream.ofNullable(inventory.guest(other)))
@@ -110,17 +117,18 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
 
   private static void add(Map<String, Set<Integer>> borrowers, String volume, int vmid) {
     if (new VolumeName(volume, "").isForeignTo(vmid)) {
-      borrowers.computeIfAbsent(volume, _ -> new TreeSet<>()).add(vmid);
+      borrowers.computeIfAbsent(VolumeName.withoutBase(volume), _ -> new TreeSet<>()).add(vmid);
     }
   }
 
   private static List<String> volumes(ObservedGuest guest) {
+    return withSnapshots(guest).map(GuestDisk::volume).distinct().toList();
+  }
+
+  private static Stream<GuestDisk> withSnapshots(ObservedGuest guest) {
     return Stream.concat(
-            GuestDisk.of(guest).stream(),
-            snapshots(guest).stream().flatMap(one -> WayBack.disks(one, guest).stream()))
-        .map(GuestDisk::volume)
-        .distinct()
-        .toList();
+        GuestDisk.of(guest).stream(),
+        snapshots(guest).stream().flatMap(one -> WayBack.disks(one, guest).stream()));
   }
 
   /** A migration takes the unused volumes along too. */
@@ -159,14 +167,14 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
         .filter(one -> one.disk().isForeignTo(guest.vmid()))
         .anyMatch(one ->
             new VolumeName(one.disk().volume(), "").diskOwner() == one.other().vmid()
-                || volumes(one.other()).contains(one.disk().volume()));
+                || one.isAmong(volumes(one.other())));
   }
 
   /** Returns another guest that has this disk's volume; null if none is known. */
   public @Nullable ObservedGuest otherUser(GuestDisk disk) {
     return among(List.of(disk))
+        .filter(one -> one.isAmong(volumes(one.other())))
         .map(Sharing::other)
-        .filter(other -> volumes(other).contains(disk.volume()))
         .findFirst()
         .orElse(null);
   }
@@ -186,8 +194,7 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
     return among(disks)
         .filter(one -> {
           Snapshot theirs = SnapshotTree.named(name, snapshots(one.other()));
-          return theirs != null
-              && WayBack.volumes(theirs, one.other()).contains(one.disk().volume());
+          return theirs != null && one.isAmong(WayBack.volumes(theirs, one.other()));
         })
         .findFirst()
         .orElse(null);
@@ -213,18 +220,32 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
     return openedBy(runs, own == null ? GuestDisk.of(guest) : WayBack.disks(own, guest));
   }
 
-  /** A running VM changes its attached images by itself, so that adds no writer. */
+  /** Returns the running VMs that haven't been read, and could be running on one of its images. */
+  public List<Integer> unreadWriters() {
+    List<GuestDisk> images = withSnapshots(guest).filter(this::takesNewWriter).toList();
+    return images.isEmpty()
+        ? List.of()
+        : inventory.guests().values().stream()
+            .filter(other ->
+                other.type() == GuestType.QEMU && other.running() && other.config() == null)
+            .filter(other -> images.stream().anyMatch(disk -> reaches(other, disk.volume())))
+            .map(ObservedGuest::vmid)
+            .toList();
+  }
+
+  /** A running VM changes its attached images by itself; any other change opens them again. */
+  private boolean takesNewWriter(GuestDisk disk) {
+    return guest.type() == GuestType.QEMU
+        && disk.format().equals("qcow2")
+        && !(guest.running() && ExclusiveDisks.of(guest).containsValue(disk.volume()));
+  }
+
   private @Nullable Sharing openedBy(Predicate<ObservedGuest> runs, List<GuestDisk> disks) {
-    return guest.type() != GuestType.QEMU
-        ? null
-        : among(disks)
-            .filter(one -> one.disk().format().equals("qcow2"))
-            .filter(one ->
-                !guest.running() || !ExclusiveDisks.of(guest).containsValue(one.disk().volume()))
-            .filter(one ->
-                runs.test(one.other())
-                    && ExclusiveDisks.of(one.other()).containsValue(one.disk().volume()))
-            .findFirst()
-            .orElse(null);
+    return among(disks)
+        .filter(one -> takesNewWriter(one.disk()))
+        .filter(
+            one -> runs.test(one.other()) && one.isAmong(ExclusiveDisks.of(one.other()).values()))
+        .findFirst()
+        .orElse(null);
   }
 }

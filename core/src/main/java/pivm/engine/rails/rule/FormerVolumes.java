@@ -93,7 +93,7 @@ public final class FormerVolumes {
   private static DestructiveAction emptying(String key, String volume) {
     return new DestructiveAction(
             DestructiveAction.Kind.WORSEN,
-            "add an empty %s (its earlier data is on the unused %s) to".formatted(key, volume))
+            "add an empty %s (its earlier data is on the unused %s)".formatted(key, volume))
         .about(volume);
   }
 }

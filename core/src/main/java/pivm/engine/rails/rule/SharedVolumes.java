@@ -87,7 +87,7 @@ public final class SharedVolumes {
           default ->
               guest.running() && step.boots()
                   ? null
-                  : later.inUse(disk -> step.boots() || opens(step.operation(), disk), runs);
+                  : later.inUse(disk -> step.starts(guest) || opens(step.operation(), disk), runs);
         };
     if (used != null) {
       return Verdict.blocked(

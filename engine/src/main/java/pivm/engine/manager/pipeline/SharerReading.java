@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -15,6 +16,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
+import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.backup.SharedDisks;
 import pivm.proxmox.ProxmoxException;
@@ -45,9 +47,10 @@ final class SharerReading {
   }
 
   static Inventory forSteps(
-      Observer observer, Inventory inventory, DesiredState desired, List<Step> steps) {
+      Observer observer, Inventory known, DesiredState desired, List<Step> steps) {
     Set<Integer> changed =
         steps.stream().filter(Step::onGuest).map(Step::vmid).collect(Collectors.toSet());
+    Inventory inventory = withWriters(observer, known, changed);
     Map<Integer, Set<Integer>> sharers =
         changed.isEmpty() ? Map.of() : SharedDisks.candidates(changed, desired, inventory);
     if (sharers.isEmpty()) {
@@ -72,6 +75,33 @@ final class SharerReading {
               read, PlanningNeeds.snapshotsOf(unread).and(PlanningNeeds.power(unread)));
     }
     return read.withHosting(read.hosting().withSharers(sharers));
+  }
+
+  /** Only its configuration tells whether a VM is running on another guest's image. */
+  private static Inventory withWriters(
+      Observer observer, Inventory inventory, Set<Integer> changed) {
+    var vmids = new TreeSet<Integer>();
+    if (inventory.uses() == null) {
+      changed.stream()
+          .flatMap(vmid -> Stream.ofNullable(inventory.guest(vmid)))
+          .forEach(guest -> vmids.addAll(new SharedDisks(guest, inventory).unreadWriters()));
+    }
+    if (vmids.isEmpty()) {
+      return inventory;
+    }
+    Inventory read = observer.observe(ObservationRequest.of(vmids));
+    var guests = new TreeMap<>(inventory.guests());
+    List<UnreadPart> unknown = new ArrayList<>(inventory.unknown());
+    for (int vmid : vmids) {
+      ObservedGuest listed = Objects.requireNonNull(guests.get(vmid));
+      ObservedGuest found = read.guest(vmid);
+      if (found != null && found.config() != null) {
+        guests.put(vmid, listed.withConfig(found.config()));
+      } else if (found != null) {
+        unknown.add(volumesOf(listed, "its configuration could not be read"));
+      }
+    }
+    return inventory.withGuests(guests).withUnknown(unknown);
   }
 
   private static ObservedGuest withConfig(
