@@ -143,6 +143,8 @@ final class ScriptCommands {
       case ContainerImageOperation.MarkImage mark -> "record the image of guest " + mark.vmid();
       case ContainerImageOperation.ReplaceRoot root ->
           "replace the root disk of guest " + root.vmid();
+      case Operation.SetDiskOptions options ->
+          "find the new volume of " + options.disk() + " in guest " + options.vmid();
       case FileSystemGrowth growth -> "find the partition to grow in guest " + growth.vmid();
       case RehearsalOperation.Rehearse _ -> "isolate, check and destroy the copies";
       case DrainOperation.OfGuest move

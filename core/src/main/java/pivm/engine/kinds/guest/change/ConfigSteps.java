@@ -183,6 +183,20 @@ final class ConfigSteps {
     }
   }
 
+  /** Keeps a pending value from bringing back the size that its disk had then. */
+  void keepSizes(List<KeyDifference> differences) {
+    for (String key : config.pending().keySet()) {
+      DiskSetting.Attach now =
+          GuestDisk.isDisk(desired.type(), key) ? attached(key, config.value(key)) : null;
+      Long bytes = now == null ? null : now.bytes();
+      if (bytes != null
+          && !has(differences, KeyDifference.Grow.class, key)
+          && !has(differences, KeyDifference.Delete.class, key)) {
+        sizePending(key, bytes, differences);
+      }
+    }
+  }
+
   /** Call this after adding a step that shuts the guest down. */
   void afterShutdown() {
     stillPending = false;

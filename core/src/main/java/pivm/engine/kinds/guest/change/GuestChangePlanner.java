@@ -103,6 +103,9 @@ public final class GuestChangePlanner {
     }
     protection.giveUpFirst(differences, chain, running ? ChangeEffect.LIVE : ChangeEffect.NONE);
     steps.keep(differences);
+    if (stops() || needsRestart(differences)) {
+      steps.keepSizes(differences);
+    }
     shutDownFirst();
     List<KeyDifference> first = pinned.neededBefore(differences);
     List<KeyDifference> rest = new ArrayList<>(differences);
