@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import pivm.cli.laws.Dump.Difference;
 import pivm.engine.ExitCode;
+import pivm.simulator.config.Sizes;
 
 /** Law 8: undo restores, a killed run can be finished, and a second apply does nothing. */
 final class WayBack {
@@ -41,6 +42,7 @@ final class WayBack {
         .filter(left ->
             !isBack(run, undo, left)
                 && !isPrecaution(run, undo, left)
+                && !isTrueSize(run, left)
                 && !isListed(undo, left, listed))
         .map(left ->
             Law.WAY_BACK.broken(
@@ -98,6 +100,20 @@ final class WayBack {
                 && isSame(left.to(), left.from())));
   }
 
+  /** Proxmox corrects an outdated size whenever a disk is written to the config. */
+  private static boolean isTrueSize(Run run, Difference left) {
+    String size = "size=\\w+";
+    List<String> parts = List.of(left.to().split(",", -1));
+    return !disk(left).isEmpty()
+        && isSame(left.from().replaceFirst(size, ""), left.to().replaceFirst(size, ""))
+        && run.before().all(Dump.VOLUMES).stream()
+            .anyMatch(volume ->
+                parts.contains(volume.name())
+                    && parts.contains(
+                        "size="
+                            + Sizes.format(Long.parseLong(run.before().value(volume, "size")))));
+  }
+
   private static boolean isSame(String one, String other) {
     return parts(one).equals(parts(other));
   }
@@ -109,7 +125,8 @@ final class WayBack {
   /** PIVM's snapshots and backups stay, as does a detached disk. Its IP sets follow the guests. */
   private static boolean isPrecaution(Run run, Run undo, Difference left) {
     return left.field().matches("snapshot\\.pre_automation_backup.*|firewall\\.ipsets\\.pivm_.*")
-        || (left.field().matches("unused\\d+") && left.from().isEmpty())
+        || (left.field().matches("unused\\d+")
+            && (left.from().isEmpty() || isStillUnused(undo, left)))
         || (left.item().isVolume()
             && (undo.isReplica(left.item())
                 || (left.isWhole() && !left.isLoss())
@@ -120,6 +137,12 @@ final class WayBack {
                 || Stream.of(run, undo)
                     .anyMatch(
                         one -> one.plan().steps(undo.owner(left.item())).contains("migrate"))));
+  }
+
+  /** The number of an unused disk means nothing. */
+  private static boolean isStillUnused(Run undo, Difference left) {
+    return undo.after().fields(left.item()).entrySet().stream()
+        .anyMatch(one -> one.getKey().startsWith("unused") && one.getValue().equals(left.from()));
   }
 
   private static boolean wasPending(Run run, Difference left) {

@@ -254,11 +254,7 @@ public final class SharedVolumes {
 
   private static boolean addsDisk(int vmid, ProjectedCluster before) {
     return before.plan().steps().stream()
-        .anyMatch(one ->
-            one.vmid() == vmid
-                && one.operation() instanceof Operation.Configure change
-                && change.set().keySet().stream()
-                    .anyMatch(key -> GuestDisk.isDisk(change.type(), key)));
+        .anyMatch(one -> one.vmid() == vmid && AttachedVolumes.mayAddVolume(one));
   }
 
   /** Two calls tell a snapshot's volumes, and either may have failed. */

@@ -20,10 +20,12 @@ import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.MachineVersion;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.Size;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
@@ -264,11 +266,41 @@ final class ConfigSteps {
     return differences.stream().anyMatch(one -> kind.isInstance(one) && one.key().equals(key));
   }
 
-  /** Refuses a growth that would shrink the volume. Returns any other difference unchanged. */
+  /**
+   * Refuses to change a disk whose volume is larger than declared: Proxmox would put the true size
+   * into the config, and that can't be met. Returns any other difference unchanged.
+   */
   KeyDifference checked(KeyDifference difference) {
-    return difference instanceof KeyDifference.Grow grow && storedSize(grow.key()) > grow.bytes()
-        ? KeyDifference.Impossible.shrinking(grow.key(), grow.bytes(), storedSize(grow.key()))
+    String key = difference.key();
+    Long declared =
+        switch (difference) {
+          case KeyDifference.Grow grow -> grow.bytes();
+          case KeyDifference.Move _ -> declaredSize(key);
+          case KeyDifference.Set set when keepsVolume(set) -> declaredSize(key);
+          default -> null;
+        };
+    long slack = difference instanceof KeyDifference.Grow ? 0 : Size.MIB;
+    return declared != null && storedSize(key) > declared + slack
+        ? KeyDifference.Impossible.shrinking(key, declared, storedSize(key))
         : difference;
+  }
+
+  private @Nullable Long declaredSize(String key) {
+    return !DiskSetting.isFirmware(key)
+            && desired.settings().get(key) instanceof Setting.Value(String text)
+            && GuestDisk.read(desired.type(), key, text).setting() instanceof DiskSetting disk
+        ? disk.bytes()
+        : null;
+  }
+
+  private boolean keepsVolume(KeyDifference.Set set) {
+    if (!GuestDisk.isDisk(desired.type(), set.key())
+        || !(set.setting() instanceof Setting.Value(String text))) {
+      return false;
+    }
+    DiskSetting.Attach now = attached(set.key(), config.value(set.key()));
+    return now != null
+        && now.volume().equals(GuestDisk.read(desired.type(), set.key(), text).volume());
   }
 
   /**
@@ -283,7 +315,10 @@ final class ConfigSteps {
     GuestDisk disk = GuestDisk.read(desired.type(), key, value);
     String id = disk.storage();
     Storage storage = id == null ? null : inventory.storage(id);
-    Storage.Volume volume = storage == null ? null : storage.volume(disk.volume(), chain.node());
+    // The plan may move the guest first.
+    ObservedGuest guest = inventory.guest(desired.vmid());
+    Storage.Volume volume =
+        storage == null || guest == null ? null : storage.volume(disk.volume(), guest.node());
     return volume == null || volume.approximate() ? 0 : volume.size();
   }
 

@@ -79,6 +79,20 @@ final class FormerConfig {
     this.subject = now.subject();
     this.declared = declared;
     this.values = new TreeMap<>(config.nextValues());
+    config.pending().keySet().forEach(key -> values.computeIfPresent(key, this::withPresentSize));
+  }
+
+  /** A pending value has the size that its disk had then. */
+  private String withPresentSize(String key, String next) {
+    DiskSetting disk =
+        GuestDisk.isDisk(type, key) ? GuestDisk.read(type, key, next).setting() : null;
+    GuestDisk held = disk == null ? null : find(disk.volume(), config.values());
+    Long bytes = held == null ? null : held.size();
+    DiskSetting grown =
+        disk == null || bytes == null || disk.bytes() == null || bytes.equals(disk.bytes())
+            ? null
+            : disk.withSize(bytes);
+    return grown == null ? next : grown.text();
   }
 
   SortedMap<String, String> values() {
