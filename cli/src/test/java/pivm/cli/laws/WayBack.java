@@ -108,7 +108,7 @@ final class WayBack {
         && isSame(left.from().replaceFirst(size, ""), left.to().replaceFirst(size, ""))
         && run.before().all(Dump.VOLUMES).stream()
             .anyMatch(volume ->
-                parts.contains(volume.name())
+                List.of(left.from().split(",", -1)).contains(volume.name())
                     && parts.contains(
                         "size="
                             + Sizes.format(Long.parseLong(run.before().value(volume, "size")))));

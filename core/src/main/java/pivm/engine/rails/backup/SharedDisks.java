@@ -70,7 +70,11 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
    */
   public static Map<Integer, Set<Integer>> candidates(
       Set<Integer> vmids, DesiredState desired, Inventory inventory) {
-    Map<String, Set<Integer>> borrowers = borrowers(desired, inventory);
+    return candidates(vmids, borrowers(desired, inventory), inventory);
+  }
+
+  private static Map<Integer, Set<Integer>> candidates(
+      Set<Integer> vmids, Map<String, Set<Integer>> borrowers, Inventory inventory) {
     Map<Integer, Set<Integer>> found = new HashMap<>();
     for (int vmid : vmids) {
       ObservedGuest guest = inventory.guest(vmid);
@@ -91,6 +95,22 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
         found.put(vmid, others);
       }
     }
+    return found;
+  }
+
+  /**
+   * Like {@link #candidates}, but also finds the guests that name a volume which its owner lacks.
+   */
+  public static Map<Integer, Set<Integer>> withBorrowers(
+      Set<Integer> vmids, DesiredState desired, Inventory inventory) {
+    Map<String, Set<Integer>> borrowers = borrowers(desired, inventory);
+    Map<Integer, Set<Integer>> found = candidates(vmids, borrowers, inventory);
+    borrowers.forEach((volume, others) -> {
+      int owner = new VolumeName(volume, "").diskOwner();
+      if (vmids.contains(owner)) {
+        found.computeIfAbsent(owner, _ -> new TreeSet<>()).addAll(others);
+      }
+    });
     return found;
   }
 

@@ -36,6 +36,7 @@ import pivm.engine.rails.rule.DestructiveActions;
 import pivm.engine.rails.rule.DestructiveRail;
 import pivm.engine.rails.rule.DiskReachRail;
 import pivm.engine.rails.rule.DrainLockRail;
+import pivm.engine.rails.rule.MissedVolumeRail;
 import pivm.engine.rails.rule.OtherManagersRail;
 import pivm.engine.rails.rule.PciRail;
 import pivm.engine.rails.rule.RamRail;
@@ -86,6 +87,7 @@ final class PlanReview {
     cluster = new ClusterReview(this.request);
     rules.add(new StartRail());
     rules.add(new DiskReachRail());
+    rules.add(new MissedVolumeRail());
     rules.add(new PciRail());
     rules.add(new RamRail());
     rules.add(new BlastRadiusRail());

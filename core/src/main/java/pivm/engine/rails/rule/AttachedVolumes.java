@@ -117,17 +117,12 @@ public final class AttachedVolumes {
     String node = own.operation() instanceof Operation.Migrate move ? move.target() : own.node();
     return (node.equals(before.node(user))
             || ExclusiveDisks.isOnAllNodes(volume, before.inventory()))
-        && mayAddVolume(own);
-  }
-
-  /** True if a step may give its guest a volume with a new name. */
-  static boolean mayAddVolume(Step step) {
-    return switch (step.operation()) {
-      case Operation.Migrate _, Operation.MoveDisk _ -> true;
-      case Operation.Configure change ->
-          change.set().keySet().stream().anyMatch(key -> GuestDisk.isDisk(change.type(), key));
-      default -> step.operation().makesGuest();
-    };
+        && switch (own.operation()) {
+          case Operation.Migrate _, Operation.MoveDisk _ -> true;
+          case Operation.Configure change ->
+              change.set().keySet().stream().anyMatch(key -> GuestDisk.isDisk(change.type(), key));
+          default -> own.operation().makesGuest();
+        };
   }
 
   static List<DestructiveAction> actions(Step step, ProjectedCluster before) {

@@ -15,7 +15,6 @@ import pivm.engine.model.inventory.VolumeUses.Use;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.SnapshotTree;
@@ -243,18 +242,8 @@ public final class SharedVolumes {
                 && held.stream()
                     .anyMatch(one -> use.isSame(one, before.node(step), before.inventory())));
       }
-      // A disk that the plan adds may get the name of a missing volume.
-      case Operation.ConvertToTemplate _ when addsDisk(vmid, before) ->
-          own.or(use ->
-              use.isOf(vmid)
-                  && DiskReach.isMissing(use.volume(), before.node(step), before.inventory()));
       default -> own;
     };
-  }
-
-  private static boolean addsDisk(int vmid, ProjectedCluster before) {
-    return before.plan().steps().stream()
-        .anyMatch(one -> one.vmid() == vmid && AttachedVolumes.mayAddVolume(one));
   }
 
   /** Two calls tell a snapshot's volumes, and either may have failed. */

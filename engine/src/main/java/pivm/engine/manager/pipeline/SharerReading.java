@@ -52,7 +52,7 @@ final class SharerReading {
         steps.stream().filter(Step::onGuest).map(Step::vmid).collect(Collectors.toSet());
     Inventory inventory = withWriters(observer, known, changed);
     Map<Integer, Set<Integer>> sharers =
-        changed.isEmpty() ? Map.of() : SharedDisks.candidates(changed, desired, inventory);
+        changed.isEmpty() ? Map.of() : SharedDisks.withBorrowers(changed, desired, inventory);
     if (sharers.isEmpty()) {
       return inventory;
     }
