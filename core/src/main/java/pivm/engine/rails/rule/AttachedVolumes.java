@@ -191,7 +191,8 @@ public final class AttachedVolumes {
     return users;
   }
 
-  private static Map<String, String> disks(Step step) {
+  /** Returns the existing disks that a step sends to Proxmox, by key. */
+  static Map<String, String> disks(Step step) {
     return switch (step.operation()) {
       case Operation.Create create ->
           ExclusiveDisks.in(create.type(), Setting.values(create.parameters()));

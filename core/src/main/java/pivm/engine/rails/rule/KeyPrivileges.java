@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
@@ -61,7 +62,23 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<RootOnly> rootO
       }
       default -> {}
     }
+    AttachedVolumes.disks(step)
+        .forEach((key, volume) -> rights.addOwner(key, volume, step.vmid(), before));
     return rights;
+  }
+
+  /** See {@code check_volume_access} in pve-storage's src/PVE/Storage.pm. */
+  private void addOwner(String key, String volume, int vmid, ProjectedCluster before) {
+    var name = new VolumeName(volume, "");
+    int owner = volume.startsWith("/") ? 0 : name.diskOwner();
+    if (owner != 0
+        && owner != vmid
+        && !before.inventory().rights().has("/storage/" + name.storage(), "Datastore.Allocate")) {
+      String what = "use the volume of guest " + owner + " as " + key;
+      requirements.add(
+          RequiredPrivileges.on("/storage/" + name.storage(), what, "Datastore.Audit"));
+      requirements.add(RequiredPrivileges.on("/vms/" + owner, what, "VM.Config.Disk"));
+    }
   }
 
   private static @Nullable String value(@Nullable GuestConfig config, String name) {
