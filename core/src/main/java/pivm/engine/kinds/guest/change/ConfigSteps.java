@@ -286,11 +286,11 @@ final class ConfigSteps {
   }
 
   private @Nullable Long declaredSize(String key) {
-    return !DiskSetting.isFirmware(key)
-            && desired.settings().get(key) instanceof Setting.Value(String text)
-            && GuestDisk.read(desired.type(), key, text).setting() instanceof DiskSetting disk
-        ? disk.bytes()
-        : null;
+    DiskSetting disk =
+        desired.settings().get(key) instanceof Setting.Value(String text)
+            ? GuestDisk.read(desired.type(), key, text).setting()
+            : null;
+    return disk == null || DiskSetting.isFirmware(key) ? null : disk.bytes();
   }
 
   private boolean keepsVolume(KeyDifference.Set set) {

@@ -153,7 +153,6 @@ final class DiskComparison {
               name
                   + " gets another volume at the next stop, so Proxmox would move or enlarge the wrong one; restart the guest first"));
     }
-
     List<KeyDifference> options = options(key, name, declared, present, next);
     differences.addAll(volumes.withoutOld(declared, options, differences));
     if (present instanceof DiskSetting.CdRom
