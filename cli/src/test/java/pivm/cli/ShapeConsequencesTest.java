@@ -59,6 +59,10 @@ final class ShapeConsequencesTest {
   @Test
   void aNewJobNamesTheOldReplicaThatIsInItsWay() throws IOException {
     start(Shape.ZFS);
+    // On this fast clock, a nightly backup would look newer than the guest's removal.
+    simulation
+        .cluster()
+        .change(cluster -> cluster.backupJobs().values().forEach(job -> job.put("enabled", "0")));
     InProcess person =
         InProcess.in(folder)
             .with(
