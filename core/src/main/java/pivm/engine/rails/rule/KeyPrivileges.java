@@ -67,13 +67,13 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<RootOnly> rootO
     return rights;
   }
 
-  /** See {@code check_volume_access} in pve-storage's src/PVE/Storage.pm. */
+  /** Another guest's volume takes privileges on that guest. */
   private void addOwner(String key, String volume, int vmid, ProjectedCluster before) {
     var name = new VolumeName(volume, "");
     int owner = volume.startsWith("/") ? 0 : name.diskOwner();
     if (owner != 0
         && owner != vmid
-        && !before.inventory().rights().has("/storage/" + name.storage(), "Datastore.Allocate")) {
+        && !before.inventory().rights().reachesDisks(name.storage(), owner)) {
       String what = "use the volume of guest " + owner + " as " + key;
       requirements.add(
           RequiredPrivileges.on("/storage/" + name.storage(), what, "Datastore.Audit"));

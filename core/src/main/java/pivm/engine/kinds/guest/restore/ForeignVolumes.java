@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ExclusiveDisks;
@@ -16,14 +17,17 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * The volumes of other owners that a re-created guest gets back, such as those of Kubernetes.
  * Proxmox doesn't destroy them with the guest, but would rename them on their way through a keeper.
  *
  * @param disks by key
+ * @param unused those that the old guest only lists as unused; the new one doesn't
  */
-record ForeignVolumes(DesiredGuest entry, SortedMap<String, GuestDisk> disks) {
+record ForeignVolumes(
+    DesiredGuest entry, SortedMap<String, GuestDisk> disks, List<GuestDisk> unused) {
   static ForeignVolumes of(DesiredGuest entry, @Nullable ObservedGuest old, FormerTies ties) {
     var disks = new TreeMap<String, GuestDisk>();
     UnfinishedRestore earlier = ties.unfinished();
@@ -40,7 +44,14 @@ record ForeignVolumes(DesiredGuest entry, SortedMap<String, GuestDisk> disks) {
           .forEach(disk -> disks.put(disk.key(), disk));
     }
     disks.values().removeIf(disk -> !disk.isForeignTo(entry.vmid()) || isOverruled(disk, entry));
-    return new ForeignVolumes(entry, disks);
+    GuestConfig config = old == null ? null : old.config();
+    List<GuestDisk> unused =
+        config == null
+            ? List.of()
+            : GuestDisk.withUnused(config).stream()
+                .filter(disk -> GuestDisk.isUnused(disk.key()) && disk.isForeignTo(entry.vmid()))
+                .toList();
+    return new ForeignVolumes(entry, disks, unused);
   }
 
   /** True if the entry wants something else under the disk's key, or the volume under another. */
@@ -102,10 +113,15 @@ record ForeignVolumes(DesiredGuest entry, SortedMap<String, GuestDisk> disks) {
   }
 
   List<String> notes() {
-    return disks.values().stream()
+    return Stream.concat(disks.values().stream(), unused.stream())
         .map(disk ->
-            "%s (%s) isn't its own, and is attached again under that name"
-                .formatted(disk.key(), disk.volume()))
+            "%s (%s) isn't its own, and %s"
+                .formatted(
+                    disk.key(),
+                    disk.volume(),
+                    GuestDisk.isUnused(disk.key())
+                        ? "stays on its storage, but leaves its config"
+                        : "is attached again under that name"))
         .toList();
   }
 }
