@@ -1,6 +1,5 @@
 package pivm.engine.rails;
 
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
@@ -61,13 +60,13 @@ public final class DiskReach {
 
   /** Finds a guest's volume in its storage's list; a linked clone with or without its base. */
   public static Storage.@Nullable Volume listed(String volume, String node, Inventory inventory) {
+    Storage storage = inventory.storage(new VolumeName(volume, "").storage());
+    String where = storage == null ? null : storage.listedOn(node);
+    var volumes = storage == null || where == null ? null : storage.volumes().get(where);
     var wanted = new VolumeUses.Use(0, "", node, "", "", volume);
-    return Stream.ofNullable(inventory.storage(new VolumeName(volume, "").storage()))
-        .flatMap(storage -> Stream.ofNullable(storage.listedOn(node)).map(storage.volumes()::get))
-        .flatMap(volumes -> volumes.values().stream())
-        .filter(one -> wanted.names(one.id()))
-        .findFirst()
-        .orElse(null);
+    return volumes == null
+        ? null
+        : volumes.values().stream().filter(one -> wanted.names(one.id())).findFirst().orElse(null);
   }
 
   /**

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import pivm.engine.model.inventory.ExclusiveDisks;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -79,20 +78,19 @@ public final class ImportSizeRail implements RailRule {
    */
   private static List<GuestDisk> attached(Step step, ProjectedCluster before) {
     DesiredGuest entry = before.request().entry(step.vmid());
-    Map<String, Setting> sent = settings(step);
-    if (entry == null || entry.type() != GuestType.QEMU || sent.isEmpty()) {
+    Map<String, String> volumes = AttachedVolumes.disks(step);
+    if (entry == null || entry.type() != GuestType.QEMU || volumes.isEmpty()) {
       return List.of();
     }
     ObservedGuest guest = before.inventory().guest(step.vmid());
     Map<String, String> held = guest == null ? Map.of() : ExclusiveDisks.of(guest);
-    Map<String, String> declared = Setting.values(entry.compared().settings());
-    return ExclusiveDisks.in(GuestType.QEMU, Setting.values(sent)).entrySet().stream()
-        .filter(one ->
-            !one.getValue().equals(held.get(one.getKey())) && !DiskSetting.isFirmware(one.getKey()))
-        .flatMap(one ->
-            Stream.ofNullable(declared.get(one.getKey()))
-                .map(text -> GuestDisk.read(GuestType.QEMU, one.getKey(), text))
-                .filter(disk -> disk.volume().equals(one.getValue()) && !disk.isPath()))
+    return Setting.values(entry.compared().settings()).entrySet().stream()
+        .filter(one -> volumes.containsKey(one.getKey()) && !DiskSetting.isFirmware(one.getKey()))
+        .map(one -> GuestDisk.read(GuestType.QEMU, one.getKey(), one.getValue()))
+        .filter(disk ->
+            !disk.isPath()
+                && disk.volume().equals(volumes.get(disk.key()))
+                && !disk.volume().equals(held.get(disk.key())))
         .toList();
   }
 
