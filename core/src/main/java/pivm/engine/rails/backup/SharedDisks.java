@@ -98,9 +98,7 @@ public record SharedDisks(ObservedGuest guest, Inventory inventory) {
     return found;
   }
 
-  /**
-   * Like {@link #candidates}, but also finds the guests that name a volume which its owner lacks.
-   */
+  /** Like {@link #candidates}, but also finds a guest whose borrowed volume is gone. */
   public static Map<Integer, Set<Integer>> withBorrowers(
       Set<Integer> vmids, DesiredState desired, Inventory inventory) {
     Map<String, Set<Integer>> borrowers = borrowers(desired, inventory);

@@ -25,26 +25,23 @@ import pivm.proxmox.GuestType;
 public final class ImportSizeRail implements RailRule {
   /** Returns the images that a step imports, by the keys of their disks. */
   public static Map<String, String> images(Step step) {
+    Map<String, Setting> settings =
+        switch (step.operation()) {
+          case Operation.Create create -> create.parameters();
+          case Operation.Configure configure -> configure.set();
+          default -> Map.of();
+        };
     var images = new TreeMap<String, String>();
-    settings(step)
-        .forEach((key, setting) -> {
-          if (setting instanceof Setting.Value(String text)
-              && text.contains("import-from=")
-              && GuestDisk.isDisk(GuestType.QEMU, key)
-              && GuestDisk.read(GuestType.QEMU, key, text).setting()
-                  instanceof DiskSetting.Import disk) {
-            images.put(key, disk.source());
-          }
-        });
+    settings.forEach((key, setting) -> {
+      if (setting instanceof Setting.Value(String text)
+          && text.contains("import-from=")
+          && GuestDisk.isDisk(GuestType.QEMU, key)
+          && GuestDisk.read(GuestType.QEMU, key, text).setting()
+              instanceof DiskSetting.Import disk) {
+        images.put(key, disk.source());
+      }
+    });
     return images;
-  }
-
-  private static Map<String, Setting> settings(Step step) {
-    return switch (step.operation()) {
-      case Operation.Create create -> create.parameters();
-      case Operation.Configure configure -> configure.set();
-      default -> Map.of();
-    };
   }
 
   @Override
