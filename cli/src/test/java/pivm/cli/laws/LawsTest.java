@@ -23,7 +23,8 @@ class LawsTest {
   /** With their own steps, these requests make a walk of about 30 steps. */
   private static final int REQUESTS = 24;
 
-  private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+  /** A walk also waits for git and for its own threads. */
+  private static final int THREADS = 2 * Runtime.getRuntime().availableProcessors();
 
   @TempDir Path folder;
 
@@ -58,12 +59,12 @@ class LawsTest {
   void inEveryPairAndManyWalks() throws Exception {
     long seed = Long.getLong("pivm.seed", new Random().nextInt(1_000_000_000));
     var pairs = new Search(Search.SIMULATED, folder);
-    pairs.take(Tables.ALL.pairs(seed).iterator(), PROCESSORS, () -> false);
+    pairs.take(Tables.ALL.pairs(seed).iterator(), THREADS, () -> false);
     report("pairs", seed, pairs);
     var walks = new Search(Search.SIMULATED, folder);
     walks.take(
         walks(Tables.ALL, seed),
-        PROCESSORS,
+        THREADS,
         () -> walks.tally.steps() >= Integer.getInteger("pivm.laws.steps"));
     report("walks", seed, walks);
     holds(pairs, seed);

@@ -53,6 +53,7 @@ final class Scene {
     environment = new HashMap<>(testbed.connection());
     environment.put("PIVM_ACTOR", "human");
     environment.put("PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
+    environment.put("PIVM_TRUST", folder.toString());
     environment.put("SAMPLE_SECRET", "KEY=value");
     environment.put("PATH", String.valueOf(System.getenv("PATH")));
     write("compute/guest/proxmox_dsc_state.json", "[]");

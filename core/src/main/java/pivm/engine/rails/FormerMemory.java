@@ -30,6 +30,13 @@ public record FormerMemory(
   /** A node's use varies by itself, so it only counts as higher beyond this share of its memory. */
   private static final int NOISE_PERCENT = 5;
 
+  /** A guest that has moved has given up memory on each node that it left. */
+  public record Key(int vmid, String node) {}
+
+  public Key key() {
+    return new Key(vmid, node);
+  }
+
   /**
    * @param wanted the guest's memory afterwards
    * @param added what the node gets beyond its running guests, including this guest's share

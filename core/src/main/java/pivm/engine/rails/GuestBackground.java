@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Facts about a plan's guests that aren't part of the inventory. All maps are keyed by VMID.
+ * Facts about a plan's guests that aren't part of the inventory. Numeric keys are VMIDs.
  *
  * @param preflights the pre-flight checks for the targets of destructive steps ({@link
  *     pivm.engine.rails.review.Rails#targets}); if one is missing, the step needs a user's approval
@@ -25,7 +26,7 @@ public record GuestBackground(
     SortedMap<Integer, FormerGuestRecord> former,
     SortedMap<Integer, Duration> backupTimes,
     SortedMap<Integer, Instant> made,
-    Map<Integer, FormerMemory> memory,
+    Map<FormerMemory.Key, FormerMemory> memory,
     Set<Integer> staleLocks,
     Map<Integer, Map<String, String>> detached,
     List<Verdict> refusedValues) {
@@ -38,5 +39,10 @@ public record GuestBackground(
     former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
     backupTimes = Collections.unmodifiableSortedMap(new TreeMap<>(backupTimes));
     made = Collections.unmodifiableSortedMap(new TreeMap<>(made));
+  }
+
+  /** Returns the memory that a guest has given up on a node; null if there is none. */
+  public @Nullable FormerMemory formerMemory(int vmid, String node) {
+    return memory.get(new FormerMemory.Key(vmid, node));
   }
 }

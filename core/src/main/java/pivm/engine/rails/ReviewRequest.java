@@ -202,7 +202,7 @@ public record ReviewRequest(
     return with(draft -> draft.made = known);
   }
 
-  public ReviewRequest withFormerMemory(Map<Integer, FormerMemory> known) {
+  public ReviewRequest withFormerMemory(Map<FormerMemory.Key, FormerMemory> known) {
     return with(draft -> draft.memory = known);
   }
 
@@ -327,7 +327,7 @@ public record ReviewRequest(
     private SortedMap<Integer, FormerGuestRecord> former;
     private SortedMap<Integer, Duration> backupTimes;
     private SortedMap<Integer, Instant> made;
-    private Map<Integer, FormerMemory> memory;
+    private Map<FormerMemory.Key, FormerMemory> memory;
     private Set<Integer> staleLocks;
     private Map<Integer, Map<String, String>> detached;
     private List<Verdict> refusedValues;

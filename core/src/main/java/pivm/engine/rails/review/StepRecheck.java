@@ -286,7 +286,7 @@ final class StepRecheck {
                 effect.node(),
                 bytes,
                 Math.max(1, effect.total()),
-                reviewed.request().background().memory().get(step.vmid())),
+                reviewed.request().background().formerMemory(step.vmid(), effect.node())),
             reading,
             facts.begun(),
             reviewed.request().policy());

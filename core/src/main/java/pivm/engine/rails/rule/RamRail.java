@@ -120,7 +120,7 @@ public final class RamRail implements RailRule {
       Step step, MemoryEffect effect, ProjectedCluster before, long credit) {
     String node = effect.node();
     Long bytes = effect.bytes();
-    FormerMemory former = before.request().background().memory().get(step.vmid());
+    FormerMemory former = before.request().background().formerMemory(step.vmid(), node);
     NodeMemory.Known memory = former == null ? null : before.memory(node).allocations();
     return former != null
         && memory != null

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,9 +32,9 @@ public record FormerMemories(Store store) {
   /** How long the memory of a guest that has been moved, shrunk or destroyed is remembered. */
   private static final Duration KEPT = Duration.ofDays(7);
 
-  /** Returns the memory that may still be given back, by VMID. */
-  Map<Integer, FormerMemory> read(Inventory inventory, RailPolicy policy, Instant now) {
-    Map<Integer, FormerMemory> all = valid(store.read(DOCUMENT), inventory, now);
+  /** Returns the memory that may still be given back. */
+  Map<FormerMemory.Key, FormerMemory> read(Inventory inventory, RailPolicy policy, Instant now) {
+    Map<FormerMemory.Key, FormerMemory> all = valid(store.read(DOCUMENT), inventory, now);
     Map<String, NodeMemory> nodes = all.isEmpty() ? Map.of() : NodeMemory.all(inventory);
     all.values()
         .removeIf(one -> {
@@ -46,12 +46,13 @@ public record FormerMemories(Store store) {
     return all;
   }
 
-  private static Map<Integer, FormerMemory> valid(Json document, Inventory inventory, Instant now) {
-    var all = new TreeMap<Integer, FormerMemory>();
+  private static Map<FormerMemory.Key, FormerMemory> valid(
+      Json document, Inventory inventory, Instant now) {
+    var all = new LinkedHashMap<FormerMemory.Key, FormerMemory>();
     for (FormerMemory one : RecordCodec.COMMON.list(FormerMemory.class, document)) {
       ObservedGuest guest = inventory.guest(one.vmid());
       if (one.since().plus(KEPT).isAfter(now) || (guest != null && !guest.running())) {
-        all.put(one.vmid(), one);
+        all.put(one.key(), one);
       }
     }
     return all;
@@ -68,10 +69,11 @@ public record FormerMemories(Store store) {
       return;
     }
     // A run that gives a guest its former memory back may be interrupted before it has done so.
-    Map<Integer, FormerMemory> earlier = valid(store.read(DOCUMENT), inventory, now);
+    Map<FormerMemory.Key, FormerMemory> earlier = valid(store.read(DOCUMENT), inventory, now);
     steps.stream()
         .filter(step -> step.memory() > 0)
-        .flatMap(step -> Stream.ofNullable(earlier.get(step.vmid())))
+        .flatMap(
+            step -> Stream.ofNullable(earlier.get(new FormerMemory.Key(step.vmid(), step.node()))))
         .filter(one -> isAboveCurrent(one, inventory))
         .forEach(one -> vmids.remove(one.vmid()));
     List<FormerMemory> found = new ArrayList<>();
@@ -125,13 +127,13 @@ public record FormerMemories(Store store) {
     store.change(
         DOCUMENT,
         document -> {
-          Map<Integer, FormerMemory> all = valid(document, inventory, now);
+          Map<FormerMemory.Key, FormerMemory> all = valid(document, inventory, now);
           List<FormerMemory> both = Stream.concat(all.values().stream(), more.stream()).toList();
           Map<String, Long> allocated = highest(both, FormerMemory::allocated);
           Map<String, Long> used = highest(both, FormerMemory::nodeUse);
           for (FormerMemory one : more) {
             all.put(
-                one.vmid(),
+                one.key(),
                 new FormerMemory(
                     one.vmid(),
                     one.node(),

@@ -48,7 +48,9 @@ record HaMaintenance(NodeSession node, DrainLog drainLog) {
    * @param stay guests that HA may not move
    */
   @Nullable String enable(Collection<Integer> stay) {
-    drainLog.add(GuestList.MOVED_BY_HA, leaving(stay));
+    // A guest that HA has failed to start isn't expected to run after its return.
+    drainLog.add(
+        GuestList.MOVED_BY_HA, leaving(stay).stream().filter(node.running()::contains).toList());
     if (isOn()) {
       // If an administrator had already turned maintenance mode on, PIVM leaves it on afterwards.
       return null;

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.FormerMemory;
 import pivm.engine.rails.World;
 import pivm.engine.store.FileStore;
 import pivm.proxmox.GuestType;
@@ -18,7 +19,7 @@ class FormerMemoriesTest {
     return new World().node("pve-01", 100, usedGib).vm(100, "db", "pve-01", running);
   }
 
-  private static Set<Integer> weeksLater(FormerMemories memories, long usedGib) {
+  private static Set<FormerMemory.Key> weeksLater(FormerMemories memories, long usedGib) {
     return memories
         .read(
             node(usedGib, false).inventory(),
@@ -34,6 +35,6 @@ class FormerMemoriesTest {
     memories.expect(before.steps, before.inventory(), World.NOW);
 
     assertThat(weeksLater(memories, 95)).isEmpty();
-    assertThat(weeksLater(memories, 50)).containsExactly(100);
+    assertThat(weeksLater(memories, 50)).containsExactly(new FormerMemory.Key(100, "pve-01"));
   }
 }

@@ -31,6 +31,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.DiskReach;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.schema.ApplyRule;
@@ -313,12 +314,13 @@ final class ConfigSteps {
       return 0;
     }
     GuestDisk disk = GuestDisk.read(desired.type(), key, value);
-    String id = disk.storage();
-    Storage storage = id == null ? null : inventory.storage(id);
+
     // The plan may move the guest first.
     ObservedGuest guest = inventory.guest(desired.vmid());
     Storage.Volume volume =
-        storage == null || guest == null ? null : storage.volume(disk.volume(), guest.node());
+        disk.storage() == null || guest == null
+            ? null
+            : DiskReach.listed(disk.volume(), guest.node(), inventory);
     return volume == null || volume.approximate() ? 0 : volume.size();
   }
 
@@ -386,10 +388,7 @@ final class ConfigSteps {
     if (PinnedMachine.comesWith(set)
         && !delete.contains("machine")
         && MachineVersion.of(config.next("machine")) == null) {
-      notes.accept(
-          MarkedNote.of(
-              "Proxmox pins the version of its machine type, as for all Windows VMs",
-              MarkedNote.Mark.PROMINENT));
+      notes.accept(MarkedNote.of(PinnedMachine.NOTE, MarkedNote.Mark.PROMINENT));
     }
     if (fields.stream()
         .anyMatch(one -> one.path().matches("efidisk0\\.(efitype|pre-enrolled-keys)"))) {

@@ -14,6 +14,9 @@ import pivm.proxmox.schema.GuestKey;
  * check_and_pin_machine_string}). A declaration without a version therefore matches any version.
  */
 public final class PinnedMachine {
+  public static final String NOTE =
+      "Proxmox pins the version of its machine type, as for all Windows VMs";
+
   private static final String TYPE = "type";
   private static final Map<String, String> FAMILIES =
       Map.of("pc", "pc-i440fx-", "q35", "pc-q35-", "virt", "virt-");

@@ -10,12 +10,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
+import pivm.engine.kinds.guest.compare.PinnedMachine;
 import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ImageMark;
+import pivm.engine.model.inventory.MachineVersion;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
@@ -24,6 +27,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.OsType;
 import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.config.ValueComparison;
@@ -58,6 +62,11 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
     lost.removeIf(key -> BOOT.contains(FieldSelection.key(key)));
     if (!lost.isEmpty()) {
       notes.add("it loses what its entry doesn't declare: " + SpelledNumbers.list(lost));
+    }
+    if (!(entry.origin() instanceof Origin.Clone)
+        && OsType.isWindows(next.value("ostype"))
+        && MachineVersion.of(next.value("machine")) == null) {
+      notes.add(PinnedMachine.NOTE);
     }
     if (old.template() != (entry.power() == DesiredGuest.Power.TEMPLATE)) {
       notes.add(old.template() ? "it is no longer a template" : "it becomes a template");
