@@ -51,7 +51,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
     }
     var git = new GitPlanRecords(settings, records, caller, time);
     try (var newest = new ToolContext(git.newest(), caller)) {
-      Order resolved = new RequestCompletion(newest, planned).changes(asked);
+      Order resolved = new RequestCompletion(newest, planned).changes(asked, List.of());
       String against = user.declaring(resolved);
       if (!against.isEmpty()) {
         return PlanTools.right(against + " Nothing was proposed. Tell the user.");

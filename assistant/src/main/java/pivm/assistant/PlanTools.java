@@ -111,7 +111,7 @@ final class PlanTools {
         before,
         asked,
         same == null
-            ? completion.withFileSystems(completion.changes(asked))
+            ? completion.withFileSystems(completion.changes(asked, before))
             : same.orders().getLast());
   }
 

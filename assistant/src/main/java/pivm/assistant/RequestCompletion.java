@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.EditCompletion;
 import pivm.engine.manager.order.FreeAddresses;
 import pivm.engine.manager.order.Order;
 import pivm.engine.model.firewall.FirewallScope;
@@ -41,17 +42,21 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
   private static final Pattern DISK =
       Pattern.compile("(storage|options[.](scsi|virtio|sata|ide)\\d+)=");
 
-  /** Returns the complete request. */
-  Order changes(Order asked) throws InterruptedException {
+  /**
+   * Returns the complete request.
+   *
+   * @param before the orders that run first in the same plan
+   */
+  Order changes(Order asked, List<Order> before) throws InterruptedException {
     List<Edit> edits = new ArrayList<>();
     for (Edit edit : asked.edits()) {
-      if (edit.verb() == Edit.Verb.CREATE && edit.kind().endsWith("_updates")) {
-        // These settings always exist.
-        edits.add(edit.with(Edit.Verb.CHANGE));
-      } else if (edit.kind().equals(ResourceKinds.FIREWALL.entry())) {
+      if (edit.kind().equals(ResourceKinds.FIREWALL.entry())) {
         edits.addAll(ofFirewall(edit));
       } else if (!edit.isOfGuests()) {
-        edits.add(edit);
+        List<Edit> earlier =
+            Stream.concat(before.stream().flatMap(one -> one.edits().stream()), edits.stream())
+                .toList();
+        edits.add(new EditCompletion(context.manager(), earlier).of(edit));
       } else if (edit.createsGuest()) {
         edits.addAll(
             new NewGuestCompletion(context, planned, asked.edits().size() == 1)

@@ -1,7 +1,6 @@
 package pivm.cli.objects;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -10,7 +9,6 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.SecretForm;
@@ -18,9 +16,7 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.query.ObjectListing;
-import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.report.PrintableText;
 
 /** {@code pivm storage show}, and the same for other kinds. */
 record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) implements Command {
@@ -39,31 +35,12 @@ record ObjectShowCommand(ResourceKind<?> kind, FollowedCluster followed) impleme
     try (ClusterManager manager = followed.acting(call)) {
       ObjectListing listing = ObjectListing.read(manager, kind);
       id = listing.listed(manager, kind, id);
-      requireKnown(call, kind, listing, id);
+      listing.require(kind, id);
       call.output().fields(fields(call, kind, listing, id));
       if (kind.word().equals(StorageRows.STORAGES.word()) && listing.existing().containsKey(id)) {
         call.printProgress("\nTo list its contents: pivm storages " + id);
       }
       return call.printUnread(listing.unread());
-    }
-  }
-
-  static void requireKnown(
-      CommandCall call, ResourceKind<?> kind, ObjectListing listing, String id) {
-    if (!listing.ids().contains(id)) {
-      call.printUnread(listing.unread());
-      String hint =
-          listing.ids().stream()
-              .filter(known -> List.of(known.split("/")).contains(id) || known.endsWith("/" + id))
-              .findFirst()
-              .map(known -> "; did you mean " + known + "?")
-              .orElse(NearestName.hint(id, listing.ids()));
-      throw new PivmException(
-          ExitCode.FAILED,
-          List.of(
-              PrintableText.ended("No " + kind.noun() + " " + id + " was found" + hint),
-              "All: pivm " + kind.command() + " list"),
-          null);
     }
   }
 

@@ -5,11 +5,8 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -21,8 +18,6 @@ import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.settings.Settings;
-import pivm.engine.report.NameList;
-import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.WrappedText;
 import pivm.engine.workspace.GuestManifests;
@@ -146,12 +141,7 @@ public final class CommandCall {
 
   /** Names what a listing couldn't read, and returns the listing's exit code. */
   public ExitCode printUnread(List<UnreadPart> unread) {
-    Map<String, List<String>> byReason = new LinkedHashMap<>();
-    unread.forEach(part ->
-        byReason.computeIfAbsent(part.reason(), _ -> new ArrayList<>()).add(part.subject()));
-    byReason.forEach((reason, subjects) ->
-        printReason(
-            "Not known: " + NameList.some(subjects, 5) + ": " + PrintableText.ended(reason)));
+    UnreadPart.sentences(unread).forEach(this::printReason);
     return unread.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 

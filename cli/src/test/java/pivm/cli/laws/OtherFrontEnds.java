@@ -9,11 +9,13 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
+import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.server.manager.ClusterApi;
 import pivm.server.service.ClusterService;
+import pivm.server.service.EntryEditRequest;
 import pivm.server.service.LoggedInUser;
 import pivm.simulator.Simulation;
 
@@ -34,7 +36,25 @@ final class OtherFrontEnds {
 
   /** Asks the service behind the page, as root. Only the simulator's password is known. */
   static <T> T page(Scene scene, BiFunction<ClusterService, LoggedInUser, T> question) {
-    Workspace workspace = workspace(scene);
+    return page(scene, workspace(scene), question::apply);
+  }
+
+  /** Sends a form that edits the manifests of a cluster that follows git. */
+  static String propose(Scene scene, EntryEditRequest form) {
+    String folder = scene.manifests.toString();
+    return page(
+        scene,
+        workspace(scene, "PIVM_MANIFEST", folder),
+        (api, root) -> {
+          api.proposeBy(
+              new GitProposals(
+                  workspace(scene, "PIVM_GITOPS_URL", folder), "test", TimeSource.system()));
+          return api.proposals().propose(root, form).sentence();
+        });
+  }
+
+  private static <T> T page(
+      Scene scene, Workspace workspace, BiFunction<ClusterApi, LoggedInUser, T> question) {
     try (var api =
         new ClusterApi(
             actor ->
@@ -53,8 +73,8 @@ final class OtherFrontEnds {
     }
   }
 
-  private static Workspace workspace(Scene scene) {
+  private static Workspace workspace(Scene scene, String... variables) {
     return new Workspace(
-        scene.home(), scene.home(), scene.home(), scene.environment(), Map.of(), _ -> {});
+        scene.home(), scene.home(), scene.home(), scene.environment(variables), Map.of(), _ -> {});
   }
 }

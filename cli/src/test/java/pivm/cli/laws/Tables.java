@@ -47,7 +47,7 @@ record Tables(List<Block> traits, List<Block> requests) {
   }
 
   /** Creates, changes and removes a collection's sample, which every collection must have. */
-  private static Block life(ClusterCollection row) {
+  static Block life(ClusterCollection row) {
     var lines =
         new ArrayList<>(List.of("only simulator", "covers " + row.word(), "covers each run"));
     Json.Obj sample = sample(row);

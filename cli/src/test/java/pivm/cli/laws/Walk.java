@@ -77,7 +77,7 @@ record Walk(List<Trait> traits, List<Step> steps) {
     }
   }
 
-  private void prepare(Scene scene, Tally tally) {
+  void prepare(Scene scene, Tally tally) {
     for (Target target : Target.values()) {
       scene.target = target;
       provideGuest(scene);

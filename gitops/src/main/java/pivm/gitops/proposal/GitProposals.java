@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -17,6 +18,8 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.EditCompletion;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.GitKeys;
@@ -108,10 +111,19 @@ public final class GitProposals implements Proposals {
 
   @Override
   public SortedSet<Integer> guests(List<String> words) throws InterruptedException {
+    return withNewest(manager -> manager.guests(words));
+  }
+
+  @Override
+  public Edit complete(Edit asked) throws InterruptedException {
+    return withNewest(manager -> new EditCompletion(manager, List.of()).of(asked));
+  }
+
+  private <T> T withNewest(Function<ClusterManager, T> question) throws InterruptedException {
     return use(preview -> {
       Commit head = preview.newest();
       try (ClusterManager manager = ClusterManager.open(preview.workspace(head), caller(head))) {
-        return manager.guests(words);
+        return question.apply(manager);
       }
     });
   }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Actor;
@@ -101,6 +102,12 @@ public interface Proposals {
    * @throws PivmException if a word matches no guest, or a name matches several
    */
   SortedSet<Integer> guests(List<String> words) throws InterruptedException;
+
+  /**
+   * Passes an edit through {@link pivm.engine.manager.order.EditCompletion}, with the newest
+   * manifests.
+   */
+  Edit complete(Edit asked) throws InterruptedException;
 
   /**
    * Applies changes to the newest manifests, then checks and plans the result.

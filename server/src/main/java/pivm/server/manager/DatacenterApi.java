@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
@@ -27,6 +28,7 @@ import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.ClusterQueries;
 import pivm.engine.manager.query.CollectionListing;
@@ -44,6 +46,7 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.report.StorageContent;
+import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 import pivm.server.manager.cache.ClusterCache;
@@ -310,7 +313,8 @@ record DatacenterApi(ClusterCache cache) {
    *
    * @throws AccessRefused unless the user could change the object in Proxmox
    */
-  static ManifestChange.SetObject change(AccessRights rights, EntryEditRequest request) {
+  static Edit edit(AccessRights rights, EntryEditRequest request, Proposals git)
+      throws InterruptedException {
     String[] names = request.object().split("/", 2);
     ClusterCollection row = names.length < 2 ? null : ClusterCollections.find(names[0]);
     if (row == null || names[1].isEmpty()) {
@@ -334,7 +338,26 @@ record DatacenterApi(ClusterCache cache) {
             field.name() + " can't be changed here. Edit the manifest. Nothing was proposed.");
       }
     }
-    return new ManifestChange.SetObject(row.word(), names[1], request.fields());
+    boolean adds = request.kind() == EntryEditRequest.Kind.ADD_OBJECT;
+    var asked =
+        new Edit(
+            adds ? Edit.Verb.CREATE : Edit.Verb.CHANGE,
+            row.kind().entry(),
+            names[1],
+            request.fields());
+    try {
+      return request.kind() == EntryEditRequest.Kind.OBJECT ? asked : git.complete(asked);
+    } catch (PivmException refused) {
+      if (adds || refused.exit() != ExitCode.FAILED || new Visibility(rights).seesEverything()) {
+        throw refused;
+      }
+      // The refusal may suggest the ids of other objects.
+      throw new AccessRefused(
+          false,
+          "The "
+              + row.subject(names[1])
+              + " can't be changed: it may be gone, or be declared as absent. Nothing was proposed.");
+    }
   }
 
   /** Lists the volumes on a storage, as far as the user may see their guests. */

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.order.EditChanges;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
@@ -191,7 +192,7 @@ public final class ProposalApi implements ProposalService {
           case ADD -> "guest " + request.vmid();
           case PLACE -> OtherNodes.toPlace(overview, rights, request.vmid()).name();
           case IMPORT -> "guests";
-          case OBJECT -> "";
+          case OBJECT, ADD_OBJECT, SET_OBJECT -> "";
           case JOIN_JOB ->
               NameList.some(
                       several(request).stream()
@@ -201,10 +202,10 @@ public final class ProposalApi implements ProposalService {
                   .replace(LineWrapper.TIE, ' ');
           case SET, AS_IT_RUNS, IGNORE -> name(overview, rights, request);
         };
-    ManifestChange change = change(overview, rights, request);
-    String title =
-        request.title().isBlank() ? title(name, request, change) : request.title().strip();
     try {
+      ManifestChange change = change(overview, rights, request);
+      String title =
+          request.title().isBlank() ? title(name, request, change) : request.title().strip();
       return service.draft(
           request.kind() == Kind.JOIN_JOB
               ? new DatacenterApi(cache)
@@ -232,8 +233,9 @@ public final class ProposalApi implements ProposalService {
     return guest(overview, rights, request.vmid()).name();
   }
 
-  private static ManifestChange change(
-      GuestOverview overview, AccessRights rights, EntryEditRequest request) {
+  private ManifestChange change(
+      GuestOverview overview, AccessRights rights, EntryEditRequest request)
+      throws InterruptedException {
     var one = new TreeSet<>(List.of(request.vmid()));
     checkImage(overview.view().planned().desired(), rights, request);
     return switch (request.kind()) {
@@ -255,7 +257,8 @@ public final class ProposalApi implements ProposalService {
         }
         yield new ManifestChange.AddGuest(request.vmid(), known(request.fields(), true));
       }
-      case OBJECT -> DatacenterApi.change(rights, request);
+      case OBJECT, ADD_OBJECT, SET_OBJECT ->
+          EditChanges.of(List.of(DatacenterApi.edit(rights, request, service()))).getFirst();
       case AS_IT_RUNS -> new ManifestChange.AsItRuns(one);
       case IGNORE -> new ManifestChange.Ignore(one, differing(overview, request.vmid()));
       case IMPORT -> new ManifestChange.AsItRuns(undeclared(overview, rights));

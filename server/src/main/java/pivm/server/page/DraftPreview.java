@@ -82,7 +82,7 @@ record DraftPreview(@Nullable EntryEditRequest request, @Nullable DraftView draf
   }
 
   private static String command(EntryEditRequest request) {
-    if (request.kind() == EntryEditRequest.Kind.OBJECT) {
+    if (request.kind().isOfObject()) {
       String[] names = request.object().split("/", 2);
       String file = quoted(ClusterCollections.get(names[0]).manifest());
       return "editor "

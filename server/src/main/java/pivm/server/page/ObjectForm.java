@@ -17,6 +17,7 @@ import pivm.server.service.EntryEditRequest;
 
 /** The form that edits the entry of a storage, pool or other datacenter object. */
 public final class ObjectForm {
+
   /**
    * @param sent the submitted fields by name; only the id when the form is first shown
    * @param request null when the form is first shown
@@ -31,10 +32,15 @@ public final class ObjectForm {
       PageFrame frame) {
     String id = sent.getOrDefault("id", "").strip();
     ObjectLine object =
-        list.objects().stream().filter(one -> one.id().equals(id)).findFirst().orElse(null);
+        "add".equals(sent.get("verb"))
+            ? null
+            : list.objects().stream().filter(one -> one.id().equals(id)).findFirst().orElse(null);
     ClusterCollection row = ClusterCollections.get(list.word());
     List<Html> common = new ArrayList<>();
     List<Html> advanced = new ArrayList<>();
+    common.add(
+        Html.of(
+            "<input type=\"hidden\" name=\"verb\" value=\"{}\">", object == null ? "add" : "set"));
     if (object == null) {
       common.add(
           Html.of(

@@ -21,6 +21,10 @@ public record EntryEditRequest(
     SET,
     /** Changes or adds the entry of a storage, pool or other datacenter object. */
     OBJECT,
+    /** Like {@link #OBJECT}, but refused if the object is there. */
+    ADD_OBJECT,
+    /** Like {@link #OBJECT}, but refused if the object isn't there. */
+    SET_OBJECT,
     /** Adds several guests to the backup job in the field {@code backup_job}. */
     JOIN_JOB,
     /** Adds a new guest. */
@@ -32,7 +36,11 @@ public record EntryEditRequest(
     /** Excludes the differing fields from the comparison. */
     IGNORE,
     /** Declares all guests that aren't in any manifest yet, using their current configuration. */
-    IMPORT
+    IMPORT;
+
+    public boolean isOfObject() {
+      return this == OBJECT || this == ADD_OBJECT || this == SET_OBJECT;
+    }
   }
 
   public EntryEditRequest {

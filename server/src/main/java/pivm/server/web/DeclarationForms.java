@@ -92,7 +92,11 @@ record DeclarationForms(ClusterService service) {
       case "set" -> new EntryEditRequest(Kind.SET, vmid, changed(form), title);
       case "object" ->
           new EntryEditRequest(
-              Kind.OBJECT,
+              switch (form.text("verb")) {
+                case "add" -> Kind.ADD_OBJECT;
+                case "set" -> Kind.SET_OBJECT;
+                default -> Kind.OBJECT;
+              },
               0,
               changed(form),
               title,

@@ -27,6 +27,7 @@ import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.EntryAliases;
+import pivm.engine.kinds.collection.GuestMembership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.ha.AffinityMembers;
 import pivm.engine.kinds.datacenter.ha.HaRows;
@@ -178,6 +179,9 @@ public final class ManifestTexts {
           ClusterCollection row = ClusterCollections.get(word);
           requireOwnEntry(row, id);
           kinds.object(row, entryId(row, id), fields);
+          if (fields.contains("state=absent")) {
+            leave(row, id);
+          }
         }
         case ManifestChange.SetSecret secret -> {
           ClusterCollection row = ClusterCollections.get(secret.collection());
@@ -208,6 +212,24 @@ public final class ManifestTexts {
     }
   }
 
+  /** An entry that names a removed HA rule or backup job would make the manifests invalid. */
+  private void leave(ClusterCollection row, String id) throws IOException {
+    GuestMembership membership = row.rules().membership();
+    if (membership == null) {
+      return;
+    }
+    List<EntryEdit> edits = new ArrayList<>();
+    for (DesiredGuest guest : entries.desired().guests()) {
+      List<String> named = new ArrayList<>(membership.named(guest));
+      if (named.remove(id)) {
+        Optional.ofNullable(membership.naming(guest, named)).ifPresent(edits::add);
+      }
+    }
+    if (!edits.isEmpty()) {
+      edit(edits);
+    }
+  }
+
   /** An entry may name a declared guest where the edit has its path, or the other way round. */
   private String entryId(ClusterCollection row, String id) throws IOException {
     if (row.compositeId() == null) {
@@ -228,7 +250,12 @@ public final class ManifestTexts {
     }
   }
 
-  static PivmException refused(ExitCode exit, String why, String next) {
+  /**
+   * Returns the refusal of an edit.
+   *
+   * @param next what to do instead; may be empty
+   */
+  public static PivmException refused(ExitCode exit, String why, String next) {
     String first = why + " Nothing was changed.";
     return new PivmException(exit, next.isEmpty() ? List.of(first) : List.of(first, next), null);
   }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import pivm.engine.kinds.guest.GuestChoice;
 
 /**
- * A change to the manifests as an assistant has asked for it.
+ * A change to the manifests as somebody has asked for it.
  *
  * @param kind as in {@link pivm.engine.kinds.ResourceKind#entry}
  * @param id the object; for guests, VMIDs with commas once the order is complete
@@ -54,8 +54,11 @@ public record Edit(
   }
 
   public Edit on(Collection<Integer> vmids) {
-    String ids = vmids.stream().map(String::valueOf).collect(Collectors.joining(","));
-    return new Edit(verb, kind, ids, set, packages, port);
+    return on(vmids.stream().map(String::valueOf).collect(Collectors.joining(",")));
+  }
+
+  Edit on(String other) {
+    return new Edit(verb, kind, other, set, packages, port);
   }
 
   public boolean isOfGuests() {
@@ -66,9 +69,13 @@ public record Edit(
     return isOfGuests() && verb == Verb.CREATE;
   }
 
-  /** True if it destroys guests, by its verb or by {@code state=absent}. */
+  /** True if it removes its objects, by its verb or by {@code state=absent}. */
+  boolean removes() {
+    return verb == Verb.REMOVE || set.contains("state=absent");
+  }
+
   public boolean removesGuests() {
-    return isOfGuests() && (verb == Verb.REMOVE || set.contains("state=absent"));
+    return isOfGuests() && removes();
   }
 
   /** Returns the VMIDs of a complete edit; empty for other kinds. */

@@ -11,7 +11,7 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;
 
-/** Translates the edits that assistants ask for into manifest changes. */
+/** Translates edits into manifest changes. */
 public final class EditChanges {
 
   private static final List<String> ABSENT = List.of("state=absent");

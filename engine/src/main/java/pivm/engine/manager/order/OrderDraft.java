@@ -1,6 +1,7 @@
 package pivm.engine.manager.order;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -66,10 +67,12 @@ public final class OrderDraft implements AutoCloseable {
    * @throws PivmException if it can't be declared or planned
    */
   void plan(boolean exact, @Nullable Grant grant) throws InterruptedException {
-    List<String> notes = List.of();
+    List<String> notes = new ArrayList<>();
     if (copy != null) {
-      notes = copy.edit(EditChanges.of(order.edits()), new FirewallAdoption(manager)::observe);
+      notes.addAll(
+          copy.edit(EditChanges.of(order.edits()), new FirewallAdoption(manager)::observe));
       manager.declared().check();
+      order.edits().forEach(edit -> notes.addAll(EditNotes.of(edit, manager.declared())));
     }
     boolean adapts = grant != null && depth == Depth.IDENTITY;
     Request request =

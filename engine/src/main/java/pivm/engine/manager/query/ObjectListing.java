@@ -8,6 +8,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -19,7 +21,9 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredNetwork;
+import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.report.PrintableText;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
@@ -140,5 +144,26 @@ public record ObjectListing(
     Inventory seen =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
     return CollectionListing.aliases(manager, seen, row).among(known, row.rules().normalId(typed));
+  }
+
+  /**
+   * @throws PivmException unless the object exists or is to be created
+   */
+  public void require(ResourceKind<?> kind, String id) {
+    SortedSet<String> ids = ids();
+    if (ids.contains(id)) {
+      return;
+    }
+    String hint =
+        ids.stream()
+            .filter(known -> List.of(known.split("/")).contains(id) || known.endsWith("/" + id))
+            .findFirst()
+            .map(known -> "; did you mean " + known + "?")
+            .orElse(NearestName.hint(id, ids));
+    List<String> lines = new ArrayList<>();
+    lines.add(PrintableText.ended("No " + kind.noun() + " " + id + " was found" + hint));
+    lines.addAll(UnreadPart.sentences(unread));
+    lines.add("All: pivm " + kind.command() + " list");
+    throw new PivmException(ExitCode.FAILED, lines, null);
   }
 }

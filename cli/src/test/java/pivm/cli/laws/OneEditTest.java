@@ -1,0 +1,208 @@
+package pivm.cli.laws;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import pivm.cli.GitFolder;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.manager.order.SecretEdits;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+import pivm.server.service.EntryEditRequest;
+
+/** A command, a tool and a form propose the same manifests, or refuse in the same words. */
+@Tag("long")
+class OneEditTest {
+  @TempDir Path folder;
+  private SimulatedTestbed testbed;
+  private Scene scene;
+
+  @BeforeEach
+  void begin() throws IOException {
+    testbed = new SimulatedTestbed(null, folder);
+    scene = new Scene(testbed, folder);
+    new Walk(List.of(), List.of()).prepare(scene, new Tally());
+    Files.writeString(folder.resolve("variables.json"), "{}");
+  }
+
+  @AfterEach
+  void end() {
+    testbed.close();
+  }
+
+  static List<ClusterCollection> collections() {
+    return ClusterCollections.ALL;
+  }
+
+  @ParameterizedTest
+  @MethodSource("collections")
+  void forEveryCollection(ClusterCollection row) throws Exception {
+    List<String> edits =
+        Tables.life(row).lines().stream().filter(line -> line.matches("(maybe )?p.*")).toList();
+    String own = "pivm " + ResourceKinds.of(row).command() + " ";
+    edits.stream().filter(line -> !line.startsWith(own)).forEach(scene::type);
+    List<String> life = edits.stream().filter(line -> line.startsWith(own)).toList();
+    if (row.isPermanent()) {
+      prepare("follow");
+      assertThat(agreed(life.getFirst())).startsWith("diff");
+    } else {
+      absentAndPresent(life.get(0), life.get(1), life.get(2));
+    }
+  }
+
+  @Test
+  void forANetwork() throws Exception {
+    absentAndPresent(
+        "pivm network add pve-1/vmbr8 type=bridge",
+        "pivm network set pve-1/vmbr8 mtu=1400",
+        "pivm network remove pve-1/vmbr8");
+    assertThat(agreed("pivm network set pve-2/vmbr0 mtu=1400")).contains("\"type\": \"bridge\"");
+  }
+
+  @Test
+  void forAnImage() throws Exception {
+    prepare("follow");
+    assertThat(agreed("pivm images add alpine")).contains("pveam");
+  }
+
+  @Test
+  void forAJobThatAGuestNames() throws Exception {
+    prepare(
+        "pivm backup-job add weekly vmid=120 storage=local schedule=sat",
+        "pivm guest set 101 backup_job=weekly",
+        "pivm apply --yes",
+        "follow");
+    assertThat(agreed("pivm backup-job remove weekly"))
+        .containsPattern("(?m)^-.*\"backup_job\"")
+        .contains("absent");
+  }
+
+  @Test
+  void aToolMayChangeWhatTheSameCallAdds() {
+    assertThat(
+            OtherFrontEnds.tool(
+                scene,
+                "plan_change",
+                JsonText.read(
+                        """
+                        {"changes": [{"action": "create", "kind": "pool", "id": "lab"},
+                                     {"action": "change", "kind": "pool", "id": "lab", "set": ["comment=Lab"]}]}
+                        """)
+                    .asObject()))
+        .contains("create pool lab: comment");
+  }
+
+  private void absentAndPresent(String add, String set, String remove) throws Exception {
+    prepare("follow");
+    assertThat(agreed(add)).doesNotContain("already");
+
+    assertThat(agreed(set)).contains("was found");
+    assertThat(agreed(remove)).contains("was found");
+    prepare(add);
+    scene.commit();
+    assertThat(agreed(add)).contains("is already declared");
+    assertThat(agreed(set)).doesNotContain("was found");
+    assertThat(agreed(remove)).startsWith("diff").contains("absent");
+  }
+
+  private void prepare(String... lines) {
+    for (String line : lines) {
+      assertThat(scene.type(line)).as(line).isEmpty();
+    }
+  }
+
+  /** Returns the proposed difference, or the refusal's first sentence. */
+  private String agreed(String line) throws Exception {
+    List<String> words = new ArrayList<>(Words.split(scene.fill(line)));
+    ResourceKind<?> kind =
+        ResourceKinds.ALL.stream()
+            .filter(one -> List.of(one.command(), one.word()).contains(words.get(1)))
+            .findFirst()
+            .orElseThrow();
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    // Only a command may set secrets.
+    words.removeIf(word -> word.contains("=") && SecretEdits.isSecret(kind.entry(), word));
+    boolean hasId = row == null || !row.isOnly();
+    String verb = words.get(2);
+    String id = hasId ? words.get(3) : ObjectKind.ONLY;
+    List<String> fields = words.subList(hasId ? 4 : 3, words.size());
+
+    String expected =
+        proposed(
+            scene
+                .pivm(words.subList(1, words.size()))
+                .err()
+                .replaceFirst("(?s).*?error: (?:\\S+:\\d+:\\d+: )?([^\\n]*).*", "$1"));
+    assertThat(expected).isNotBlank();
+    assertThat(proposed(byTool(kind, verb, id, fields)))
+        .as("the tool for %s", line)
+        .contains(expected);
+    // The page only has forms for collections.
+    if (row != null) {
+      assertThat(proposed(byForm(kind, verb, id, fields)))
+          .as("the form for %s", line)
+          .contains(expected);
+    }
+    return expected;
+  }
+
+  private String byTool(ResourceKind<?> kind, String verb, String id, List<String> fields) {
+    Json.Obj change =
+        Json.object()
+            .put("action", Map.of("add", "create", "set", "change").getOrDefault(verb, verb))
+            .put("kind", kind.entry())
+            .put("id", id)
+            .put("set", Json.array(fields.stream().map(Json::of).toList()))
+            .build();
+    // Otherwise, the same call would return its earlier proposal.
+    SavedFiles state = SavedFiles.of(folder.resolve("state"));
+    String answer =
+        OtherFrontEnds.tool(
+            scene,
+            "plan_change",
+            Json.object().put("changes", Json.array(List.of(change))).build());
+    state.restore();
+    return answer;
+  }
+
+  private String byForm(ResourceKind<?> kind, String verb, String id, List<String> fields) {
+    return OtherFrontEnds.propose(
+        scene,
+        new EntryEditRequest(
+            verb.equals("add")
+                ? EntryEditRequest.Kind.ADD_OBJECT
+                : EntryEditRequest.Kind.SET_OBJECT,
+            0,
+            verb.equals("remove") ? List.of("state=absent") : fields,
+            "",
+            kind.word() + "/" + id));
+  }
+
+  /** Returns the only proposal's difference, and deletes its branch; or what was said instead. */
+  private String proposed(String said) throws IOException, InterruptedException {
+    var git = new GitFolder(scene.manifests);
+    String branch = git.run("for-each-ref", "--format=%(refname:short)", "refs/heads/pivm").strip();
+    if (branch.isEmpty()) {
+      return said;
+    }
+    String difference = git.run("diff", "HEAD", branch);
+    git.run("branch", "-q", "-D", branch);
+    return difference;
+  }
+}

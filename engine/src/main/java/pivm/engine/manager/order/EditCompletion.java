@@ -1,0 +1,156 @@
+package pivm.engine.manager.order;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ObjectScope;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.edit.FoundImage;
+import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.query.ObjectListing;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.command.NodeCommand;
+import pivm.proxmox.json.Json;
+
+/**
+ * Checks an edit of a collection, a network or an image against the cluster and the manifests, and
+ * fills in what it leaves out. Commands, tools and the web page all pass here, so adding never
+ * changes an object, and changing never creates one.
+ *
+ * <p>This happens once, when the edit is asked for: a stored order is planned again after its own
+ * run has created its objects.
+ *
+ * @param earlier the edits that come before it in the same plan
+ */
+public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
+
+  /**
+   * Returns the complete edit.
+   *
+   * @throws PivmException if it is refused
+   */
+  public Edit of(Edit asked) {
+    return of(asked, GuestType.LXC);
+  }
+
+  /**
+   * @param imageFor decides which image is found if an edit only names its system
+   */
+  public Edit of(Edit asked, GuestType imageFor) {
+    ResourceKind<?> kind = ResourceKinds.ofEntry(asked.kind());
+    if (kind == null
+        || !List.of(Edit.Verb.CREATE, Edit.Verb.CHANGE, Edit.Verb.REMOVE).contains(asked.verb())) {
+      return asked;
+    }
+    ClusterCollection row = ClusterCollections.find(kind.word());
+    boolean alwaysExists = row == null ? !kind.planned() : row.isPermanent();
+    Edit edit =
+        alwaysExists && asked.verb() == Edit.Verb.CREATE ? asked.with(Edit.Verb.CHANGE) : asked;
+    if (!kind.planned()) {
+      return edit;
+    }
+    edit =
+        edit.with(
+            edit.set().stream().map(one -> one.replaceFirst("^([^=]+=)null$", "$1")).toList());
+    if (row != null) {
+      return object(kind, row, row.isOnly() ? edit.on(ObjectKind.ONLY) : edit);
+    }
+    return kind.equals(ResourceKinds.IMAGES) ? image(edit, imageFor) : network(edit);
+  }
+
+  private Edit object(ResourceKind<?> kind, ClusterCollection row, Edit edit) {
+    if (edit.id().isEmpty() || row.isForEveryNode(edit.id())) {
+      return edit;
+    }
+    ObjectListing listing = listing(kind);
+    return checked(kind, listing, edit.on(listing.listed(manager, kind, edit.id())));
+  }
+
+  private Edit network(Edit edit) {
+    boolean nameServers =
+        edit.verb() == Edit.Verb.CHANGE
+            && edit.fields().stream().allMatch(name -> name.startsWith("dns."));
+    if (nameServers || edit.id().isEmpty() || edit.id().startsWith(ObjectScope.EVERY_NODE + "/")) {
+      return edit;
+    }
+    ObjectListing listing = listing(ResourceKinds.NETWORK);
+    Edit checked = checked(ResourceKinds.NETWORK, listing, edit);
+    String type = listing.existing().getOrDefault(edit.id(), new TreeMap<>()).get("type");
+    return type == null
+            || listing.declared().containsKey(edit.id())
+            || edit.verb() == Edit.Verb.REMOVE
+        ? checked
+        : withDefaults(checked, List.of("type=" + type));
+  }
+
+  private Edit image(Edit edit, GuestType type) {
+    if (edit.verb() != Edit.Verb.CREATE
+        || edit.id().isEmpty()
+        || !Collections.disjoint(edit.fields(), List.of("url", "source_page"))) {
+      return edit;
+    }
+    FoundImage found = manager.image(edit.id(), type);
+    Json.Obj entry = found.declaration();
+    if (entry == null) {
+      throw ManifestTexts.refused(
+          ExitCode.FAILED, edit.id() + " is already available as " + found.volume() + ".", "");
+    }
+    var image = ManifestChange.AddImage.of(entry);
+    return withDefaults(edit.on(image.os()), image.fields());
+  }
+
+  private ObjectListing listing(ResourceKind<?> kind) {
+    ObjectListing listing = ObjectListing.read(manager, kind);
+    earlier.stream()
+        .filter(one -> one.kind().equals(kind.entry()))
+        .forEach(one -> listing.declared().put(one.id(), !one.removes()));
+    return listing;
+  }
+
+  private static Edit checked(ResourceKind<?> kind, ObjectListing listing, Edit edit) {
+    String id = edit.id();
+    if (edit.verb() == Edit.Verb.CREATE) {
+      if (listing.ids().contains(id)) {
+        throw refused(
+            kind,
+            id,
+            listing.existing().containsKey(id) ? "already exists" : "is already declared",
+            "To change it",
+            "FIELD=VALUE");
+      }
+      return listing.isAbsent(id) ? withDefaults(edit, List.of("state=present")) : edit;
+    }
+    listing.require(kind, id);
+    if (edit.verb() == Edit.Verb.CHANGE
+        && listing.isAbsent(id)
+        && !edit.fields().contains("state")) {
+      throw refused(kind, id, "is to be removed", "To keep it", "state=present");
+    }
+    return edit;
+  }
+
+  private static Edit withDefaults(Edit edit, List<String> fields) {
+    return edit.with(
+        Stream.concat(
+                fields.stream().filter(one -> !edit.fields().contains(Edit.field(one))),
+                edit.set().stream())
+            .toList());
+  }
+
+  private static PivmException refused(
+      ResourceKind<?> kind, String id, String reason, String purpose, String field) {
+    return ManifestTexts.refused(
+        ExitCode.FAILED,
+        "The " + kind.noun() + " " + id + " " + reason + ".",
+        purpose + ": pivm " + kind.command() + " set " + NodeCommand.quoted(id) + " " + field);
+  }
+}
