@@ -3,7 +3,6 @@ package pivm.cli.plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -11,6 +10,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.UndoTarget;
+import pivm.engine.manager.order.Resumption;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -56,7 +56,7 @@ public final class UndoCommand implements Command {
       }
       ExitCode exit = flow.apply();
       if (git != null && exit != ExitCode.DONE && flow.outcome().run() != null) {
-        call.printReason(notProposed(request));
+        call.printReason(Resumption.notProposed(request));
       }
       if (git == null || exit != ExitCode.DONE) {
         return exit;
@@ -78,12 +78,5 @@ public final class UndoCommand implements Command {
       }
       return exit;
     }
-  }
-
-  /** An undo that has nothing left to change still proposes its edits. */
-  static String notProposed(Request.Undo undo) {
-    return "Nothing is proposed in git yet. To finish the undo: pivm undo "
-        + undo.run()
-        + undo.guests().stream().map(vmid -> " " + vmid).collect(Collectors.joining());
   }
 }

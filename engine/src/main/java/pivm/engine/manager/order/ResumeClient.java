@@ -1,0 +1,58 @@
+package pivm.engine.manager.order;
+
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.manager.ActionFollowUp;
+import pivm.engine.manager.ApplyClient;
+import pivm.engine.manager.ApplyOutcome;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.request.Request;
+import pivm.engine.workspace.Workspace;
+
+/**
+ * The front end of a {@link Resumption}: it shows plans and asks their questions, and knows the
+ * repository that a cluster follows.
+ */
+public interface ResumeClient {
+  /**
+   * @param outcome null if there was no plan
+   */
+  record Applied(ExitCode exit, @Nullable ApplyOutcome outcome) {}
+
+  /**
+   * Shows a request's plan, and applies it if the user agrees.
+   *
+   * @param check throws if the work is no longer wanted
+   */
+  Applied apply(ClusterManager manager, Request request, Consumer<@Nullable PlanningResult> check)
+      throws InterruptedException;
+
+  /** Returns a client that shows the wait for another run. */
+  ApplyClient watcher();
+
+  /** Calls {@link ClusterManager#settle}, and shows what it finds. */
+  void settle() throws InterruptedException;
+
+  /** Says that nothing is left, or that the last {@link #settle} couldn't tell. */
+  ExitCode nothingLeft();
+
+  /** True if a plan that isn't confirmed has been declined by a person. */
+  boolean asksPerson();
+
+  void inform(String sentence);
+
+  void warn(String sentence);
+
+  /** Opens a manager that has the entries of the applied commit. */
+  ClusterManager withAppliedCommit() throws InterruptedException;
+
+  /** Returns the manifests with which a request goes on if the cluster follows git. */
+  Workspace inGit(Request request) throws IOException, InterruptedException;
+
+  /** Proposes an action's result in git. */
+  void propose(ClusterManager manager, ActionFollowUp followUp)
+      throws IOException, InterruptedException;
+}
