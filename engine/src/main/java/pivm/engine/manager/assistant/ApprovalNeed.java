@@ -43,13 +43,15 @@ import pivm.engine.rails.review.ReviewedPlan;
  * The approval that a plan needs before it can be applied.
  *
  * @param why a sentence; may be empty
- * @param inPlan true if the reason is a blocked change, which the plan itself shows
  */
-public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
-  private static final String MORE_THAN_APPROVED =
-      "The plan would now stop or destroy more than when it was approved.";
-  private static final String WITH_APPROVER =
-      "The person who approved it is applying it, with their own login.";
+public record ApprovalNeed(Needs needs, String why, Cause cause) {
+  /** The reasons that callers treat in their own way. */
+  public enum Cause {
+    IN_PLAN,
+    MORE_THAN_APPROVED,
+    WITH_APPROVER,
+    OTHER
+  }
 
   /** How long the run of a person who has approved changes to access may take to begin. */
   private static final Duration HANDOVER = Duration.ofMinutes(1);
@@ -121,7 +123,12 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
               + "|options[.](hookscript|args|lxc|protection))([.=].*)?");
 
   public ApprovalNeed(Needs needs, String why) {
-    this(needs, why, false);
+    this(needs, why, Cause.OTHER);
+  }
+
+  /** True if the reason is a blocked change, which the plan itself shows. */
+  public boolean inPlan() {
+    return cause == Cause.IN_PLAN;
   }
 
   /** Returns what keeps assistants from changing anything at all; null if nothing does. */
@@ -177,12 +184,18 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
             "It changes access, so it is applied as soon as a person approves it, with that person's own login.");
       }
       if (asks && isBeingHandedOver(prepared, records, now)) {
-        return new ApprovalNeed(Needs.PERSON, WITH_APPROVER);
+        return new ApprovalNeed(
+            Needs.PERSON,
+            "The person who approved it is applying it, with their own login.",
+            Cause.WITH_APPROVER);
       }
     }
     if (plan.approved()) {
       return asks
-          ? new ApprovalNeed(Needs.PERSON, MORE_THAN_APPROVED)
+          ? new ApprovalNeed(
+              Needs.PERSON,
+              "The plan would now stop or destroy more than when it was approved.",
+              Cause.MORE_THAN_APPROVED)
           : new ApprovalNeed(Needs.NOTHING, "");
     }
     // An answer given for another plan, or on another day, doesn't count for this plan.
@@ -206,7 +219,7 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
 
   /** True if the approver's own run is about to apply the plan. */
   public boolean isWithApprover() {
-    return why.equals(WITH_APPROVER);
+    return cause == Cause.WITH_APPROVER;
   }
 
   /** Returns the need of a plan from those of its orders. */
@@ -218,7 +231,7 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
 
   /** True if an approved plan needs a new approval. */
   public boolean exceedsApproval() {
-    return why.equals(MORE_THAN_APPROVED);
+    return cause == Cause.MORE_THAN_APPROVED;
   }
 
   /**
@@ -256,7 +269,7 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
           blocking.isEmpty()
               ? "This account doesn't have the Proxmox permissions that the plan needs."
               : blocking.getFirst().message() + ".",
-          !blocking.isEmpty());
+          blocking.isEmpty() ? Cause.OTHER : Cause.IN_PLAN);
     }
     boolean window =
         !blocking.isEmpty() && blocking.stream().allMatch(one -> one.rail() == Rail.WINDOW);
@@ -266,7 +279,7 @@ public record ApprovalNeed(Needs needs, String why, boolean inPlan) {
                 .map(Obstacle::sentence)
                 .collect(Collectors.joining(". "))
             : blocking.getFirst().message();
-    return new ApprovalNeed(window ? Needs.WINDOW : Needs.RETRY, why + ".", true);
+    return new ApprovalNeed(window ? Needs.WINDOW : Needs.RETRY, why + ".", Cause.IN_PLAN);
   }
 
   /**
