@@ -2,6 +2,10 @@ package pivm.gitops.git;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -20,15 +24,8 @@ public record ManifestPatch(List<String> lines, int omitted, int otherFiles) {
 
   private static final int MOST_LINES = 400;
   private static final int MOST_FILES = 20;
-  private static final Pattern SECRET =
-      Pattern.compile(
-          "(?i)(\"(?:[\\w-]*(?:password|token|secret)|"
-              + String.join(
-                  "|",
-                  ClusterCollections.ALL.stream()
-                      .flatMap(row -> row.secrets().keySet().stream())
-                      .toList())
-              + ")\"\\s*:\\s*)(?:\"(?:[^\"\\\\]++|\\\\.)*+\"|\\d+)");
+  private static final Pattern MEMBER =
+      Pattern.compile("(\"([\\w-]+)\"\\s*:\\s*)(?:\"((?:[^\"\\\\]++|\\\\.)*+)\"|\\d+)");
 
   /**
    * Compares a commit with the one at which it left the watched branch.
@@ -78,7 +75,25 @@ public record ManifestPatch(List<String> lines, int omitted, int otherFiles) {
         touched.size() - manifests.size());
   }
 
-  private static String masked(String line) {
-    return RedactedValue.ofText(SECRET.matcher(line).replaceAll("$1(hidden)"));
+  /** Hides what plans hide. A line of a diff is no whole JSON text, so it can't be parsed. */
+  static String masked(String line) {
+    return RedactedValue.ofText(
+        MEMBER.matcher(line).replaceAll(member -> Matcher.quoteReplacement(masked(member))));
+  }
+
+  private static String masked(MatchResult member) {
+    String name = member.group(2).toLowerCase(Locale.ROOT);
+    if (RedactedValue.isSecretName(name)
+        || ClusterCollections.ALL.stream().anyMatch(row -> row.isSecret(name))) {
+      return member.group(1) + RedactedValue.HIDDEN;
+    }
+    String value =
+        Objects.requireNonNullElse(member.group(3), "")
+            .replace("\\u0000", "\0")
+            .replace("\\\"", "\"");
+    String shown = RedactedValue.of(name, value);
+    return shown.equals(value)
+        ? member.group()
+        : member.group(1) + '"' + shown.replace("\"", "\\\"").replace("\0", "\\u0000") + '"';
   }
 }

@@ -8,6 +8,12 @@ import java.util.regex.Pattern;
  * which may include passwords: {@code args: -object secret,id=disk,data=…}.
  */
 public final class RedactedValue {
+  /** Stands in the place of a secret. */
+  public static final String HIDDEN = "(hidden)";
+
+  /** Matches the end of a name that announces a secret. */
+  private static final String NAME = "(?:(?<!by)pass|passw(?:or)?d|secret|token|api[_-]?key)";
+
   private static final Set<String> HANDED_ON = Set.of("args", "entrypoint", "lxc");
 
   /**
@@ -27,7 +33,9 @@ public final class RedactedValue {
   /** Matches {@code --password VALUE}, but neither the next option nor {@code --password-file}. */
   private static final Pattern OPTION =
       Pattern.compile(
-          "(?i)((?<!\\S)--?(?!no-)[\\w.-]{0,40}(?:(?<!by)pass|passw(?:or)?d|secret|token|api[_-]?key)\\s+)(?:\"[^\"]*\"|'[^']*'|[^-\\s\\x00][^\\s\\x00]*)");
+          "(?i)((?<!\\S)--?(?!no-)[\\w.-]{0,40}"
+              + NAME
+              + "\\s+)(?:\"[^\"]*\"|'[^']*'|[^-\\s\\x00][^\\s\\x00]*)");
 
   private static final Pattern LOGIN = Pattern.compile("(//[^/@\\s:]*:)[^/@\\s]+(?=@)");
 
@@ -40,20 +48,27 @@ public final class RedactedValue {
    */
   public static String of(String key, String value) {
     if (key.equals("env")) {
-      return ofText(VARIABLE.matcher(value).replaceAll("$1(hidden)"));
+      return ofText(VARIABLE.matcher(value).replaceAll("$1" + HIDDEN));
     }
-    return HANDED_ON.contains(key) ? ofText(OPTION.matcher(value).replaceAll("$1(hidden)")) : value;
+    return HANDED_ON.contains(key)
+        ? ofText(OPTION.matcher(value).replaceAll("$1" + HIDDEN))
+        : value;
   }
 
   /** Masks possible secrets in text that may contain the values of any key. */
   public static String ofText(String value) {
-    String shown = SECRET.matcher(value).replaceAll("$1(hidden)");
-    return LOGIN.matcher(shown).replaceAll("$1(hidden)");
+    String shown = SECRET.matcher(value).replaceAll("$1" + HIDDEN);
+    return LOGIN.matcher(shown).replaceAll("$1" + HIDDEN);
+  }
+
+  /** True if a field's name suggests that its whole value is a secret. */
+  public static boolean isSecretName(String name) {
+    return name.matches("(?i).*" + NAME);
   }
 
   /** True if a part of the text has been masked. */
   public static boolean isMasked(String text) {
-    return text.contains("(hidden)");
+    return text.contains(HIDDEN);
   }
 
   /** True if a value is likely to hold a password. {@link #of} also masks what merely might. */

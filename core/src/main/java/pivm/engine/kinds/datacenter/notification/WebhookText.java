@@ -9,10 +9,11 @@ import pivm.engine.kinds.collection.Base64Text;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.SecretForm;
+import pivm.proxmox.config.RedactedValue;
 
 /** Converts and checks a webhook's URL and headers. */
 final class WebhookText {
-  private static final String HIDDEN = "(hidden)";
+  private static final String HIDDEN = RedactedValue.HIDDEN;
 
   /** Other names that end in "key", such as dedup_key, usually identify a message. */
   private static final String TOKEN_NAME =
