@@ -18,8 +18,8 @@
 # sequences of AI assistants. --random tries new random cases instead of the fixed ones, 100 of each
 # kind unless you give a number; a failure prints its seed.
 #
-# --laws searches for exceptions to the laws in CONTRIBUTING.md, with a new seed: every trait with
-# every request, then walks of 20000 steps unless you give a number. --real-laws takes 300 steps on the
+# --laws searches for exceptions to the laws in CONTRIBUTING.md, with a new seed: walks of 20000 steps
+# unless you give a number, then every trait with every request. --real-laws takes 300 steps on the
 # Proxmox VE of --e2e, which needs PIVM_E2E_NODE_SHELL and PIVM_E2E_IMPORT.
 #
 # --user runs only what depends on who runs it: files, rights, the launcher. It is meant for an ordinary
@@ -181,7 +181,7 @@ maven=$!
 tail -n +1 -f --pid="$maven" "$log" | while IFS= read -r line; do
   case $line in
     *'Building '*']') printf '%s  %s\n' "$(date +%T)" "${line#*Building }" | tr -s ' ' ;;
-    *'<<< FAILURE!'* | *'<<< ERROR!'*) printf '  %s\n' "$line" ;;
+    'Searched: '* | '=== law '* | *'<<< FAILURE!'* | *'<<< ERROR!'*) printf '  %s\n' "$line" ;;
   esac
 done
 code=0

@@ -58,15 +58,16 @@ class LawsTest {
   @EnabledIfSystemProperty(named = "pivm.laws.steps", matches = "\\d+")
   void inEveryPairAndManyWalks() throws Exception {
     long seed = Long.getLong("pivm.seed", new Random().nextInt(1_000_000_000));
-    var pairs = new Search(Search.SIMULATED, folder);
-    pairs.take(Tables.ALL.pairs(seed).iterator(), THREADS, () -> false);
-    report("pairs", seed, pairs);
+    // The walks come first, since they find more.
     var walks = new Search(Search.SIMULATED, folder);
     walks.take(
         walks(Tables.ALL, seed),
         THREADS,
         () -> walks.tally.steps() >= Integer.getInteger("pivm.laws.steps"));
     report("walks", seed, walks);
+    var pairs = new Search(Search.SIMULATED, folder);
+    pairs.take(Tables.ALL.pairs(seed).iterator(), THREADS, () -> false);
+    report("pairs", seed, pairs);
     holds(pairs, seed);
     holds(walks, seed);
   }

@@ -61,7 +61,9 @@ final class Search {
   }
 
   private void judge(Walk walk) {
-    tally.add("walks");
+    if (tally.add("walks") % 100 == 0) {
+      System.out.printf("Searched: %d steps, %d %s%n", tally.steps(), tally.of(BROKEN), BROKEN);
+    }
     Outcome outcome = take(walk, tally);
     if (outcome.breaches().isEmpty()) {
       return;

@@ -46,8 +46,9 @@ final class Tally {
     add("exception: " + name);
   }
 
-  void add(String what) {
-    counts.merge(what, 1, Integer::sum);
+  /** Returns the new count. */
+  int add(String what) {
+    return counts.merge(what, 1, Integer::sum);
   }
 
   int of(String what) {
