@@ -24,7 +24,10 @@ public final class GitopsResetCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options.parameters(
-        "GUEST|KIND", 1, Integer.MAX_VALUE, "web-1, 401-410, tag:web; storages, backup-jobs");
+        "GUEST|KIND",
+        1,
+        Integer.MAX_VALUE,
+        "web-1, 401-410, tag:web; storages, backup-jobs, network");
     ApplyFlow.declare(options);
   }
 
@@ -41,6 +44,8 @@ public final class GitopsResetCommand implements Command {
         rows.forEach(row -> kinds.add(ResourceKinds.of(row)));
         if (SelectedResources.isFirewall(manager, word)) {
           kinds.add(ResourceKinds.FIREWALL);
+        } else if (SelectedResources.names(manager, word, ResourceKinds.NETWORK)) {
+          kinds.add(ResourceKinds.NETWORK);
         } else if (rows.isEmpty()) {
           kinds.add(ResourceKinds.GUESTS);
           guests.add(word);
@@ -48,7 +53,13 @@ public final class GitopsResetCommand implements Command {
       }
       // A reset also restores the power state of a guest that was started or stopped manually.
       Request reset =
-          new Request.Reconcile(kinds, manager.guests(guests), NetworkOptions.DEFAULT, true);
+          new Request.Reconcile(
+              kinds,
+              manager.guests(guests),
+              kinds.contains(ResourceKinds.NETWORK)
+                  ? NetworkOptions.unattended(cluster.settings().settings())
+                  : NetworkOptions.DEFAULT,
+              true);
       return new ApplyFlow(call, manager, reset).apply();
     }
   }

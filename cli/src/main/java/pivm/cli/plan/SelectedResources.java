@@ -80,16 +80,13 @@ public final class SelectedResources {
     return ClusterCollections.selected(word, name -> isGuest(manager, name));
   }
 
-  /**
-   * True if a word selects the firewall. A guest of that name goes first, so the plural works too.
-   */
   public static boolean isFirewall(ClusterManager manager, String word) {
-    return List.of(
-                ResourceKinds.FIREWALL.word(),
-                ResourceKinds.FIREWALL.plural(),
-                ClusterCollections.EVERY)
-            .contains(word)
-        && !isGuest(manager, word);
+    return word.equals(ClusterCollections.EVERY) || names(manager, word, ResourceKinds.FIREWALL);
+  }
+
+  /** True if a word selects a kind. A guest of that name goes first, so the plural works too. */
+  public static boolean names(ClusterManager manager, String word, ResourceKind<?> kind) {
+    return List.of(kind.word(), kind.plural()).contains(word) && !isGuest(manager, word);
   }
 
   private static boolean isGuest(ClusterManager manager, String name) {

@@ -3,6 +3,7 @@ package pivm.engine.kinds;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import pivm.engine.model.manifest.schema.SchemaFields;
  *
  * @param reader reads the files and reports all errors
  * @param none the value to use if there is no manifest
+ * @param isEmpty true if there is nothing to compare with the cluster
  * @param entry the fields of an entry, used to document the assistant tools
  * @param schemaName the name of the JSON schema: {@code pivm schema images}, {@code
  *     schemas/images.json}
@@ -28,6 +30,7 @@ import pivm.engine.model.manifest.schema.SchemaFields;
 public record ManifestFormat<T>(
     Reader<T> reader,
     Supplier<T> none,
+    Predicate<T> isEmpty,
     Supplier<SchemaFields> entry,
     String schemaName,
     Supplier<String> schema,

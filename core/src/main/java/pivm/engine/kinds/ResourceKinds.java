@@ -64,6 +64,7 @@ public final class ResourceKinds {
                   ScriptDigests.add(
                       NeedsCheck.add(ManifestReader.read(files, context.keys())), context.files()),
               () -> new DesiredState(List.of()),
+              declared -> declared.guests().isEmpty(),
               () -> SchemaFields.ENTRY,
               "guest",
               () -> GuestSchema.text(KnownKeys.builtIn()),
@@ -81,6 +82,7 @@ public final class ResourceKinds {
           new ManifestFormat<>(
               ManifestFormat.single(ImageReader::read),
               () -> DesiredImages.NONE,
+              declared -> declared.images().isEmpty(),
               () -> ImageFields.ENTRY,
               "images",
               ImageSchema::text,
@@ -99,6 +101,7 @@ public final class ResourceKinds {
           new ManifestFormat<>(
               ManifestFormat.single(NetworkReader::read),
               () -> DesiredNetwork.NONE,
+              DesiredNetwork::isEmpty,
               () -> NetworkFields.INTERFACE_FIELDS,
               "network",
               NetworkSchema::text,
@@ -120,6 +123,7 @@ public final class ResourceKinds {
           new ManifestFormat<>(
               ManifestFormat.single(UpdateReader::containers),
               () -> UpdateReader.containers("defaults", "{}").value(),
+              _ -> true,
               () -> UpdateFields.CONTAINERS,
               "containers",
               UpdateSchema::containers,
@@ -141,6 +145,7 @@ public final class ResourceKinds {
           new ManifestFormat<>(
               ManifestFormat.single(UpdateReader::hosts),
               () -> UpdateReader.hosts("defaults", "{}").value(),
+              _ -> true,
               () -> UpdateFields.HOSTS,
               "hosts",
               UpdateSchema::hosts,
@@ -158,6 +163,7 @@ public final class ResourceKinds {
           new ManifestFormat<>(
               ManifestFormat.single(FirewallManifest::read),
               () -> DesiredFirewall.NONE,
+              declared -> declared.owners().isEmpty(),
               () -> FirewallFields.of(FirewallScope.Level.CLUSTER),
               "firewall",
               FirewallSchema::text,
@@ -203,6 +209,7 @@ public final class ResourceKinds {
         new ManifestFormat<>(
             ManifestFormat.single((file, text) -> CollectionReader.read(row, file, text)),
             () -> DesiredObjects.NONE,
+            DesiredObjects::isEmpty,
             () -> CollectionSchema.fields(row),
             row.family().word(),
             () -> CollectionSchema.text(row.family()),

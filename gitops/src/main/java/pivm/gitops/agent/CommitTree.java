@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -52,19 +51,11 @@ record CommitTree(Commit commit, Path folder, Workspace workspace) {
     return declared(NewerKeys.of(workspace));
   }
 
-  /**
-   * Returns the collections, and the firewall, if the commit declares at least one of their
-   * objects.
-   */
-  List<ResourceKind<?>> declaredObjectKinds() {
-    return Stream.<ResourceKind<?>>concat(
-            ResourceKinds.COLLECTIONS.stream().filter(kind -> !value(kind).isEmpty()),
-            Stream.of(ResourceKinds.FIREWALL).filter(kind -> !value(kind).owners().isEmpty()))
-        .toList();
-  }
-
-  private <T> T value(ResourceKind<T> kind) {
-    return ManifestFile.of(workspace, kind).read(KnownKeys.builtIn()).value();
+  /** True if the commit declares anything of a kind. */
+  <T> boolean declares(ResourceKind<T> kind) {
+    return !kind.format()
+        .isEmpty()
+        .test(ManifestFile.of(workspace, kind).read(KnownKeys.builtIn()).value());
   }
 
   /**

@@ -25,6 +25,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.settings.GitKeys;
@@ -56,8 +57,11 @@ record DriftWatch(CommitRun runs, Store store) {
     // Other guests that wait for a commit may have manual changes in other fields.
     compared.removeIf(vmid -> left.ofGuest(vmid).has("power") || left.ofGuest(vmid).isAll());
     Instant now = runs.time().now();
-    var kinds = new TreeSet<ResourceKind<?>>(tree.declaredObjectKinds());
-    kinds.removeIf(kind -> state.left().resources().contains(kind.word()));
+    var kinds = new TreeSet<>(ResourceKinds.planned());
+    kinds.remove(ResourceKinds.GUESTS);
+    // Comparing images asks their sources, and a new version is no manual change.
+    kinds.remove(ResourceKinds.IMAGES);
+    kinds.removeIf(kind -> state.left().resources().contains(kind.word()) || !tree.declares(kind));
     if (!compared.isEmpty()) {
       kinds.add(ResourceKinds.GUESTS);
     }
@@ -163,7 +167,7 @@ record DriftWatch(CommitRun runs, Store store) {
                       + ". Reset to git: "
                       + command(
                           differing.stream()
-                              .map(change -> change.kind().word())
+                              .map(change -> selector(change.kind(), planned))
                               .distinct()
                               .collect(Collectors.joining(" ", "gitops reset ", "")))),
           objects.stream().limit(MOST_DETAILS).toList(),
@@ -219,6 +223,17 @@ record DriftWatch(CommitRun runs, Store store) {
                 && change.action() != ChangeAction.REPORT
                 && !state.left().resources().contains(change.kind().word()))
         .toList();
+  }
+
+  /** A guest with a kind's name goes first on the command line, so the plural is used then. */
+  private static String selector(ObjectKind kind, PlanningResult planned) {
+    ResourceKind<?> named = ResourceKinds.planned(kind.word());
+    return named != null
+            && !ResourceKinds.COLLECTIONS.contains(named)
+            && planned.inventory().guests().values().stream()
+                .anyMatch(guest -> kind.word().equalsIgnoreCase(guest.name()))
+        ? named.plural()
+        : kind.word();
   }
 
   private String command(String words) {
