@@ -9,15 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import pivm.cli.plan.SelectedResources;
 import pivm.cli.terminal.CommandCall;
-import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.firewall.FirewallImport;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.FirewallAdoption;
-import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallFile;
 import pivm.engine.model.firewall.FirewallRule;
@@ -30,17 +29,16 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.edit.FirewallEditor;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.PrintableText;
 import pivm.engine.text.ManifestFormatter;
 
 /**
  * The part of {@code pivm import} that declares the firewall, from the cluster or from {@code .fw}
  * files.
- *
- * @param complete false if something that the command names was left out
  */
-record FirewallsImport(Map<FirewallScope, List<String>> fields, boolean complete) {
+final class FirewallsImport {
+  private FirewallsImport() {}
+
   /** True if a word of the command is for this part. */
   static boolean takes(CommandCall call, ClusterManager manager, String word) {
     return isFile(call, word) || SelectedResources.isFirewall(manager, word);
@@ -53,7 +51,7 @@ record FirewallsImport(Map<FirewallScope, List<String>> fields, boolean complete
   /**
    * @param newcomers the guests that the same command declares
    */
-  static FirewallsImport read(
+  static KindImport read(
       CommandCall call, ClusterManager manager, Inventory inventory, List<ObservedGuest> newcomers)
       throws IOException {
     List<String> words = call.parsed().parameters();
@@ -114,7 +112,16 @@ record FirewallsImport(Map<FirewallScope, List<String>> fields, boolean complete
     }
     leftOut.forEach(one -> call.shell().err().println("left out: " + PrintableText.line(one)));
     fields.values().removeIf(List::isEmpty);
-    return new FirewallsImport(fields, leftOut.isEmpty() || !required);
+    return new KindImport(
+        ResourceKinds.FIREWALL,
+        "firewall",
+        fields.keySet().stream().map(FirewallScope::word).toList(),
+        fields.isEmpty() ? List.of() : List.of(new ManifestChange.SetFirewalls(fields)),
+        () ->
+            fields.entrySet().stream()
+                .map(one -> manifest(one.getKey(), one.getValue()))
+                .collect(Collectors.joining()),
+        leftOut.isEmpty() || !required);
   }
 
   private static FirewallScope owner(CommandCall call, Path file, Inventory inventory) {
@@ -173,44 +180,10 @@ record FirewallsImport(Map<FirewallScope, List<String>> fields, boolean complete
     }
   }
 
-  List<ManifestChange> changes() {
-    return fields.isEmpty() ? List.of() : List.of(new ManifestChange.SetFirewalls(fields));
-  }
-
-  void announce(ImportReport report) {
-    if (!fields.isEmpty()) {
-      report.objects(
-          ResourceKinds.FIREWALL.word(),
-          fields.keySet().stream().map(FirewallScope::word).toList());
-    }
-  }
-
-  /** Writes the firewalls into their manifests, or prints them. */
-  ExitCode write(CommandCall call) throws IOException {
-    if (call.parsed().has("--print")) {
-      fields.forEach((owner, own) ->
-          call.output()
-              .text(
-                  owner.vmid() == 0
-                      ? FirewallEditor.shared(FirewallEditor.EMPTY, owner, own)
-                      : ManifestFormatter.format(
-                          FirewallEditor.guests(
-                              "[{\"vmid\": " + owner.id() + "}]", Map.of(owner.vmid(), own)))));
-    } else if (!fields.isEmpty()) {
-      List<String> files =
-          ManifestTexts.write(call.workspace(), changes()).files().stream()
-              .map(call.shell()::relative)
-              .toList();
-      if (!call.output().json()) {
-        call.output()
-            .line(
-                "Imported "
-                    + CountedNouns.of(fields.size(), "firewall")
-                    + " into "
-                    + String.join(", ", files)
-                    + ".");
-      }
-    }
-    return complete ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+  private static String manifest(FirewallScope owner, List<String> own) {
+    return owner.vmid() == 0
+        ? FirewallEditor.shared(FirewallEditor.EMPTY, owner, own)
+        : ManifestFormatter.format(
+            FirewallEditor.guests("[{\"vmid\": " + owner.id() + "}]", Map.of(owner.vmid(), own)));
   }
 }

@@ -100,7 +100,7 @@ public final class ImportCommand implements Command {
     Store store;
     SortedSet<Integer> named;
     ObjectsImport objects;
-    FirewallsImport firewalls;
+    List<KindImport> kinds;
     ObjectAdoption found;
     try (ClusterManager manager = call.manager()) {
       store = manager.context().store();
@@ -110,8 +110,8 @@ public final class ImportCommand implements Command {
       inventory = new FirewallAdoption(manager).observe(new ObservationRequest(words, true, null));
       VisibilityNote.warn(call, inventory, manager.connection().user());
       named = terraform == null ? words : terraform.guests(inventory);
-      firewalls =
-          FirewallsImport.read(
+      kinds =
+          otherKinds(
               call,
               manager,
               inventory,
@@ -121,7 +121,7 @@ public final class ImportCommand implements Command {
       found = found.besides(newcomers(inventory, call.workspace(), named));
     }
     var report = new ImportReport();
-    firewalls.announce(report);
+    kinds.forEach(one -> one.announce(report));
     ExitCode exit = objects.write(found, report);
     if (objects.withGuests()) {
       exit =
@@ -131,7 +131,9 @@ public final class ImportCommand implements Command {
                   ManifestEditLock.withLock(
                       call.workspace(), () -> adopt(call, store, inventory, named, report))));
     }
-    exit = ExitCode.of(List.of(exit, firewalls.write(call)));
+    for (KindImport one : kinds) {
+      exit = ExitCode.of(List.of(exit, one.write(call)));
+    }
     if (call.parsed().has("--print")) {
       return exit;
     }
@@ -140,6 +142,15 @@ public final class ImportCommand implements Command {
       call.output().json(report.form(terraform == null ? null : terraform.form()));
     }
     return exit;
+  }
+
+  /** These are written last, since a guest's firewall needs its entry. */
+  private static List<KindImport> otherKinds(
+      CommandCall call, ClusterManager manager, Inventory inventory, List<ObservedGuest> newcomers)
+      throws IOException {
+    return List.of(
+        FirewallsImport.read(call, manager, inventory, newcomers),
+        KindImport.networks(call, manager, inventory));
   }
 
   /** Returns the guests that this import gives their first entry. */
@@ -157,7 +168,7 @@ public final class ImportCommand implements Command {
     Workspace newest = git.newest();
     var guests = new TreeSet<Integer>();
     List<ManifestChange.DeclareObjects> others;
-    FirewallsImport firewalls;
+    List<KindImport> kinds;
     try (ClusterManager manager = ClusterManager.open(newest, call.caller())) {
       ObjectsImport objects = ObjectsImport.of(call, manager);
       ObjectAdoption found = objects.read(manager);
@@ -165,8 +176,8 @@ public final class ImportCommand implements Command {
       Inventory inventory =
           manager.connection().observer().observe(ObservationRequest.everything());
       VisibilityNote.warn(call, inventory, manager.connection().user());
-      firewalls =
-          FirewallsImport.read(
+      kinds =
+          otherKinds(
               call,
               manager,
               inventory,
@@ -187,7 +198,9 @@ public final class ImportCommand implements Command {
         }
       }
     }
-    if (guests.isEmpty() && others.isEmpty() && firewalls.changes().isEmpty()) {
+    if (guests.isEmpty()
+        && others.isEmpty()
+        && kinds.stream().allMatch(one -> one.ids().isEmpty())) {
       call.output().line("Nothing to import: every visible guest is in git.");
       return ExitCode.DONE;
     }
@@ -203,8 +216,10 @@ public final class ImportCommand implements Command {
         counts.add(
             CountedNouns.of(
                 one.entries().size(), ClusterCollections.get(one.collection()).kind().noun())));
-    if (changes.addAll(firewalls.changes())) {
-      counts.add(CountedNouns.of(firewalls.fields().size(), "firewall"));
+    for (KindImport one : kinds) {
+      if (changes.addAll(one.changes())) {
+        counts.add(one.count());
+      }
     }
     String title = "Import " + String.join(", ", counts);
     return new ProposalPrinter(call).send(git, git.draft(changes, title, Actors.of(call.shell())));

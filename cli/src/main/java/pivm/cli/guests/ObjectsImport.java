@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import pivm.cli.plan.SelectedResources;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -33,7 +34,9 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
     for (String word : call.parsed().parameters()) {
       List<ClusterCollection> rows = SelectedResources.collections(manager, word);
       named.addAll(rows);
-      if (rows.isEmpty() && !FirewallsImport.takes(call, manager, word)) {
+      if (rows.isEmpty()
+          && !FirewallsImport.takes(call, manager, word)
+          && !SelectedResources.names(manager, word, ResourceKinds.NETWORK)) {
         guests.add(word);
       }
     }
@@ -57,8 +60,7 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
             ? new ObjectAdoption(List.of(), List.of(), List.of())
             : ObjectAdoption.of(manager, rows(), named);
     Stream.concat(found.unread().stream(), found.leftOut().stream())
-        .forEach(part ->
-            call.shell().err().println("left out: " + part.subject() + ": " + part.reason()));
+        .forEach(part -> KindImport.leftOut(call, part));
     return found;
   }
 

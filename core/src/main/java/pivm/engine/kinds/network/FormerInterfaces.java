@@ -1,6 +1,5 @@
 package pivm.engine.kinds.network;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,7 +57,7 @@ public final class FormerInterfaces {
           && now.type().equals("bridge")
           && now.setting(VLANS.getFirst()) == null
           && one.setting(VLANS.getFirst()) != null) {
-        fields.put(one.name(), fields(one, VLANS));
+        fields.put(one.name(), NetworkImport.fields(one, VLANS));
       }
       if (!entry.list("options").isEmpty() || !entry.list("options6").isEmpty()) {
         leftOut.accept("the hand-written lines of " + one.name() + ", such as post-up");
@@ -67,7 +66,7 @@ public final class FormerInterfaces {
     for (NetworkInterface next = next(waiting); next != null; next = next(waiting)) {
       waiting.remove(next.name());
       present.put(next.name(), next);
-      fields.put(next.name(), fields(next, NetworkKeys.ALL));
+      fields.put(next.name(), NetworkImport.fields(next, NetworkKeys.ALL));
     }
     waiting.forEach((name, one) -> leftOut.accept(name + ", because " + obstacle(one)));
     return fields;
@@ -75,19 +74,6 @@ public final class FormerInterfaces {
 
   private @Nullable NetworkInterface next(Map<String, NetworkInterface> waiting) {
     return waiting.values().stream().filter(one -> obstacle(one) == null).findFirst().orElse(null);
-  }
-
-  private static List<String> fields(NetworkInterface one, List<String> keys) {
-    List<String> fields = new ArrayList<>(List.of("type=" + one.type()));
-    for (String key : keys) {
-      String value = one.setting(key);
-      if (key.equals("autostart") || (key.equals(VLANS.getFirst()) && value != null)) {
-        fields.add(key + "=" + (value != null));
-      } else if (value != null && !(key.startsWith("vlan-") && one.name().contains("."))) {
-        fields.add(key + "=" + value);
-      }
-    }
-    return fields;
   }
 
   private @Nullable String obstacle(NetworkInterface one) {

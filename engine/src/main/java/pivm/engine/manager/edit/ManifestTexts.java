@@ -71,7 +71,6 @@ import pivm.proxmox.json.Json;
  * itself, to the copy that a plan is made from, or to the manifests of a commit.
  */
 public final class ManifestTexts {
-  private static final String NETWORKS = "{ \"nodes\": {} }\n";
 
   private static final ScopedValue<Watcher> WATCHER = ScopedValue.newInstance();
 
@@ -174,7 +173,9 @@ public final class ManifestTexts {
             kinds.image(text -> ImageEditor.remove(text, os));
         case ManifestChange.SetNetwork(String id, var fields) ->
             kinds.edit(
-                ResourceKinds.NETWORK, NETWORKS, text -> NetworkEditor.set(text, id, fields));
+                ResourceKinds.NETWORK,
+                NetworkEditor.EMPTY,
+                text -> NetworkEditor.set(text, id, fields));
         case ManifestChange.SetObject(String word, String id, var fields) -> {
           ClusterCollection row = ClusterCollections.get(word);
           requireOwnEntry(row, id);

@@ -7,7 +7,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
@@ -15,17 +14,14 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
-import pivm.engine.kinds.network.NodeNetwork;
+import pivm.engine.kinds.network.NetworkInterface;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.PrintableText;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.ProxmoxException;
 
 /**
  * The storages, pools, jobs or network interfaces in Proxmox, and what the manifests say about
@@ -47,14 +43,7 @@ public record ObjectListing(
     Inventory seen =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
     if (kind.equals(ResourceKinds.NETWORK)) {
-      seen.nodes().keySet().forEach(node -> listing.addInterfaces(manager, seen, node));
-      // pve-manager, PVE/API2/Network.pm
-      if (Stream.of("SDN.Audit", "SDN.Use")
-          .noneMatch(one -> seen.rights().has("/sdn/zones/localnetwork", one))) {
-        listing.unread.add(
-            new UnreadPart(
-                "bridges", "listing all of them requires SDN.Audit on /sdn/zones/localnetwork"));
-      }
+      listing.addInterfaces(NetworkListing.read(manager, seen));
     } else {
       listing.addObjects(manager, seen, ClusterCollections.get(kind.word()));
     }
@@ -79,36 +68,19 @@ public record ObjectListing(
     }
   }
 
-  private void addInterfaces(ClusterManager manager, Inventory seen, String node) {
-    DesiredNetwork.OfNode entry =
-        manager.declared().of(ResourceKinds.NETWORK).of(node, new TreeSet<>(seen.nodes().keySet()));
-    if (entry != null) {
-      entry.interfaces().forEach(one -> declared.put(node + "/" + one.name(), !one.absent()));
-    }
-    if (!seen.online(node)) {
-      unread.add(new UnreadPart(node, "the node is offline"));
-      return;
-    }
-    try {
-      NodeNetwork network =
-          NodeNetwork.of(
-              manager.connection().proxmox().answer(ApiCall.get("/nodes/" + node + "/network")));
-      network
-          .interfaces()
-          .forEach((name, one) -> {
-            var values = new TreeMap<>(one.settings());
-            values.put("type", one.type());
-            existing.put(node + "/" + name, values);
-          });
-      if (network.pending() != null) {
-        unread.add(new UnreadPart(node, "Proxmox lists its pending network, not the active one"));
+  private void addInterfaces(NetworkListing networks) {
+    networks
+        .declared()
+        .forEach((node, entries) ->
+            entries.forEach(one -> declared.put(node + "/" + one.name(), !one.absent())));
+    for (var node : networks.nodes().entrySet()) {
+      for (NetworkInterface one : node.getValue().interfaces().values()) {
+        var values = new TreeMap<>(one.settings());
+        values.put("type", one.type());
+        existing.put(node.getKey() + "/" + one.name(), values);
       }
-    } catch (ProxmoxException failed) {
-      if (failed.concernsAllCalls()) {
-        throw failed;
-      }
-      unread.add(new UnreadPart(node, String.valueOf(failed.getMessage())));
     }
+    unread.addAll(networks.unread());
   }
 
   /** Returns the ids of the objects that exist or are to be created. */

@@ -6,11 +6,14 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.schema.NetworkFields;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
+import pivm.engine.text.ManifestFormatter;
 import pivm.engine.text.TextEdit;
 import pivm.proxmox.json.Json;
 
 /** Edits the text of the network manifest without touching the parts that don't change. */
 public final class NetworkEditor {
+  public static final String EMPTY = "{ \"nodes\": {} }\n";
+
   private static final String NODES = "nodes";
   private static final String NAME = "iface";
   private static final String DNS = "dns";
@@ -30,9 +33,12 @@ public final class NetworkEditor {
       throw new IllegalArgumentException(
           "an id is required: NODE/INTERFACE (such as pve-1/vmbr1) for an interface, or NODE to set dns.servers");
     }
-    return parts.length == 1
-        ? setServers(text, id, fields)
-        : setInterface(text, parts[0], parts[1], fields);
+    String edited =
+        parts.length == 1
+            ? setServers(text, id, fields)
+            : setInterface(text, parts[0], parts[1], fields);
+    // A new node would otherwise go on the same line as an empty list of nodes.
+    return text.equals(EMPTY) ? ManifestFormatter.format(edited) : edited;
   }
 
   private static String setInterface(String text, String node, String name, List<String> fields) {
@@ -50,6 +56,9 @@ public final class NetworkEditor {
     if (ObjectFields.member(root, NODES) instanceof JsonTree.Obj nodes
         && nodes.find(node) == null) {
       return new TextEdit(text).insert(nodes, _ -> 0, node, Json.array(List.of(entry)));
+    }
+    if (node(root, node) instanceof JsonTree.Obj parts && parts.find("interfaces") == null) {
+      return new TextEdit(text).insert(parts, _ -> 0, "interfaces", Json.array(List.of(entry)));
     }
     throw new IllegalArgumentException("the network manifest has no list for " + node);
   }

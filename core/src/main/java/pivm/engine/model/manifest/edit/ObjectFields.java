@@ -67,7 +67,10 @@ record ObjectFields(SchemaFields fields) {
         throw new IllegalArgumentException(word + " is not FIELD=VALUE");
       }
       String name = word.substring(0, equals);
-      entry.put(name, json(name, word.substring(equals + 1)));
+      Json value = json(name, word.substring(equals + 1));
+      if (equals + 1 < word.length() || value instanceof Json.Arr) {
+        entry.put(name, value);
+      }
     }
     return entry.build();
   }
