@@ -12,7 +12,7 @@ import pivm.simulator.config.Sizes;
 final class WayBack {
   /** What a move changes in a disk's value. */
   private static final String RENAMED =
-      "(\\d+/)?base(vol)?-\\d+-disk-\\d+(\\.\\w+)?/|(vm|base|subvol|basevol)(?=-\\d+-disk)|-disk-\\d+|size=(4M|528K),?|,(?=size=(4M|528K))";
+      "(\\d+/)?base(vol)?-\\d+-disk-\\d+(\\.\\w+)?/|(vm|base|subvol|basevol)(?=-\\d+-disk)|-disk-\\d+|size=([14]M|528K),?|,(?=size=([14]M|528K))";
 
   private static final String DISK = "rootfs|(mp|scsi|virtio|sata|ide|efidisk|tpmstate)\\d+";
 

@@ -190,7 +190,7 @@ public final class GuestPlanner implements KindPlanner {
     }
     return creation -> {
       if (plan.obstacles().isEmpty()) {
-        creation.altered(entry, observed);
+        creation.altered(entry, observed, plan.steps());
       }
       GuestPlan checked = creation.checked(plan, entry);
       return part == null ? checked : withManualChanges(checked, part, observed);

@@ -1,11 +1,14 @@
 package pivm.engine.rails.prediction;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Step;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -30,12 +33,17 @@ public final class PredictedGuest {
   }
 
   /** Predicts an existing guest after its entry has been applied. */
-  public static ObservedGuest changed(DesiredGuest guest, ObservedGuest present) {
+  public static ObservedGuest changed(DesiredGuest guest, ObservedGuest present, List<Step> steps) {
     GuestConfig config = present.config();
     if (config == null) {
       return present;
     }
     var draft = new GuestDraft(present);
+    for (Step step : steps) {
+      if (step.operation() instanceof Operation.Migrate move) {
+        draft.node = move.target();
+      }
+    }
     draft.config =
         GuestConfig.of(config.type(), present.running() ? config.values() : config.nextValues());
     return declared(guest, guest.settings(), draft);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -49,8 +50,9 @@ record HaMaintenance(NodeSession node, DrainLog drainLog) {
    */
   @Nullable String enable(Collection<Integer> stay) {
     // A guest that HA has failed to start isn't expected to run after its return.
-    drainLog.add(
-        GuestList.MOVED_BY_HA, leaving(stay).stream().filter(node.running()::contains).toList());
+    Set<Integer> running = leaving(stay);
+    running.retainAll(node.running());
+    drainLog.add(GuestList.MOVED_BY_HA, running);
     if (isOn()) {
       // If an administrator had already turned maintenance mode on, PIVM leaves it on afterwards.
       return null;

@@ -41,6 +41,7 @@ import pivm.engine.model.plan.MarkedNote.Mark;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.model.plan.Step;
 import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.move.NodePlacement;
 import pivm.engine.rails.prediction.PredictedGuest;
@@ -83,9 +84,9 @@ public final class CreationPlanner {
   }
 
   /** Records the planned state of an existing guest. */
-  public void altered(DesiredGuest guest, ObservedGuest observed) {
+  public void altered(DesiredGuest guest, ObservedGuest observed, List<Step> steps) {
     // This is computed lazily, because most guests have no steps and are not clone sources.
-    predictions.put(guest.vmid(), () -> PredictedGuest.changed(guest, observed));
+    predictions.put(guest.vmid(), () -> PredictedGuest.changed(guest, observed, steps));
   }
 
   /** Returns the plan, or only its obstacles if the resulting guest would be inconsistent. */

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -99,13 +100,16 @@ record FormerGuest(
    */
   SortedSet<String> partsAddedIn(GuestConfig now) {
     var added = new TreeSet<String>();
-    now.nextValues()
-        .forEach((name, value) -> {
+    // An interrupted undo may have left their removal pending.
+    Stream.of(now.values(), now.nextValues())
+        .flatMap(values -> values.entrySet().stream())
+        .forEach(setting -> {
+          String name = setting.getKey();
           GuestKey key = GuestKeys.of(guest.type()).find(name);
           String before = config().value(name);
           if (before != null && key != null && key.kind() == ValueKind.PROPERTY_STRING) {
             PropertyString former = PropertyString.parseLeniently(key, before);
-            PropertyString.parseLeniently(key, value).values().keySet().stream()
+            PropertyString.parseLeniently(key, setting.getValue()).values().keySet().stream()
                 .filter(part -> former.get(part) == null)
                 .forEach(part -> added.add(name + "." + part));
           }

@@ -33,6 +33,7 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.Obstacle;
@@ -393,9 +394,7 @@ public final class UndoPlanner {
     boolean waits =
         done.restarted()
             && done.fields().values().stream()
-                .anyMatch(one ->
-                    config.pending().containsKey(one.path())
-                        && Objects.equals(config.next(one.path()), one.from()));
+                .anyMatch(one -> config.pending().containsKey(FieldSelection.key(one.path())));
     if (waits
         || !present.equals(former)
         || !was.attached().isEmpty()
