@@ -18,6 +18,7 @@ import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.WrappedText;
 import pivm.engine.workspace.GuestManifests;
@@ -141,7 +142,7 @@ public final class CommandCall {
 
   /** Names what a listing couldn't read, and returns the listing's exit code. */
   public ExitCode printUnread(List<UnreadPart> unread) {
-    UnreadPart.sentences(unread).forEach(this::printReason);
+    SameReasons.unread(unread).forEach(this::printReason);
     return unread.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 

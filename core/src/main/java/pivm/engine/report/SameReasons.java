@@ -3,6 +3,7 @@ package pivm.engine.report;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -11,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.SpelledNumbers;
@@ -102,6 +104,20 @@ public final class SameReasons {
       return new Remark(
           line, vmid, vmid == 0 ? line : SameReasons.general(parts.group(2), vmid, ""));
     }
+  }
+
+  /** Returns one sentence for each reason why something is unknown. */
+  public static List<String> unread(List<UnreadPart> unread) {
+    Map<String, List<String>> byReason = new LinkedHashMap<>();
+    unread.forEach(part ->
+        byReason.computeIfAbsent(part.reason(), _ -> new ArrayList<>()).add(part.subject()));
+    return byReason.entrySet().stream()
+        .map(one ->
+            "Not known: "
+                + NameList.some(one.getValue(), 5)
+                + ": "
+                + PrintableText.ended(one.getKey()))
+        .toList();
   }
 
   /** Describes the warnings among the findings, each at the first place where it occurs. */

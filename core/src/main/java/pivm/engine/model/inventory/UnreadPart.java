@@ -1,12 +1,5 @@
 package pivm.engine.model.inventory;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import pivm.engine.report.NameList;
-import pivm.engine.report.PrintableText;
-
 /**
  * Information that could not be read.
  *
@@ -37,19 +30,5 @@ public record UnreadPart(Subject about, String reason, boolean offline, boolean 
 
   public String subject() {
     return about.text();
-  }
-
-  /** Returns one sentence for each reason. */
-  public static List<String> sentences(List<UnreadPart> unread) {
-    Map<String, List<String>> byReason = new LinkedHashMap<>();
-    unread.forEach(part ->
-        byReason.computeIfAbsent(part.reason(), _ -> new ArrayList<>()).add(part.subject()));
-    return byReason.entrySet().stream()
-        .map(one ->
-            "Not known: "
-                + NameList.some(one.getValue(), 5)
-                + ": "
-                + PrintableText.ended(one.getKey()))
-        .toList();
   }
 }

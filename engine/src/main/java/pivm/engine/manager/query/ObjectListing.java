@@ -22,6 +22,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.PrintableText;
+import pivm.engine.report.SameReasons;
 
 /**
  * The storages, pools, jobs or network interfaces in Proxmox, and what the manifests say about
@@ -134,7 +135,7 @@ public record ObjectListing(
             .orElse(NearestName.hint(id, ids));
     List<String> lines = new ArrayList<>();
     lines.add(PrintableText.ended("No " + kind.noun() + " " + id + " was found" + hint));
-    lines.addAll(UnreadPart.sentences(unread));
+    lines.addAll(SameReasons.unread(unread));
     lines.add("All: pivm " + kind.command() + " list");
     throw new PivmException(ExitCode.FAILED, lines, null);
   }
