@@ -48,7 +48,8 @@ public final class ResumeCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     try (ClusterManager manager = call.manager()) {
-      return new Resumption(manager, call.caller(), new Client(call, manager)).run();
+      return new Resumption(manager, call.workspace(), call.caller(), new Client(call, manager))
+          .run();
     }
   }
 

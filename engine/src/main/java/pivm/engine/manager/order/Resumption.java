@@ -36,10 +36,16 @@ public final class Resumption {
   private final Set<String> tried = new HashSet<>();
 
   private final ClusterManager manager;
+  private final Workspace here;
   private final ManagerCaller caller;
   private final ResumeClient client;
 
-  public Resumption(ClusterManager manager, ManagerCaller caller, ResumeClient client) {
+  /**
+   * @param here the folder and options of the command
+   */
+  public Resumption(
+      ClusterManager manager, Workspace here, ManagerCaller caller, ResumeClient client) {
+    this.here = here;
     this.manager = manager;
     this.caller = caller;
     this.client = client;
@@ -262,8 +268,8 @@ public final class Resumption {
   private Workspace inFolder(UnfinishedRuns.Begun begun) {
     boolean same =
         begun.directory().equals(PlanRecord.ANYWHERE)
-            || Workspace.MANIFESTS.stream().anyMatch(manager.workspace().options()::containsKey);
-    return same ? manager.workspace() : manager.workspace().at(begun.directory(), begun.options());
+            || Workspace.MANIFESTS.stream().anyMatch(here.options()::containsKey);
+    return same ? here : here.at(begun.directory(), begun.options());
   }
 
   /**
