@@ -9,6 +9,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
@@ -56,6 +58,14 @@ public record PendingChange(
     Removal(String verb) {
       this.verb = verb;
     }
+  }
+
+  /**
+   * Returns their effect when a guest starts; null for a hibernated VM, which resumes without them
+   * (qemu-server, src/PVE/QemuServer.pm {@code vm_start_nolock}).
+   */
+  public static @Nullable ChangeEffect atStart(ObservedGuest guest) {
+    return guest.power() == PowerState.SUSPENDED ? null : ChangeEffect.NONE;
   }
 
   /** Returns all pending changes of a guest, sorted by key. */

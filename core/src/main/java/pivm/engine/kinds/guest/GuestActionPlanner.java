@@ -207,7 +207,7 @@ public sealed interface GuestActionPlanner {
     boolean vm = guest.type() == GuestType.QEMU;
     return switch (this) {
       case Reboot _ -> ChangeEffect.RESTART;
-      case Start _ -> ChangeEffect.NONE;
+      case Start _ -> PendingChange.atStart(guest);
       case Shutdown _, Stop _ -> vm ? ChangeEffect.LIVE : ChangeEffect.PENDING;
       case MoveDisk move -> move.of(guest).restarts() ? ChangeEffect.RESTART : null;
       case Migrate _ -> vm || !guest.running() ? null : ChangeEffect.RESTART;

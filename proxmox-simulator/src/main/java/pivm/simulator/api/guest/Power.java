@@ -66,7 +66,10 @@ public final class Power {
       throw ApiError.die(guest.kind().label() + " " + guest.vmid() + " already running");
     }
     var node = cluster.node(guest.node());
-    Pending.apply(cluster, guest);
+    // qemu-server, src/PVE/QemuServer.pm vm_start_nolock
+    if (!hibernated) {
+      Pending.apply(cluster, guest);
+    }
     checkVolumes(cluster, guest);
     GuestVolumes.checkOnlyWriter(cluster, guest);
     checkNode(cluster, guest, node);

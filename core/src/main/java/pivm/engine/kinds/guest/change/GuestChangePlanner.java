@@ -103,7 +103,9 @@ public final class GuestChangePlanner {
     }
     protection.giveUpFirst(differences, chain, running ? ChangeEffect.LIVE : ChangeEffect.NONE);
     steps.keep(differences);
-    if (stops() || needsRestart(differences)) {
+    // A VM that has shut itself down keeps its pending values until it starts.
+    boolean boots = observed.power() == PowerState.STOPPED && desired.power() == Power.RUNNING;
+    if (boots || stops() || needsRestart(differences)) {
       steps.keepSizes(differences);
     }
     shutDownFirst();
@@ -143,7 +145,9 @@ public final class GuestChangePlanner {
   }
 
   private List<KeyDifference> differences() {
-    return new GuestDiff(desired, config, inventory, options.before(), running && !stops())
+    // A hibernated VM resumes with the values that it had.
+    boolean keepsValues = (running && !stops()) || observed.power() == PowerState.SUSPENDED;
+    return new GuestDiff(desired, config, inventory, options.before(), keepsValues)
         .differences().stream().map(steps::checked).toList();
   }
 

@@ -90,7 +90,7 @@ final class UnrelatedPendingChanges {
       return ChangeEffect.RESTART;
     }
     if (starts) {
-      return ChangeEffect.NONE;
+      return PendingChange.atStart(observed);
     }
     return !stops
         ? null
