@@ -82,8 +82,16 @@ final class MaintenancePlan {
 
   /** Names the guests that {@link NodeDrain#holdAutostart} keeps from starting with the node. */
   void holdsAutostart(List<ObservedGuest> held) {
-    keptFromBooting = held.stream().map(one -> new Foreseen.Guest(one.type(), one.vmid())).toList();
+    keptFromBooting =
+        held.stream()
+            .filter(one -> one.lock() == null)
+            .map(one -> new Foreseen.Guest(one.type(), one.vmid()))
+            .toList();
     noteAutostart("these guests get onboot=0 until " + node + " is back in service: ", held);
+    List<ObservedGuest> locked = held.stream().filter(one -> one.lock() != null).toList();
+    if (!locked.isEmpty()) {
+      note("locked, so they may keep onboot=1: " + StoppedGuests.names(locked));
+    }
   }
 
   void restoresAutostart(List<ObservedGuest> held) {
