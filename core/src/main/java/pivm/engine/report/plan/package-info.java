@@ -1,4 +1,9 @@
-/** A plan as text, JSON, Markdown and HTML. */
+/**
+ * A plan as text, JSON, Markdown and HTML.
+ *
+ * <p>Only {@code PlanReport.inSync()} may report "no differences". {@code Coverage} lists what
+ * couldn't be compared.
+ */
 @NullMarked
 package pivm.engine.report.plan;
 

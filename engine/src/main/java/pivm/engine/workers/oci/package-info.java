@@ -1,4 +1,9 @@
-/** Containers that follow an OCI image: asks registries, and replaces root disks. */
+/**
+ * Containers that follow an OCI image: asks registries, and replaces root disks.
+ *
+ * <p>{@code RootReplacement} updates an OCI container; {@code ImageMark} records the image. The
+ * journal omits a container's variables from workers' calls.
+ */
 @NullMarked
 package pivm.engine.workers.oci;
 

@@ -1,4 +1,8 @@
-/** Restores guests: undoes a run, restores a backup, or re-creates a guest from its entry. */
+/**
+ * Restores guests: undoes a run, restores a backup, or re-creates a guest from its entry.
+ *
+ * <p>An undo is planned from the old values in the journal.
+ */
 @NullMarked
 package pivm.engine.kinds.guest.restore;
 
