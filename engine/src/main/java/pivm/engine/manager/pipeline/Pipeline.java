@@ -393,6 +393,7 @@ public final class Pipeline {
     Inventory first = detailed(observed.inventory(), needs);
     Plan made = plan.apply(first);
     Inventory detailed = MoveReading.forNewGuests(context.observer(), first, made.steps());
+    detailed = UnlistedBridges.forBlocked(context.observer(), detailed, desired, made);
     if (!Objects.equals(detailed.hosting(), first.hosting())) {
       made = plan.apply(detailed);
     }
