@@ -143,6 +143,8 @@ final class Attempt {
     tally.add("commands killed");
     scene.testbed.pass(Duration.ofSeconds(random.nextBoolean() ? 0 : 600));
     Result offered = scene.pivm(List.of("resume", "--json"));
+    String unsettled =
+        String.join("", Words.all("(?m)^(Checked interrupted run .* failed .*\\n)", offered.err()));
     // What is left may need other privileges, such as a snapshot of a guest that is half made.
     if (ShownPlan.in(offered).lacksPrivileges()
         && Advice.grant(scene, scene.pivm(List.of("resume")).out(), new ArrayList<>())) {
@@ -168,6 +170,7 @@ final class Attempt {
     if (resumed.exit() != ExitCode.DONE
         && !(resumed.exit() == ExitCode.PARTLY_DONE && resumed.err().contains("Left out:"))) {
       scene.stuck = true;
+      resumed = new Result(resumed.exit(), resumed.out(), unsettled + resumed.err());
       report.accept(
           List.of(
               Law.WAY_BACK.broken(
