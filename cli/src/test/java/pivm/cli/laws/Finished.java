@@ -26,6 +26,13 @@ final class Finished {
           Law.FINISHED.broken("a plan that passed ended as " + run.exit() + " " + reasons));
     }
     breaches.addAll(leftOff(run));
+    run.before().all(Dump.GUESTS).stream()
+        .map(Dump.Item::id)
+        .filter(vmid -> !run.after().has(Dump.GUESTS, vmid))
+        .filter(vmid ->
+            run.plan().steps(vmid).matches("(?s).*\\b" + vmid + "/(create|clone|restore)\\b.*"))
+        .forEach(
+            vmid -> breaches.add(Law.FINISHED.broken(vmid + " was destroyed, and not made again")));
     return breaches;
   }
 

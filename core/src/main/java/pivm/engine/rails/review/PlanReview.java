@@ -399,10 +399,17 @@ final class PlanReview {
   private boolean blockPartialChanges() {
     var stopped = new TreeSet<String>();
     var begun = new TreeSet<String>();
+    // A guest isn't destroyed while its replacement has to wait.
+    Set<String> destroyed =
+        plan.steps().stream()
+            .filter(step -> step.operation().destroysGuest() && !blocked.contains(step.id()))
+            .map(Step::unit)
+            .collect(Collectors.toSet());
     for (Step step : plan.steps()) {
       if (!blocked.contains(step.id())) {
         begun.add(step.unit());
-      } else if (!deferred.contains(step.id())) {
+      } else if (!deferred.contains(step.id())
+          || (step.operation().makesGuest() && destroyed.contains(step.unit()))) {
         stopped.add(step.unit());
       }
     }
