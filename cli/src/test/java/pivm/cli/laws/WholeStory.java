@@ -87,10 +87,16 @@ final class WholeStory {
     }
     if (field.matches("unused\\d+")) {
       String volume = difference.isLoss() ? difference.from() : difference.to();
+      // A move may rename the volume that its restart detaches.
+      boolean moves = says(run.plan().steps(difference.item().id()), "migrate|leave|return");
       Stream<String> slots =
           Stream.of(run.before(), run.after())
               .flatMap(dump -> dump.fields(difference.item()).entrySet().stream())
-              .filter(one -> one.getValue().contains(volume))
+              .filter(one ->
+                  one.getValue().contains(volume)
+                      || (moves
+                          && !difference.isLoss()
+                          && one.getKey().matches("pending\\.mp\\d+")))
               .map(one -> Pattern.quote(one.getKey().replaceFirst("^pending\\.", "")));
       return String.join(
           "|", Stream.concat(Stream.of("unused", Pattern.quote(volume)), slots).toList());
