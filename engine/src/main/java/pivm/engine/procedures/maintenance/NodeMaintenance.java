@@ -374,6 +374,10 @@ public record NodeMaintenance(
         new Evacuation(node, known != null && exists ? returning.moves(known.drain()) : List.of());
     var plan = new MaintenancePlan(inventory, guests, parameters.declared());
     returning.warnings(guests).forEach(plan::note);
+    new StoppedGuests(
+            guests.of(MoveMethod.SHUT_DOWN).stream().map(Evacuation.GuestMove::guest).toList())
+        .unableToStart(inventory)
+        .forEach(plan::note);
     if (out == null ? !exists : exists && !inventory.online(node)) {
       plan.obstacle(absent(node, inventory));
     }
