@@ -447,6 +447,9 @@ final class HostPlan {
             .withFacts(preflight == null ? List.of() : preflight.facts())
             .withFacts(restarts(node) ? stopped(node).facts() : List.of())
             .withMomentary(moves == null ? null : moves.snapshotWarning(observation.inventory()));
+    for (String doubt : moves == null ? List.<String>of() : moves.notes(observation.inventory())) {
+      change = change.withMomentary(doubt);
+    }
     if (restarts(node) && moves == null) {
       for (String warning : stopped(node).unableToStart(observation.inventory())) {
         change = change.withMomentary(warning);
