@@ -41,7 +41,8 @@ record ShownPlan(Json.Obj json) {
     return blocks().stream()
         .anyMatch(one ->
             one.text("rail", "").equals("rights")
-                && !one.text("message", "").contains("only allowed for root"));
+                && !one.text("message", "")
+                    .matches("(?s).*(only allowed for root|only root may use a path).*"));
   }
 
   boolean isBlocked() {
