@@ -42,6 +42,7 @@ import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.rails.restore.UsableBackups;
@@ -452,9 +453,19 @@ public final class UndoPlanner {
     DesiredGuest.Restart restart =
         done.restarted()
             ? DesiredGuest.Restart.ALLOWED
-            : entry == null ? DesiredGuest.Restart.NEVER : entry.restart();
+            : entry == null || hasOtherPending(now, done)
+                ? DesiredGuest.Restart.NEVER
+                : entry.restart();
     return ManifestEditor.set(
         text, vmid, List.of("restart"), Json.of(restart.name().toLowerCase(Locale.ROOT)));
+  }
+
+  /** The undo's entry declares these values too, but they are no reason for a restart. */
+  private static boolean hasOtherPending(ObservedGuest now, GuestRunChanges done) {
+    GuestConfig config = now.config();
+    List<String> own = done.fields().keySet().stream().map(FieldSelection::key).toList();
+    return config != null
+        && PendingChange.of(config).stream().anyMatch(one -> !own.contains(one.key()));
   }
 
   private @Nullable DesiredGuest read(ObservedGuest now, String text) {
