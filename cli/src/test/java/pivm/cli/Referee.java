@@ -27,6 +27,10 @@ final class Referee {
   private final List<Permit> permits = new ArrayList<>();
   private final Map<String, Integer> memory = new HashMap<>();
   private @Nullable Caller lockHolder;
+
+  /** The holder's own pool. It also deletes those that killed holders have left. */
+  private String lockMark = "";
+
   private @Nullable Caller lastWriter;
   private int lastWrite;
 
@@ -202,15 +206,16 @@ final class Referee {
   }
 
   private void lock(Caller caller, SimRequest request) {
-    if (!LOCK.matcher(String.valueOf(request.parameters().get("poolid"))).matches()) {
+    String mark = String.valueOf(request.parameters().get("poolid"));
+    if (!LOCK.matcher(mark).matches()) {
       return;
     }
     if (request.method().equals("POST")) {
       require(lockHolder == null || lockHolder.killed, caller + " runs beside " + lockHolder);
       note(caller + " locks the cluster");
       lockHolder = caller;
-
-    } else if (request.method().equals("DELETE") && holdsLock(caller)) {
+      lockMark = mark;
+    } else if (request.method().equals("DELETE") && mark.equals(lockMark)) {
       lockHolder = null;
     }
   }
