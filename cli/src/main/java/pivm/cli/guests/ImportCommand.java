@@ -122,7 +122,7 @@ public final class ImportCommand implements Command {
     }
     var report = new ImportReport();
     kinds.forEach(one -> one.announce(report));
-    ExitCode exit = objects.write(found, report);
+    ExitCode exit = objects.write(found, report, kinds.stream().allMatch(KindImport::complete));
     if (objects.withGuests()) {
       exit =
           ExitCode.of(
@@ -201,6 +201,9 @@ public final class ImportCommand implements Command {
     if (guests.isEmpty()
         && others.isEmpty()
         && kinds.stream().allMatch(one -> one.ids().isEmpty())) {
+      if (!kinds.stream().allMatch(KindImport::complete)) {
+        return ExitCode.PARTLY_DONE;
+      }
       call.output().line("Nothing to import: every visible guest is in git.");
       return ExitCode.DONE;
     }

@@ -64,8 +64,12 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
     return found;
   }
 
-  /** Writes the objects into their manifests, or prints their entries. */
-  ExitCode write(ObjectAdoption found, ImportReport report) throws IOException {
+  /**
+   * Writes the objects into their manifests, or prints their entries.
+   *
+   * @param othersRead false if a part of another kind couldn't be read
+   */
+  ExitCode write(ObjectAdoption found, ImportReport report, boolean othersRead) throws IOException {
     boolean print = call.parsed().has("--print");
     if (!print && !found.changes().isEmpty()) {
       ManifestTexts.write(call.workspace(), found.changes());
@@ -89,6 +93,7 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
     }
     if (found.changes().isEmpty()
         && found.unread().isEmpty()
+        && othersRead
         && !withGuests()
         && !report.hasObjects()) {
       call.printProgress("Nothing to import.");

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 
 class NetworkImportTest {
@@ -92,5 +93,17 @@ class NetworkImportTest {
     type("follow");
     assertThat(scene.pivm(List.of("import", "network")).out())
         .contains("10.213.8.13/24", "pivm/import-3-interfaces");
+  }
+
+  @Test
+  void doesNotSayThatNothingIsLeftWhileANodeIsOff() {
+    type("pivm import network", "follow", "alter power pve-3 off");
+    List<String> words = List.of("import", "network");
+    for (var result : List.of(scene.atDesk(words), scene.pivm(words))) {
+      assertThat(result.exit()).isEqualTo(ExitCode.PARTLY_DONE);
+      assertThat(result.out() + result.err())
+          .contains("pve-3: the node is offline")
+          .doesNotContain("Nothing to import");
+    }
   }
 }
