@@ -34,4 +34,9 @@ public enum GuestType {
   public String path(String node, int vmid) {
     return "/nodes/" + node + "/" + apiName() + "/" + vmid;
   }
+
+  /** Returns the name that Proxmox's lists make up for a guest whose config has none. */
+  public String madeUpName(int vmid) {
+    return (this == QEMU ? "VM " : "CT") + vmid;
+  }
 }

@@ -216,8 +216,7 @@ public record QuestionBinding(
     return !ownName().equals(now.ownName());
   }
 
-  /** Proxmox's lists make up a name for a guest whose config has none. */
   private String ownName() {
-    return name.equals((type == GuestType.QEMU ? "VM " : "CT") + vmid) ? "" : name;
+    return name.equals(type.madeUpName(vmid)) ? "" : name;
   }
 }

@@ -1,5 +1,6 @@
 package pivm.engine.observe;
 
+import java.util.Objects;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ConfiguredMemory;
@@ -19,14 +20,17 @@ final class GuestFacts {
    * can be ten seconds old.
    */
   static ObservedGuest with(ObservedGuest guest, GuestConfig config) {
-    String name = config.name();
+    String name =
+        Objects.requireNonNullElseGet(
+            config.name(),
+            () -> guest.name().isEmpty() ? "" : guest.type().madeUpName(guest.vmid()));
     String lock = config.lock();
     Long memory = ConfiguredMemory.bytes(config.value("memory"));
     boolean suspended = "suspended".equals(lock) && guest.power() == PowerState.STOPPED;
     return new ObservedGuest(
         guest.type(),
         guest.vmid(),
-        name == null ? guest.name() : name,
+        name,
         guest.node(),
         suspended ? PowerState.SUSPENDED : guest.power(),
         config.template(),
