@@ -16,6 +16,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.MemberEdits;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.approval.DeclaredStore;
@@ -43,10 +44,8 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
       changes.add(new ManifestChange.RemoveGuests(vmids));
       for (ClusterCollection row : ClusterCollections.ALL) {
         changes.addAll(
-            row.rules()
-                .keeping(
-                    manager.declared().guests().only(vmids),
-                    manager.declared().of(ResourceKinds.of(row))));
+            new MemberEdits(row, manager.declared().guests().only(vmids))
+                .intoLists(manager.declared().of(ResourceKinds.of(row))));
       }
     }
     String named = String.join(" ", call.parsed().parameters());

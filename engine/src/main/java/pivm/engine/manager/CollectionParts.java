@@ -23,6 +23,7 @@ import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.observe.KindObserver;
+import pivm.engine.report.SameReasons;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.workers.collection.CollectionKind;
 import pivm.engine.workers.collection.CollectionReading;
@@ -94,11 +95,9 @@ record CollectionParts(
               : request.resources().contains(ResourceKinds.GUESTS)
                   ? declared.guests().only(request.guests())
                   : NO_GUESTS;
-      boolean named = row.rules().isNamedByAny(guests);
-      if (named || !objects.isEmpty()) {
-        ManifestFile.check(workspace, row.rules().contradictions(guests, declared.of(kind)));
-      }
-      if (named || !objects.isEmpty()) {
+      if (!objects.isEmpty() || row.guestEnd().isPlannedWith(guests)) {
+        ManifestFile.check(workspace, row.guestEnd().contradictions(guests, declared.of(kind)));
+        SameReasons.warnings(objects.unused(row, guests)).forEach(this::warn);
         observers.add(
             new CollectionKind(
                 row,

@@ -147,7 +147,7 @@ public record PreparedPlan(
       if (row != null) {
         kept.removeIf(edit -> {
           DesiredGuest guest = planned.desired().guest(edit.vmid());
-          return guest != null && row.rules().follows(edit, guest, left.id());
+          return guest != null && row.guestEnd().concerns(edit, guest, left.id());
         });
       }
     }
@@ -232,7 +232,7 @@ public record PreparedPlan(
   /** True if an edit changes an entry's HA rules, backup job or replication. */
   public static boolean followsObject(EntryEdit edit) {
     return ClusterCollections.ALL.stream()
-        .anyMatch(row -> row.rules().guestFields().contains(edit.path()));
+        .anyMatch(row -> row.guestEnd().fields().contains(edit.path()));
   }
 
   /** True for an undo that has changes to revert, but can't revert any of them in the cluster. */

@@ -11,6 +11,7 @@ import pivm.engine.kinds.collection.DeclaredElsewhere;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.firewall.FirewallCheck;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
@@ -79,10 +80,11 @@ public record AllManifests(List<Manifest<?>> manifests) {
 
   private Stream<Finding> contradictions(ClusterCollection row) {
     DesiredObjects declared = value(ResourceKinds.of(row));
-    return Stream.concat(
-        row.rules().contradictions(value(ResourceKinds.GUESTS), declared).stream(),
-        DeclaredElsewhere.of(row, () -> value(ResourceKinds.NETWORK))
-            .contradictions(declared)
-            .stream());
+    DesiredState guests = value(ResourceKinds.GUESTS);
+    return Stream.of(
+            row.guestEnd().contradictions(guests, declared),
+            declared.unused(row, guests),
+            DeclaredElsewhere.of(row, () -> value(ResourceKinds.NETWORK)).contradictions(declared))
+        .flatMap(List::stream);
   }
 }

@@ -255,7 +255,7 @@ record DatacenterApi(ClusterCache cache) {
     } else if (entry == null) {
       state =
           listing.declared().others() == DesiredGuest.Others.REMOVE
-                  && !row.rules().isNamed(id, planned.desired())
+                  && row.guestEnd().naming(id, planned.desired()).isEmpty()
                   && !row.rules().isBuiltIn(id, Objects.requireNonNull(object))
               ? ObjectState.TO_REMOVE
               : ObjectState.UNDECLARED;

@@ -24,6 +24,7 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.reference.Link;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.json.Json;
@@ -61,8 +62,8 @@ public final class ClusterCollection {
   final Map<String, ObjectType> types = new TreeMap<>();
   final Map<String, FieldFormat> formats = new TreeMap<>();
   final Set<String> prose = new TreeSet<>();
-  final Map<String, ClusterCollection> references = new TreeMap<>();
-  private final Map<String, Predicate<String>> conditions = new TreeMap<>();
+  private final List<Link> links = new ArrayList<>();
+  private GuestEnd guestEnd = GuestEnd.NONE;
   final Set<String> alwaysSet = new TreeSet<>();
   final Set<String> needed = new TreeSet<>();
   final Set<String> leftOut = new TreeSet<>(Set.of("delete", "digest", "lock-token"));
@@ -107,13 +108,14 @@ public final class ClusterCollection {
   /** Gives each node its own objects, which need the usual privileges on that node. */
   public ClusterCollection onEachNode() {
     scope = new ObjectScope.EachNode();
+    links.add(Link.toNodes(Link.ID).each(this::owner));
     return seenWith("/nodes/{owner}", "Sys.Audit").changedWith("/nodes/{owner}", "Sys.Modify");
   }
 
   /** Gives each object of another collection its own objects. */
   public ClusterCollection under(ClusterCollection parent) {
     scope = new ObjectScope.Under(parent);
-    return this;
+    return links(Link.to(parent.word(), Link.ID).each(this::owner));
   }
 
   /** Lets entries have several members instead of {@code id}. */
@@ -382,21 +384,31 @@ public final class ClusterCollection {
     return this;
   }
 
-  /**
-   * Declares that a field holds the id of another object, or several. That object is created first,
-   * and can't be removed while the field refers to it.
-   *
-   * @param name a field, or a part of one: {@code fleecing.storage}
-   */
-  public ClusterCollection refers(String name, ClusterCollection other) {
-    references.put(name, other);
+  /** Lists the fields that name other objects. */
+  public ClusterCollection links(Link... more) {
+    links.addAll(List.of(more));
     return this;
   }
 
-  /** Adds a reference that only counts if a test accepts the field's whole value. */
-  public ClusterCollection refers(String name, ClusterCollection other, Predicate<String> counts) {
-    conditions.put(name, counts);
-    return refers(name, other);
+  public List<Link> links() {
+    return Collections.unmodifiableList(links);
+  }
+
+  /** Returns the links to another collection that {@linkplain Link#orders order} the two. */
+  List<Link> linksTo(ClusterCollection other) {
+    return links.stream()
+        .filter(link -> link.kind().equals(other.word()) && link.orders())
+        .toList();
+  }
+
+  /** Lets guests' entries name or declare the objects. */
+  public ClusterCollection guestEnd(GuestEnd end) {
+    guestEnd = end;
+    return this;
+  }
+
+  public GuestEnd guestEnd() {
+    return guestEnd;
   }
 
   /** Sets the id and the fields of a typical object, for the help: {@code shop comment=Shop}. */
@@ -624,29 +636,12 @@ public final class ClusterCollection {
   /** Returns the ids of the objects of another collection that an object needs. */
   public Set<String> uses(ClusterCollection other, String id, Map<String, String> values) {
     var ids = new TreeSet<String>();
-    if (isUnder(other)) {
-      ids.add(owner(id));
-    }
-    references.forEach((name, target) -> {
-      if (target.equals(other)) {
-        String[] path = name.split("\\.", 2);
-        String value = values.getOrDefault(path[0], "");
-        if (conditions.getOrDefault(name, _ -> true).test(value)) {
-          ids.addAll(
-              CollectionField.words(
-                  path.length == 1 ? value : CollectionField.parts(value).get(path[1])));
-        }
-      }
-    });
+    linksTo(other).forEach(link -> ids.addAll(link.names().in(id, values)));
     return ids;
   }
 
   boolean isUnder(ClusterCollection other) {
     return scope instanceof ObjectScope.Under(ClusterCollection parent) && parent.equals(other);
-  }
-
-  public boolean refersTo(ClusterCollection other) {
-    return isUnder(other) || references.containsValue(other);
   }
 
   /**

@@ -3,6 +3,7 @@ package pivm.engine.kinds.collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
@@ -117,6 +118,22 @@ public final class CollectionEditor {
     }
     var edited = new CollectionText(row, set(row, text, change.id(), List.of()));
     edited.set(change.id(), field, left);
+    return edited.text();
+  }
+
+  /** Sets a list of guests. A backup job that only had exclusions must still select all others. */
+  public static String list(
+      ClusterCollection row,
+      String text,
+      DesiredObject entry,
+      String field,
+      SortedSet<String> words) {
+    var edited = new CollectionText(row, text);
+    edited.set(entry.id(), field, row.field(field).written(CollectionField.set(words)));
+
+    if (words.isEmpty() && field.equals("exclude")) {
+      edited.set(entry.id(), "all", Json.of(true));
+    }
     return edited.text();
   }
 

@@ -51,7 +51,7 @@ public final class CollectionImport {
       if (!id.matches(row.ids())) {
         leftOut.accept(new UnreadPart(row.asSubject(id), "a manifest can't use this id"));
       } else if (!row.rules().isOwn(id)
-          && !row.rules().isDeclaredByGuest(id, guests)
+          && !row.guestEnd().declares(id, guests)
           && !row.rules().isBuiltIn(id, object)) {
         entries.add(
             entry(
@@ -76,7 +76,10 @@ public final class CollectionImport {
       Consumer<String> leftOut) {
     SortedMap<String, String> values = row.values(object);
     values.keySet().removeAll(row.secrets.keySet());
-    row.rules().dropDerived(id, values, guests);
+    row.rules().dropDerived(id, values);
+    if (row.guestEnd() instanceof Membership members) {
+      members.dropNamed(id, values, guests);
+    }
     SortedMap<String, String> invalid = dropInvalid(row, id, values);
     if (invalid.remove("type") != null) {
       leftOut.accept(

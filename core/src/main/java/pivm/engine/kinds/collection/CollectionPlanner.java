@@ -6,6 +6,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -39,6 +42,8 @@ import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.reference.GuestLinks;
+import pivm.engine.model.reference.Link;
 import pivm.proxmox.ApiCall;
 
 /** Compares the declared objects of a collection with the objects in the cluster. */
@@ -47,7 +52,7 @@ public final class CollectionPlanner implements KindPlanner {
   private final DesiredObjects declared;
   private final DesiredState guests;
   private final ObjectReader reader;
-  private final List<ClusterCollection> users;
+
   private final RequestedFields fields;
   private final DueSecrets secrets;
   private final FoundObjects found;
@@ -57,6 +62,9 @@ public final class CollectionPlanner implements KindPlanner {
 
   /** The completed entries that their objects were found to match, by id. */
   private final Map<String, DesiredObject> met = new HashMap<>();
+
+  /** The objects of this collection that each operation of another kind needs. */
+  private final IdentityHashMap<Operation, Set<String>> needed = new IdentityHashMap<>();
 
   private @Nullable DesiredState allGuests;
 
@@ -80,7 +88,7 @@ public final class CollectionPlanner implements KindPlanner {
     this.declared = aliases.resolved().onNodes(row, reader.inventory().nodes().keySet());
     this.guests = guests;
     this.reader = reader;
-    this.users = reader.rows().stream().filter(other -> other.refersTo(row)).toList();
+
     this.fields =
         new RequestedObjects(row, aliases.resolved(row, fields))
             .onNodes(declared, reader.inventory().nodes().keySet());
@@ -134,7 +142,11 @@ public final class CollectionPlanner implements KindPlanner {
   }
 
   private SortedMap<String, DesiredObject> wanted(ObjectFacts facts) {
-    return row.rules().complete(declared.objects(), guests, facts);
+    var wanted = new TreeMap<>(row.rules().complete(declared.objects(), guests, facts));
+    declared.withoutGuests(row, guests).stream()
+        .filter(entry -> !seen.containsKey(entry.id()) && !isHidden(entry.id()))
+        .forEach(entry -> wanted.remove(entry.id()));
+    return wanted;
   }
 
   /** Returns the differences in the order of their steps: additions come before removals. */
@@ -241,7 +253,7 @@ public final class CollectionPlanner implements KindPlanner {
 
   @Override
   public Inventory provide(Inventory inventory) {
-    Inventory then = row.rules().anticipate(declared, guests, requested(), inventory);
+    Inventory then = row.guestEnd().anticipate(declared, guests, requested(), inventory);
     var objects = new TreeMap<>(seen);
     for (Step step : among(inventory, List.of()).steps()) {
       if (step.operation() instanceof ObjectOperation write
@@ -298,16 +310,28 @@ public final class CollectionPlanner implements KindPlanner {
         || write.action() == ChangeAction.DESTROY) {
       return false;
     }
-    if (other.operation() instanceof ObjectOperation user
-        && user.action() != ChangeAction.DESTROY) {
-      for (ClusterCollection its : users) {
-        if (its.kind().equals(user.kind())
-            && its.uses(row, user.id(), Setting.values(user.values())).contains(write.id())) {
-          return true;
+    return needed.computeIfAbsent(other.operation(), this::neededBy).contains(write.id());
+  }
+
+  private Set<String> neededBy(Operation operation) {
+    if (!(operation instanceof ObjectOperation user)) {
+      // A staged object can only be used after its commit, which orders the guests itself.
+      return commit.covers(row) ? Set.of() : GuestLinks.usedBy(operation, row.word());
+    }
+    var ids = new HashSet<String>();
+    for (ClusterCollection its : reader.rows()) {
+      if (its.kind().equals(user.kind()) && user.action() != ChangeAction.DESTROY) {
+        for (Link link : its.linksTo(row)) {
+          // What an unchanged field requires exists already.
+          Map<String, String> before =
+              link.required()
+                  ? Map.of()
+                  : reader.values(its).getOrDefault(user.id(), new TreeMap<>());
+          ids.addAll(link.names().in(user.id(), user.fields(before)));
         }
       }
     }
-    return row.rules().isNeededBy(write.id(), other.operation());
+    return ids;
   }
 
   /** Plans the collection, taking the steps of other kinds into account. */
@@ -359,8 +383,8 @@ public final class CollectionPlanner implements KindPlanner {
     if (!fields.hasAll(kind())) {
       addManualChanges(changes, now);
     }
-    row.rules()
-        .unmet(row.rules().isNamedByAny(guests) ? requestedGuests() : guests, then)
+    row.guestEnd()
+        .unmet(guests, requested(), then)
         .forEach(message -> obstacles.add(new Obstacle(row.asSubject(), message)));
     if (declared.others() != DesiredGuest.Others.IGNORE) {
       undeclared(now).keySet().stream()
@@ -417,12 +441,6 @@ public final class CollectionPlanner implements KindPlanner {
             row.asSubject(difference.id()),
             describeObstacle(difference, first)
                 + " (this plan makes room for it, so applying again afterwards is enough)");
-  }
-
-  /** Returns the guests whose requirements this plan has to meet. */
-  private DesiredState requestedGuests() {
-    return new DesiredState(
-        guests.guests().stream().filter(one -> row.rules().isRequested(one, requested())).toList());
   }
 
   /** An entry would lose its object if Proxmox gave the object another id. */

@@ -7,20 +7,13 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.manifest.edit.EntryEdit;
-import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
-import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.json.Json;
 
@@ -68,16 +61,6 @@ public interface CollectionRules {
     return Map.of();
   }
 
-  /** Returns the collections that {@link #takesAlong} can be true for. */
-  default List<ClusterCollection> dependents() {
-    return List.of();
-  }
-
-  /** True if Proxmox deletes an object of another kind together with this one. */
-  default boolean takesAlong(String id, ObjectKind kind, String other) {
-    return false;
-  }
-
   /** Returns the errors in an entry that validating each field on its own doesn't catch. */
   default List<String> faults(DesiredObject entry) {
     return List.of();
@@ -121,28 +104,12 @@ public interface CollectionRules {
     return 0;
   }
 
-  /**
-   * Prepares an import: removes values that Proxmox returns but doesn't accept, as well as values
-   * that are already declared in guest entries.
-   */
-  default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
+  /** Prepares an import: removes values that Proxmox returns but doesn't accept. */
+  default void dropDerived(String id, SortedMap<String, String> values) {}
 
   /** Returns the new entry that an import writes for an object with these fields. */
   default Json.Obj imported(Json.Obj entry) {
     return entry;
-  }
-
-  /** Returns an imported entry without what the guests that are imported with it will declare. */
-  default Json.Obj besides(Json.Obj entry, List<ObservedGuest> imported) {
-    return entry;
-  }
-
-  /**
-   * Checks that the objects will meet the requirements of a guest's entry once the plan is applied,
-   * and returns a message for each unmet requirement.
-   */
-  default List<String> unmet(DesiredState guests, ObjectFacts then) {
-    return List.of();
   }
 
   /**
@@ -185,35 +152,9 @@ public interface CollectionRules {
     return inventory;
   }
 
-  /** True if a step for a guest or an image needs the object. */
-  default boolean isNeededBy(String id, Operation operation) {
-    return false;
-  }
-
-  /**
-   * True if any guest's entry declares something about the collection, so that it has to be
-   * compared.
-   */
-  default boolean isNamedByAny(DesiredState guests) {
-    return false;
-  }
-
-  /**
-   * Returns an error for each value that both a guest's entry and the collection's manifest
-   * declare.
-   */
-  default List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
-    return List.of();
-  }
-
   /** Returns the places where the network manifest declares such objects, by id. */
   default Map<String, Place> inNetwork(Supplier<DesiredNetwork> network) {
     return Map.of();
-  }
-
-  /** True if any guest's entry refers to the object. */
-  default boolean isNamed(String id, DesiredState guests) {
-    return false;
   }
 
   /** Returns the notes on a change, such as what it leaves out or leaves to the user. */
@@ -228,61 +169,6 @@ public interface CollectionRules {
    */
   default List<String> warnings(ObjectDifference change, ObjectFacts then) {
     return List.of();
-  }
-
-  /** True if a guest's entry declares the whole object, so that it must not have its own entry. */
-  default boolean isDeclaredByGuest(String id, DesiredState guests) {
-    return false;
-  }
-
-  /** Returns how to change an object that {@link #isDeclaredByGuest}. */
-  default String changeThroughGuest(String id) {
-    return "";
-  }
-
-  /** Returns the warnings for someone who sets a field of an entry to a value. */
-  default List<String> warnings(
-      String id, String field, String value, Supplier<DesiredState> guests) {
-    return List.of();
-  }
-
-  /**
-   * Returns the id under which a guest's entry requests an object whose own id the entry doesn't
-   * know.
-   */
-  default String group(String id) {
-    return id;
-  }
-
-  /**
-   * Returns the fields that an edit of a guest's entry requests, by object or {@link #group}.
-   *
-   * @param was null if the entry is new
-   */
-  default Map<String, FieldSelection> touchedBy(
-      @Nullable DesiredGuest was, DesiredGuest now, DesiredObjects declared) {
-    return Map.of();
-  }
-
-  /** True if a request includes the fields of a guest's entry that concern the collection. */
-  default boolean isRequested(DesiredGuest guest, RequestedObjects requested) {
-    return true;
-  }
-
-  /** Returns the edits that keep the objects as they are when some guests' entries are removed. */
-  default List<ManifestChange> keeping(DesiredState leaving, DesiredObjects declared) {
-    return List.of();
-  }
-
-  /**
-   * Like {@link #provide}, for changes that can only be planned once the guests' steps are known.
-   */
-  default Inventory anticipate(
-      DesiredObjects declared,
-      DesiredState guests,
-      RequestedObjects requested,
-      Inventory inventory) {
-    return inventory;
   }
 
   /**
@@ -311,11 +197,6 @@ public interface CollectionRules {
     return Map.of();
   }
 
-  /** True if a guest's entry no longer refers to the collection after an undo's edit. */
-  default boolean isWithdrawnBy(EntryEdit edit) {
-    return false;
-  }
-
   /** Returns the id under which Proxmox lists the object that an entry names. */
   default String normalId(String id) {
     return id;
@@ -324,32 +205,5 @@ public interface CollectionRules {
   /** Returns the effects of a run's change or removal that stay when the fields are restored. */
   default List<UndoRemainder> lasting(ObjectRunChanges done) {
     return List.of();
-  }
-
-  /** Returns null if guests can't join the objects through their own entries. */
-  default @Nullable GuestMembership membership() {
-    return null;
-  }
-
-  /** Returns an undo's edits to the guests' entries that declare whole objects. */
-  default List<EntryEdit> reverting(
-      SortedMap<String, DesiredObject> reverted,
-      SortedMap<String, SortedMap<String, String>> present,
-      DesiredState guests) {
-    return List.of();
-  }
-
-  /** True if an undo's edit of a guest's entry must only be made once this object is reverted. */
-  default boolean follows(EntryEdit edit, DesiredGuest guest, String id) {
-    GuestMembership membership = membership();
-    return membership != null
-        && edit.path().equals(membership.path())
-        && membership.changedBy(guest, edit).contains(id);
-  }
-
-  /** Returns the paths of the fields in a guest's entry that name or declare the objects. */
-  default List<List<String>> guestFields() {
-    GuestMembership membership = membership();
-    return membership == null ? List.of() : List.of(membership.path());
   }
 }

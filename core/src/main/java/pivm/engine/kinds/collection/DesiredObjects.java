@@ -2,11 +2,14 @@ package pivm.engine.kinds.collection;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Finding;
 
 /**
  * The manifest of a collection.
@@ -67,5 +70,31 @@ public record DesiredObjects(
       }
     }
     return new DesiredObjects(all, others, elsewhere);
+  }
+
+  /** Returns the entries that are {@linkplain Membership#isEmpty without members}. */
+  List<DesiredObject> withoutGuests(ClusterCollection row, DesiredState guests) {
+    return row.guestEnd() instanceof Membership members
+        ? objects.values().stream().filter(entry -> members.isEmpty(entry, guests)).toList()
+        : List.of();
+  }
+
+  /**
+   * Returns a warning for each of them.
+   *
+   * @param guests all declared guests
+   */
+  public List<Finding> unused(ClusterCollection row, DesiredState guests) {
+    return withoutGuests(row, guests).stream()
+        .map(entry ->
+            new Finding(
+                Finding.Severity.WARNING,
+                entry.place(),
+                row.subject(entry.id()),
+                "it has no guests, so Proxmox can't have it; add some, or run: pivm "
+                    + row.kind().entry().replace('_', '-')
+                    + " remove "
+                    + entry.id()))
+        .toList();
   }
 }

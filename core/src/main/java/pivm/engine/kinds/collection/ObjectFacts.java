@@ -2,9 +2,11 @@ package pivm.engine.kinds.collection;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -13,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.reference.Link;
 import pivm.engine.rails.prediction.PredictedState;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
@@ -32,6 +36,8 @@ public final class ObjectFacts {
   private final List<ObjectDifference> assumed = new ArrayList<>();
   private @Nullable Map<Integer, List<Step>> byGuest;
   private @Nullable DesiredState entries;
+  private final Map<Link, Map<String, List<String>>> users = new HashMap<>();
+  private final Map<Link, Map<String, List<String>>> userSteps = new HashMap<>();
   private final Map<ClusterCollection, SortedMap<String, SortedMap<String, String>>> known =
       new HashMap<>();
 
@@ -120,6 +126,42 @@ public final class ObjectFacts {
       }
     }
     return objects;
+  }
+
+  /** Returns the objects that name another through a link, after the plan. */
+  List<String> naming(ClusterCollection other, Link link, String id) {
+    if (other.equals(row) || !users.containsKey(link)) {
+      var byName = new HashMap<String, List<String>>();
+      objects(other).forEach((user, values) -> index(byName, link.names().in(user, values), user));
+      users.put(link, byName);
+    }
+    return Objects.requireNonNull(users.get(link)).getOrDefault(id, List.of());
+  }
+
+  /** Returns the steps of such objects, as far as their ids and written values tell. */
+  List<String> stepsNaming(ClusterCollection other, Link link, String id) {
+    return userSteps
+        .computeIfAbsent(
+            link,
+            _ -> {
+              var byName = new HashMap<String, List<String>>();
+              for (Step step : steps) {
+                if (step.operation() instanceof ObjectOperation write
+                    && write.kind().equals(other.kind())) {
+                  index(
+                      byName,
+                      link.names().in(write.id(), Setting.values(write.values())),
+                      step.id());
+                }
+              }
+              return byName;
+            })
+        .getOrDefault(id, List.of());
+  }
+
+  private static void index(
+      Map<String, List<String>> byName, Collection<String> names, String user) {
+    names.forEach(name -> byName.computeIfAbsent(name, _ -> new ArrayList<>()).add(user));
   }
 
   /** Returns the response to a call; null if Proxmox refuses it. */

@@ -35,7 +35,7 @@ public final class ObjectUndo {
   private final List<UndoRemainder> remains = new ArrayList<>();
   private final List<String> edits = new ArrayList<>();
   private final SortedMap<String, Setting> settings = new TreeMap<>();
-  private final MembershipUndo members;
+  private final MemberEdits members;
   private @Nullable FieldChange moved;
   private boolean absent;
   private boolean planned;
@@ -49,7 +49,7 @@ public final class ObjectUndo {
       Json.@Nullable Obj now,
       DesiredObjects declared,
       DesiredState guests,
-      MembershipUndo members) {
+      MemberEdits members) {
     this.members = members;
     this.done = done;
     this.row = done.row();
@@ -69,18 +69,18 @@ public final class ObjectUndo {
       change(now, guests);
       remains.addAll(row.rules().lasting(done));
     }
-    if (planned && row.rules().isDeclaredByGuest(done.id(), guests)) {
+    if (planned && row.guestEnd().declares(done.id(), guests)) {
       edits.clear();
     }
   }
 
   private void remove(Json.@Nullable Obj now, DesiredState guests) {
     Set<String> joined = memberChange().map(ObjectUndo::added).orElse(Set.of());
-    Set<Integer> vmids = joined.stream().map(MembershipUndo::vmid).collect(Collectors.toSet());
+    Set<Integer> vmids = joined.stream().map(Membership::vmid).collect(Collectors.toSet());
     var others =
         new DesiredState(
             guests.guests().stream().filter(one -> !vmids.contains(one.vmid())).toList());
-    if (row.rules().isNamed(done.id(), others)) {
+    if (row.guestEnd() instanceof Membership end && !end.naming(done.id(), others).isEmpty()) {
       remain(
           "it is kept, because guest entries refer to it",
           "remove it from those entries, then repeat the undo");
@@ -98,7 +98,7 @@ public final class ObjectUndo {
     }
     planned = true;
     absent = true;
-    joined.forEach(member -> members.leave(done.id(), member));
+    joined.forEach(member -> members.leave(done.id(), Membership.vmid(member)));
     if (entry != null && !entry.absent()) {
       edits.add("state=absent");
     }
@@ -118,7 +118,7 @@ public final class ObjectUndo {
     SortedMap<String, String> values = row.values(fields);
     var needed = new TreeMap<>(values);
     needed.keySet().retainAll(row.alwaysSet);
-    row.rules().dropDerived(done.id(), values, new DesiredState(List.of()));
+    row.rules().dropDerived(done.id(), values);
     values.putAll(needed);
     Map<String, String> invalid = CollectionImport.dropInvalid(row, done.id(), values);
     if (now == null) {
@@ -237,7 +237,7 @@ public final class ObjectUndo {
       resendSecrets(name);
       Setting declared = entry == null ? null : entry.settings().get(name);
       if (members.covers(name)) {
-        added(one).forEach(member -> members.leave(done.id(), member));
+        added(one).forEach(member -> members.leave(done.id(), Membership.vmid(member)));
       }
       if (members.covers(name) && one.from() != null && one.to() != null) {
         moved = one;
@@ -321,9 +321,9 @@ public final class ObjectUndo {
   private boolean isStillNamed(FieldChange members, DesiredState guests) {
     var vmids = new TreeSet<Integer>();
     if (CollectionField.words(members.to()).containsAll(CollectionField.words(members.from()))) {
-      added(members).forEach(one -> vmids.add(MembershipUndo.vmid(one)));
+      added(members).forEach(one -> vmids.add(Membership.vmid(one)));
     }
-    return row.rules().isNamed(done.id(), guests.only(vmids));
+    return !row.guestEnd().naming(done.id(), guests.only(vmids)).isEmpty();
   }
 
   private boolean has(Map<String, String> values, String name, @Nullable String value) {
@@ -360,35 +360,15 @@ public final class ObjectUndo {
   public ManifestChange.@Nullable SetObject edit() {
     List<String> all = new ArrayList<>(edits);
     if (moved != null) {
-      all.addAll(relisted(moved, entry));
+      Set<String> returning = CollectionField.words(moved.from());
+      returning.removeAll(CollectionField.words(moved.to()));
+      all.addAll(members.move(done.id(), entry, added(moved), returning));
     }
     return all.isEmpty() ? null : new ManifestChange.SetObject(row.word(), done.id(), all);
   }
 
   private Optional<FieldChange> memberChange() {
     return done.values().stream().filter(one -> members.covers(one.path())).findFirst();
-  }
-
-  /** Declares each returning guest once: in its own entry, or else in the object's list. */
-  private List<String> relisted(FieldChange change, @Nullable DesiredObject object) {
-    Set<String> declared =
-        CollectionField.words(object == null ? null : object.value(change.path()));
-    SortedSet<String> listed = new TreeSet<>(declared);
-    listed.removeAll(added(change));
-    Set<String> returning = CollectionField.words(change.from());
-    returning.removeAll(CollectionField.words(change.to()));
-    returning.removeAll(declared);
-    for (String member : returning) {
-      if (!members.rejoin(done.id(), member, declared.isEmpty())) {
-        listed.add(member);
-      }
-    }
-    if (listed.equals(declared)
-        || object == null
-        || !object.settings().containsKey(change.path())) {
-      return List.of();
-    }
-    return List.of(change.path() + "=" + CollectionField.set(listed));
   }
 
   /** Returns a plan's note on the values of a removed object that PIVM couldn't write again. */

@@ -311,7 +311,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
 
   /** Returns the id that requests an object together with others. */
   private String general(String id) {
-    return row.rules().group(row.forEveryNode(id));
+    return row.guestEnd().group(row.forEveryNode(id));
   }
 
   /** A planned object that wasn't requested by its own id was requested by an alias. */

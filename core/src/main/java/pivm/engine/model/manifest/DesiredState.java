@@ -1,7 +1,11 @@
 package pivm.engine.model.manifest;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,5 +48,25 @@ public record DesiredState(List<DesiredGuest> guests, Promises promises) {
         ? this
         : new DesiredState(
             guests.stream().filter(guest -> vmids.contains(guest.vmid())).toList(), promises);
+  }
+
+  /**
+   * Returns the VMIDs and names that mean some guests. A name that another entry declares is that
+   * guest's.
+   *
+   * @param names the guests' names in Proxmox, by VMID
+   */
+  public Set<String> wordsFor(Map<Integer, String> names) {
+    var words = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    names.forEach((vmid, name) -> {
+      DesiredGuest entry = guest(vmid);
+      words.add(entry == null || entry.hostname() == null ? name : entry.hostname());
+      words.add(vmid.toString());
+    });
+    guests.stream()
+        .filter(other -> !names.containsKey(other.vmid()))
+        .flatMap(other -> Stream.ofNullable(other.hostname()))
+        .forEach(words::remove);
+    return words;
   }
 }

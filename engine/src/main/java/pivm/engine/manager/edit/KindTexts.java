@@ -7,26 +7,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
-import pivm.engine.kinds.datacenter.access.PermissionId;
-import pivm.engine.kinds.datacenter.access.PermissionRows;
-import pivm.engine.kinds.datacenter.pool.PoolRows;
-import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.UpdateEditor;
+import pivm.engine.model.reference.Link;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
 
 /** Edits the manifests of resources other than guests on behalf of {@link ManifestTexts}. */
 final class KindTexts {
+  private static final List<String> REMOVAL = List.of("state=absent");
   private static final String SETTINGS = "{}\n";
 
   private final Workspace workspace;
@@ -47,51 +51,52 @@ final class KindTexts {
         ResourceKinds.of(row),
         CollectionImport.empty(row),
         text -> CollectionEditor.set(row, text, id, fields));
-    List<String> removal = List.of("state=absent");
-    // Proxmox keeps the permissions on a nested pool.
-    if (fields.containsAll(removal)
-        && !id.contains("/")
-        && (row.equals(PoolRows.POOLS) || row.equals(StorageRows.STORAGES))) {
-      String path = (row.equals(PoolRows.POOLS) ? "/pool/" : "/storage/") + id;
-      dropPermissions(
-          permissions().values().stream()
-              .filter(one -> !one.absent() && PermissionId.of(one.id()).target().equals(path))
-              .map(DesiredObject::id)
-              .toList());
+    if (fields.containsAll(REMOVAL)) {
+      unlink(row.word(), Set.of(id));
     }
-    for (ClusterCollection other :
-        fields.containsAll(removal) ? row.rules().dependents() : List.<ClusterCollection>of()) {
-      for (DesiredObject entry :
-          current(ResourceKinds.of(other)).orElse(DesiredObjects.NONE).objects().values()) {
-        if (!entry.absent() && row.rules().takesAlong(id, other.kind(), entry.id())) {
-          object(other, entry.id(), removal);
+  }
+
+  /**
+   * Ends the links that Proxmox ends when it deletes some objects. Otherwise, a later object with
+   * the same name would get their permissions and their places in jobs.
+   */
+  void unlink(String kind, Set<String> names) throws IOException {
+    for (ClusterCollection row : ClusterCollections.ALL) {
+      for (Link link : row.links()) {
+        if (link.kind().equals(kind) && link.endsByItself()) {
+          for (DesiredObject entry :
+              current(ResourceKinds.of(row)).orElse(DesiredObjects.NONE).objects().values()) {
+            unlink(row, entry, link, names);
+          }
         }
       }
     }
   }
 
-  /** Otherwise, a later guest with the same name or VMID would get them. */
-  void dropPermissions(Map<Integer, String> destroyed, GuestTexts guests) throws IOException {
-    Set<String> declared = permissions().keySet();
-    if (!declared.isEmpty()) {
-      dropPermissions(PermissionId.onGuests(declared, destroyed, guests.desired()));
+  private void unlink(ClusterCollection row, DesiredObject entry, Link link, Set<String> names)
+      throws IOException {
+    Predicate<Map<String, String>> linked =
+        values -> link.names().in(entry.id(), values).stream().anyMatch(names::contains);
+    // Only a guest is gone by now. The removal of anything else may yet be refused.
+    if (!linked.test(Setting.values(entry.settings()))
+        || (entry.absent() && !link.kind().equals(Address.GUESTS))) {
+      return;
     }
-  }
-
-  private void dropPermissions(List<String> ids) throws IOException {
-    ClusterCollection row = PermissionRows.PERMISSIONS;
-    if (!ids.isEmpty()) {
+    if (link.onRemoval() == Link.OnRemoval.UNLISTS) {
+      SortedSet<String> words = CollectionField.words(entry.value(link.field()));
+      words.removeIf(word -> linked.test(Map.of(link.field(), word)));
       edit(
           ResourceKinds.of(row),
           CollectionImport.empty(row),
-          text -> CollectionEditor.without(row, text, ids));
+          text -> CollectionEditor.list(row, text, entry, link.field(), words));
+    } else if (link.required()) {
+      object(row, entry.id(), REMOVAL);
+    } else {
+      edit(
+          ResourceKinds.of(row),
+          CollectionImport.empty(row),
+          text -> CollectionEditor.without(row, text, List.of(entry.id())));
     }
-  }
-
-  private Map<String, DesiredObject> permissions() throws IOException {
-    return current(ResourceKinds.of(PermissionRows.PERMISSIONS))
-        .orElse(DesiredObjects.NONE)
-        .objects();
   }
 
   Path folder() {

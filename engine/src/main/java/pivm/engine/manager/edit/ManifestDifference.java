@@ -73,8 +73,8 @@ public final class ManifestDifference {
       ClusterCollection row, DesiredState before, DesiredState after, DesiredObjects declared) {
     Map<String, FieldSelection> objects = new TreeMap<>();
     for (DesiredGuest now : after.guests()) {
-      row.rules()
-          .touchedBy(before.guest(now.vmid()), now, declared)
+      row.guestEnd()
+          .requested(before.guest(now.vmid()), now, declared)
           .forEach((id, fields) -> objects.merge(id, fields, FieldSelection::and));
     }
     return RequestedFields.of(row.kind(), objects);

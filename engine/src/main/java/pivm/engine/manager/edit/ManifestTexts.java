@@ -27,7 +27,9 @@ import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.EntryAliases;
-import pivm.engine.kinds.collection.GuestMembership;
+import pivm.engine.kinds.collection.MemberEdits;
+import pivm.engine.kinds.collection.Membership;
+import pivm.engine.kinds.collection.Ownership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.ha.AffinityMembers;
 import pivm.engine.kinds.datacenter.ha.HaRows;
@@ -39,6 +41,7 @@ import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredFirewall;
@@ -159,7 +162,7 @@ public final class ManifestTexts {
         case ManifestChange.AddGuest added -> add(added);
         case ManifestChange.RemoveGuests(var vmids) -> remove(vmids);
         case ManifestChange.RemoveDestroyed(var names) -> {
-          kinds.dropPermissions(names, entries);
+          kinds.unlink(Address.GUESTS, entries.desired().wordsFor(names));
           remove(new TreeSet<>(names.keySet()));
         }
         case ManifestChange.AsItRuns(var vmids, boolean minimal) -> asItRuns(vmids, minimal);
@@ -215,17 +218,10 @@ public final class ManifestTexts {
 
   /** An entry that names a removed HA rule or backup job would make the manifests invalid. */
   private void leave(ClusterCollection row, String id) throws IOException {
-    GuestMembership membership = row.rules().membership();
-    if (membership == null) {
-      return;
-    }
-    List<EntryEdit> edits = new ArrayList<>();
-    for (DesiredGuest guest : entries.desired().guests()) {
-      List<String> named = new ArrayList<>(membership.named(guest));
-      if (named.remove(id)) {
-        Optional.ofNullable(membership.naming(guest, named)).ifPresent(edits::add);
-      }
-    }
+    List<EntryEdit> edits =
+        row.guestEnd() instanceof Membership
+            ? new MemberEdits(row, entries.desired()).leaveAll(id).ofGuests()
+            : List.of();
     if (!edits.isEmpty()) {
       edit(edits);
     }
@@ -244,10 +240,11 @@ public final class ManifestTexts {
 
   /** A second declaration of an object would make the manifests invalid. */
   private void requireOwnEntry(ClusterCollection row, String id) throws IOException {
-    String advice = id.matches(row.ids()) ? row.rules().changeThroughGuest(id) : "";
-    if (!advice.isEmpty() && row.rules().isDeclaredByGuest(id, entries.desired())) {
+    if (row.guestEnd() instanceof Ownership owners && owners.declares(id, entries.desired())) {
       throw refused(
-          ExitCode.WRONG_USAGE, "A guest's entry declares the " + row.subject(id) + ".", advice);
+          ExitCode.WRONG_USAGE,
+          "A guest's entry declares the " + row.subject(id) + ".",
+          owners.advice(id));
     }
   }
 

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionImport;
-import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.EntryAliases;
@@ -17,7 +16,8 @@ import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectReader;
-import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.ha.AffinityMembers;
+import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -130,12 +130,15 @@ public record ObjectAdoption(
   public ObjectAdoption besides(List<ObservedGuest> imported) {
     List<ManifestChange.DeclareObjects> rest = new ArrayList<>();
     for (ManifestChange.DeclareObjects change : changes) {
-      CollectionRules rules = ClusterCollections.get(change.collection()).rules();
       rest.add(
-          new ManifestChange.DeclareObjects(
-              change.collection(),
-              change.entries().stream().map(entry -> rules.besides(entry, imported)).toList(),
-              change.update()));
+          !change.collection().equals(HaRows.RULES.word())
+              ? change
+              : new ManifestChange.DeclareObjects(
+                  change.collection(),
+                  change.entries().stream()
+                      .map(entry -> AffinityMembers.besides(entry, imported))
+                      .toList(),
+                  change.update()));
     }
     return new ObjectAdoption(rest, unread, leftOut);
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.EveryNode;
+import pivm.engine.kinds.collection.Membership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.DeclaredResources;
 
@@ -31,13 +32,12 @@ public final class EditNotes {
                   "the entry %s at %s overrides this; delete it there if %s should follow"
                       .formatted(own.id(), own.place(), row.owner(own.id()))));
     }
-    if (edit.verb() == Edit.Verb.CHANGE) {
+    if (edit.verb() == Edit.Verb.CHANGE && row.guestEnd() instanceof Membership members) {
       for (String field : edit.set()) {
         String[] word = field.split("=", 2);
         notes.addAll(
-            row.rules()
-                .warnings(
-                    edit.id(), word[0], word[1], () -> declared.ifValid(ResourceKinds.GUESTS)));
+            members.staying(
+                row.kind(), edit.id(), word[0], word[1], declared.ifValid(ResourceKinds.GUESTS)));
       }
     }
     return notes;

@@ -167,7 +167,7 @@ public final class ManifestAdditions {
               String id = entry.text("id", "");
               return declared.entry(row, id) == null
                   && !declared.isElsewhere(row, id)
-                  && !row.rules().isDeclaredByGuest(id, manager.declared().guests());
+                  && !row.guestEnd().declares(id, manager.declared().guests());
             })
             .map(entry -> hadNoToken(kit, row, entry) ? entry.without("token") : entry)
             .toList();

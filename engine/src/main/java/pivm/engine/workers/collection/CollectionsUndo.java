@@ -16,10 +16,12 @@ import pivm.engine.kinds.collection.DueSecrets;
 import pivm.engine.kinds.collection.EntryAliases;
 import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.FoundObjects;
-import pivm.engine.kinds.collection.MembershipUndo;
+import pivm.engine.kinds.collection.MemberEdits;
+import pivm.engine.kinds.collection.Membership;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.ObjectUndo;
+import pivm.engine.kinds.collection.Ownership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
@@ -79,7 +81,7 @@ public record CollectionsUndo(
       }
       Set<Integer> withdrawn =
           guestEdits.stream()
-              .filter(row.rules()::isWithdrawnBy)
+              .filter(row.guestEnd()::isWithdrawnBy)
               .map(EntryEdit::vmid)
               .collect(Collectors.toSet());
       var naming =
@@ -88,7 +90,7 @@ public record CollectionsUndo(
       FoundObjects found = reading.objects(row);
       var wanted = new TreeMap<String, DesiredObject>();
       List<ManifestChange.SetObject> ownEdits = new ArrayList<>();
-      var members = new MembershipUndo(row, naming);
+      var members = new MemberEdits(row, naming);
       List<ObjectUndo> undos = new ArrayList<>();
       var aliases =
           new EntryAliases(row, declared.apply(row), () -> entries, inventory.guests().values());
@@ -109,14 +111,30 @@ public record CollectionsUndo(
         }
         var undo = new ObjectUndo(one, found.objects().get(one.id()), resolved, naming, members);
         remains.addAll(undo.remains());
-        Optional.ofNullable(undo.wanted()).ifPresent(object -> wanted.put(object.id(), object));
+        DesiredObject former = undo.wanted();
+        if (former != null
+            && one.removed()
+            && row.guestEnd() instanceof Membership end
+            && end.lacksGuests(former, inventory)) {
+          remains.addAll(
+              one.lost(
+                  "it can't be restored, because too few of its guests are left",
+                  "declare it again with other guests"));
+          continue;
+        }
+        Optional.ofNullable(former).ifPresent(object -> wanted.put(object.id(), object));
         undos.add(undo);
       }
       undos.forEach(undo -> Optional.ofNullable(undo.edit()).ifPresent(ownEdits::add));
       ownEdits.replaceAll(edit ->
           new ManifestChange.SetObject(row.word(), aliases.written(edit.id()), edit.fields()));
-      memberEdits.addAll(members.edits());
-      memberEdits.addAll(row.rules().reverting(wanted, found.values(row), naming));
+      memberEdits.addAll(members.ofGuests());
+      if (row.guestEnd() instanceof Ownership owners) {
+        var present = found.values(row);
+        naming
+            .guests()
+            .forEach(guest -> memberEdits.addAll(owners.following(guest, wanted, present)));
+      }
       edits.addAll(
           new EveryNode(row, declared.apply(row), inventory.nodes().keySet()).edits(ownEdits));
       planners.add(

@@ -7,6 +7,8 @@ import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectType;
 import pivm.engine.kinds.collection.SecretForm;
+import pivm.engine.model.access.AccessHolder;
+import pivm.engine.model.reference.Link;
 
 /** Roles, realms, groups, users and API tokens, from pve-access-control's {@code PVE/API2}. */
 public final class AccessRows {
@@ -98,7 +100,11 @@ public final class AccessRows {
               .field("groups", "All its groups, apart from those that its directory assigns")
               .format(
                   "groups", FieldFormat.matching(AccessNames.NAME, "the name of a group").each())
-              .refers("groups", GROUPS)
+              .links(
+                  Link.to(GROUPS.word(), "groups"),
+                  Link.to(REALMS.word(), Link.ID)
+                      .each(".+@(?!(?:pam|pve)$)([^@]+)")
+                      .onRemoval(Link.OnRemoval.WARNS))
               .field("enable", "false: neither the user nor its tokens can log in")
               .field("firstname", "First name")
               .prose("firstname", FieldFormat.COMMENT)
@@ -132,6 +138,10 @@ public final class AccessRows {
               .field("comment", "Description")
               .prose("comment", FieldFormat.COMMENT)
               .computed(AccessNames.PROVIDED)
+              .links(
+                  Link.to(USERS.word(), Link.ID)
+                      .each(id -> AccessHolder.account(id).user())
+                      .onRemoval(Link.OnRemoval.TAKES_ALONG))
               .rules(new TokenRules()));
 
   public static final Family FAMILY =

@@ -1,15 +1,8 @@
 package pivm.engine.kinds.datacenter.access;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.AccessPaths;
-import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.proxmox.config.CachedPatterns;
 
 /**
@@ -40,27 +33,6 @@ public record PermissionId(String holder, String target) {
       target = "/vms/" + target;
     }
     return new PermissionId(id.substring(0, Math.max(0, colon)), target);
-  }
-
-  /**
-   * Returns the ids that name some guests. A name that another guest's entry declares is that
-   * guest's.
-   *
-   * @param names the guests' names in Proxmox, by VMID
-   */
-  public static List<String> onGuests(
-      Set<String> ids, Map<Integer, String> names, DesiredState declared) {
-    var targets = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    names.forEach((vmid, name) -> {
-      DesiredGuest entry = declared.guest(vmid);
-      targets.add(entry == null || entry.hostname() == null ? name : entry.hostname());
-      targets.add(AccessPaths.guest(vmid));
-    });
-    declared.guests().stream()
-        .filter(other -> !names.containsKey(other.vmid()))
-        .flatMap(other -> Stream.ofNullable(other.hostname()))
-        .forEach(targets::remove);
-    return ids.stream().filter(id -> targets.contains(of(id).target())).toList();
   }
 
   /** Returns the collection that the holder belongs to. */

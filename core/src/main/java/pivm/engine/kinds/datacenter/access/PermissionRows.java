@@ -5,6 +5,7 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.model.access.AccessPromise;
+import pivm.engine.model.reference.Link;
 import pivm.proxmox.schema.ValueKind;
 
 /** The access control list, from pve-access-control's {@code PVE/API2/ACL.pm}. */
@@ -31,7 +32,8 @@ public final class PermissionRows {
               ROLES,
               "All of the holder's roles there, such as PVEAuditor (see), PVEVMUser (also start, stop, console, backup), PVEVMAdmin, or a role of your own")
           .format(ROLES, FieldFormat.matching(AccessNames.NAME, "the name of a role").each())
-          .refers(ROLES, AccessRows.ROLES)
+          .links(Link.to(AccessRows.ROLES.word(), ROLES))
+          .links(PermissionLinks.all())
           .field(PROPAGATE, "false: the roles don't apply below the path; default: true")
           .ownField(
               NOT_PROPAGATED,

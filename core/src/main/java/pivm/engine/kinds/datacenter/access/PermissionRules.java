@@ -65,7 +65,7 @@ final class PermissionRules implements CollectionRules {
   }
 
   @Override
-  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
+  public void dropDerived(String id, SortedMap<String, String> values) {
     values.remove(PROPAGATE, "1");
   }
 
@@ -170,7 +170,7 @@ final class PermissionRules implements CollectionRules {
       return;
     }
     PermissionId id = PermissionId.of(change.id());
-    HolderRules.require(id.holders(), id.holder(), facts, review);
+
     if (!id.hasPath()) {
       review.block(unresolved(id, facts));
     } else if (!CachedPatterns.matches(PATHS, id.target())) {

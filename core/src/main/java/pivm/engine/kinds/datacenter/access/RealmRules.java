@@ -13,8 +13,6 @@ import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.operation.ObjectOperation;
-import pivm.engine.model.operation.Operation;
 import pivm.proxmox.json.Json;
 
 /** Protects the built-in realms, and says who loses their login with another one. */
@@ -71,7 +69,7 @@ final class RealmRules implements CollectionRules {
   @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     if (change.removes()) {
-      review.after().addAll(facts.steps(one -> isNeededBy(change.id(), one)));
+
       review.risk("leave {} without a login", "its users");
     }
   }
@@ -93,12 +91,5 @@ final class RealmRules implements CollectionRules {
         .map(one -> "realm " + one.getKey() + " is then no longer the default, even after an undo")
         .forEach(warnings::add);
     return warnings;
-  }
-
-  @Override
-  public boolean isNeededBy(String id, Operation operation) {
-    return operation instanceof ObjectOperation write
-        && write.kind().equals(AccessRows.USERS.kind())
-        && AccessHolder.account(write.id()).realm().equals(id);
   }
 }

@@ -5,7 +5,6 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
-import pivm.engine.model.access.AccessHolder;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
 
@@ -15,10 +14,7 @@ final class TokenRules extends HolderRules {
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     if (change.removes()) {
       review.risk("delete {}", "its secret");
-    } else {
-      require(AccessRows.USERS, AccessHolder.account(change.id()).user(), facts, review);
     }
-    super.review(change, facts, review);
   }
 
   @Override

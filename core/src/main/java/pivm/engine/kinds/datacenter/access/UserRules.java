@@ -6,7 +6,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
@@ -65,7 +64,7 @@ final class UserRules extends HolderRules {
   }
 
   @Override
-  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
+  public void dropDerived(String id, SortedMap<String, String> values) {
     values.remove("enable", "1");
     values.compute(GROUPS, (_, all) -> String.join(",", groups(id, all, false)));
     values.remove(GROUPS, "");
@@ -101,8 +100,7 @@ final class UserRules extends HolderRules {
       review.risk(
           "delete {}",
           change.id().endsWith("@pve") ? "its password and second factors" : "its second factors");
-    } else if (change.action() == ChangeAction.CREATE && isSynced(change.id())) {
-      require(AccessRows.REALMS, AccessHolder.account(change.id()).realm(), facts, review);
+
     } else if (change.action() == ChangeAction.CHANGE
         && isFromSetup(change.before()) != isFromSetup(change.after())) {
       review.block(
@@ -114,7 +112,6 @@ final class UserRules extends HolderRules {
       leftOverGroups(change, facts, review);
     }
     new MailRecipients(facts).review(change, review);
-    super.review(change, facts, review);
   }
 
   /**
@@ -185,10 +182,5 @@ final class UserRules extends HolderRules {
             "its password, its second factors, and any of its tokens and permissions that this plan doesn't list aren't restored",
             "set them up again under Datacenter > Permissions")
         : List.of();
-  }
-
-  @Override
-  public List<ClusterCollection> dependents() {
-    return List.of(AccessRows.TOKENS, PermissionRows.PERMISSIONS);
   }
 }

@@ -8,8 +8,6 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.operation.ObjectOperation;
-import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
 
@@ -24,14 +22,6 @@ final class AccountRules implements CollectionRules {
   }
 
   @Override
-  public boolean isNeededBy(String id, Operation operation) {
-    return operation instanceof ObjectOperation write
-        && write.kind().equals(AcmeRows.CERTIFICATES.kind())
-        && (!(write.values().get("account") instanceof Setting.Value(String named))
-            || named.equals(id));
-  }
-
-  @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     if (!facts.inventory().rights().everything()) {
       review.block(
@@ -39,8 +29,7 @@ final class AccountRules implements CollectionRules {
     }
     String directory = change.after().getOrDefault("directory", LETS_ENCRYPT);
     if (change.removes()) {
-      CertificateRules.blockUsers(
-          fields -> CertificateShape.account(fields).equals(change.id()), facts, review);
+
       review.risk("deactivate {} at its certificate authority for good", "the account");
     } else if (change.action() == ChangeAction.CREATE
         && directory.contains(".api.letsencrypt.org/")

@@ -7,6 +7,7 @@ import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectType;
+import pivm.engine.model.reference.Link;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.ValueKind;
 
@@ -64,6 +65,7 @@ public final class AcmeRows {
               List.of(
                   ObjectType.of("dns", "api* data validation-delay nodes disable"),
                   ObjectType.of("standalone", "nodes disable")))
+          .links(Link.toNodes("nodes"))
           .rules(new PluginRules());
 
   /** From pve-manager, {@code PVE/NodeConfig.pm} and {@code PVE/API2/ACME.pm}. */
@@ -83,6 +85,14 @@ public final class AcmeRows {
           .format("domains", AcmeDomain.FORMAT)
           .format("account", FieldFormat.matching(AcmeDomain.ID, "the name of an ACME account"))
           .unsetMeans("account", "default")
+          .links(
+              Link.to(ACCOUNTS.word(), "account")
+                  .optional()
+                  .by((_, values) -> List.of(CertificateShape.account(values)))
+                  .when(values -> values.containsKey("domains")),
+              Link.to(PLUGINS.word(), "domains.plugin")
+                  .optional()
+                  .by((_, values) -> AcmeDomain.plugins(values)))
           .rules(new CertificateRules());
 
   public static final Family FAMILY =

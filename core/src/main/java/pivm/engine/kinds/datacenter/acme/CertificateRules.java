@@ -5,11 +5,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
-import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
@@ -17,7 +15,6 @@ import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
@@ -55,7 +52,7 @@ final class CertificateRules implements CollectionRules {
   }
 
   @Override
-  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
+  public void dropDerived(String id, SortedMap<String, String> values) {
     values.remove(ORDERED, "1");
   }
 
@@ -191,27 +188,5 @@ final class CertificateRules implements CollectionRules {
           failed.size()
               + " orders have failed within an hour, and more could reach the authority's rate limit; read their task logs, then wait, or run on the node: pvenode acme cert order");
     }
-  }
-
-  /** Blocks the removal of something that a node needs to renew its certificate. */
-  static void blockUsers(
-      Predicate<Map<String, String>> uses, ObjectFacts facts, ObjectReview review) {
-    ClusterCollection row = AcmeRows.CERTIFICATES;
-    Predicate<Map<String, String>> needs = uses.and(fields -> fields.containsKey("domains"));
-    FoundObjects found = facts.reader().objects(row);
-    found.unread().values().forEach(review::unread);
-    found
-        .values(row)
-        .forEach((node, fields) -> {
-          if (needs.test(fields)) {
-            review.blockUnless(
-                facts.steps(one ->
-                    one instanceof ObjectOperation write
-                        && write.kind().equals(row.kind())
-                        && write.id().equals(node)
-                        && !needs.test(write.fields(fields))),
-                node + " renews its certificate with it");
-          }
-        });
   }
 }

@@ -7,8 +7,6 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.operation.ObjectOperation;
-import pivm.engine.model.operation.Operation;
 import pivm.proxmox.json.Json;
 
 /** Proxmox removes a plugin that is in use, and renewals then fail. */
@@ -27,19 +25,8 @@ final class PluginRules implements CollectionRules {
   }
 
   @Override
-  public boolean isNeededBy(String id, Operation operation) {
-    return operation instanceof ObjectOperation write
-        && write.kind().equals(AcmeRows.CERTIFICATES.kind())
-        && (!write.values().containsKey("domains")
-            || AcmeDomain.plugins(Setting.values(write.values())).contains(id));
-  }
-
-  @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
-    if (change.removes()) {
-      CertificateRules.blockUsers(
-          fields -> AcmeDomain.plugins(fields).contains(change.id()), facts, review);
-    } else if (change.written().get("data") instanceof Setting.Unset) {
+    if (change.written().get("data") instanceof Setting.Unset) {
       review.risk("delete {}, without which no certificate is renewed with it", "its data");
     }
   }

@@ -15,8 +15,10 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
-import pivm.engine.kinds.collection.GuestMembership;
+import pivm.engine.kinds.collection.Membership;
 import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.RequestedObjects;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
@@ -24,20 +26,25 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.proxmox.json.Json;
 
 /**
  * Combines the guests listed in a backup job's entry with the guests whose own entries name the
  * job.
  */
-public final class BackupJobMembers implements GuestMembership {
+public final class BackupJobMembers extends Membership {
 
   /** Explains what removing {@code backup_job} from a guest's entry doesn't do. */
   public static final String STILL_LISTED =
       "the entry has no backup_job, but a job that selects the guest by VMID, by pool or with all still backs it up. To end that, change the job's vmid or exclude.";
 
+  BackupJobMembers() {
+    super(List.of("backup_job"), "vmid", "exclude");
+  }
+
   /** Returns the guests whose entries name a backup job, grouped by the job's id. */
-  public static SortedMap<String, List<DesiredGuest>> named(DesiredState guests) {
+  private static SortedMap<String, List<DesiredGuest>> byJob(DesiredState guests) {
     var named = new TreeMap<String, List<DesiredGuest>>();
     for (DesiredGuest guest : guests.guests()) {
       if (!guest.backupJob().id().isEmpty() && guest.power() != DesiredGuest.Power.ABSENT) {
@@ -51,9 +58,10 @@ public final class BackupJobMembers implements GuestMembership {
    * Returns an error for each guest whose membership is declared both in its own entry and in the
    * job's.
    */
-  public static List<Finding> faults(DesiredState guests, DesiredObjects jobs) {
+  @Override
+  public List<Finding> contradictions(DesiredState guests, DesiredObjects jobs) {
     List<Finding> faults = new ArrayList<>();
-    named(guests)
+    byJob(guests)
         .forEach((id, members) -> {
           DesiredObject job = jobs.objects().get(id);
           for (DesiredGuest guest : members) {
@@ -70,9 +78,8 @@ public final class BackupJobMembers implements GuestMembership {
                           + job.place()
                           + " "
                           + other
-                          + "; declare it in one place only: pivm guest set "
-                          + guest.vmid()
-                          + " backup_job="));
+                          + "; declare it in one place only: "
+                          + leaving(guest, List.of(id))));
             }
           }
         });
@@ -123,19 +130,6 @@ public final class BackupJobMembers implements GuestMembership {
     return changes;
   }
 
-  /** Returns the edits that keep guests in their jobs when their own entries are removed. */
-  static List<ManifestChange> keeping(DesiredState leaving, DesiredObjects jobs) {
-    List<ManifestChange> changes = new ArrayList<>();
-    named(leaving)
-        .forEach((id, members) -> {
-          DesiredObject job = jobs.objects().get(id);
-          if (job != null && job.settings().containsKey("vmid")) {
-            changes.add(listing(job, members.stream().map(DesiredGuest::vmid).toList()));
-          }
-        });
-    return changes;
-  }
-
   private static ManifestChange listing(DesiredObject job, List<Integer> more) {
     SortedSet<String> vmids = CollectionField.words(job.value("vmid"));
     more.forEach(vmid -> vmids.add(vmid.toString()));
@@ -161,7 +155,7 @@ public final class BackupJobMembers implements GuestMembership {
    */
   static SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
-    SortedMap<String, List<DesiredGuest>> named = named(guests);
+    SortedMap<String, List<DesiredGuest>> named = byJob(guests);
     var jobs = new TreeMap<>(declared);
     named.forEach((id, members) ->
         jobs.putIfAbsent(
@@ -246,24 +240,56 @@ public final class BackupJobMembers implements GuestMembership {
   }
 
   @Override
-  public String field() {
-    return "vmid";
-  }
-
-  @Override
-  public List<String> path() {
-    return List.of("backup_job");
-  }
-
-  @Override
   public List<String> named(DesiredGuest guest) {
-    return guest.backupJob().id().isEmpty() ? List.of() : List.of(guest.backupJob().id());
+    return guest.backupJob().id().isEmpty() || guest.power() == DesiredGuest.Power.ABSENT
+        ? List.of()
+        : List.of(guest.backupJob().id());
   }
 
   @Override
-  public @Nullable EntryEdit naming(DesiredGuest guest, List<String> ids) {
+  protected @Nullable EntryEdit edit(DesiredGuest guest, List<String> ids) {
     return ids.size() > 1
         ? null
-        : new EntryEdit(guest.vmid(), path(), ids.isEmpty() ? null : Json.of(ids.getFirst()));
+        : new EntryEdit(
+            guest.vmid(), fields().getFirst(), ids.isEmpty() ? null : Json.of(ids.getFirst()));
+  }
+
+  @Override
+  protected String member(DesiredGuest guest) {
+    return Integer.toString(guest.vmid());
+  }
+
+  @Override
+  public int fewest(Map<String, String> job) {
+    return "1".equals(job.get("all")) || job.containsKey("exclude") || job.containsKey("pool")
+        ? 0
+        : 1;
+  }
+
+  @Override
+  public List<String> unmet(DesiredState guests, RequestedObjects requested, ObjectFacts then) {
+    List<String> unmet = new ArrayList<>();
+    byJob(guests)
+        .forEach((id, members) -> {
+          String pool = then.objects().getOrDefault(id, new TreeMap<>()).get("pool");
+          FieldSelection asked = requested.asked(id);
+          boolean selects = requested.row().rules().alternatives().stream().anyMatch(asked::has);
+          for (DesiredGuest guest : members) {
+            ObservedGuest seen = then.inventory().guest(guest.vmid());
+            if (pool != null
+                && (selects || asked.has("vmid." + guest.vmid()))
+                && !pool.equals(
+                    guest.pool() != null || seen == null ? guest.pool() : seen.pool())) {
+              unmet.add(
+                  guest.subject()
+                      + " is assigned to the backup job "
+                      + id
+                      + ", which only backs up the pool "
+                      + pool
+                      + "; add the guest to this pool, or choose another job");
+            }
+          }
+        });
+    return unmet;
   }
 }

@@ -8,34 +8,24 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
-import pivm.engine.kinds.collection.DesiredObjects;
-import pivm.engine.kinds.collection.GuestMembership;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
-import pivm.engine.kinds.collection.RequestedObjects;
 import pivm.engine.kinds.datacenter.storage.BackupRetention;
 import pivm.engine.model.backup.Retention;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.FieldSelection;
 import pivm.proxmox.config.BooleanText;
 
 /**
@@ -44,21 +34,6 @@ import pivm.proxmox.config.BooleanText;
  */
 final class BackupJobRules implements CollectionRules {
   private static final List<String> FOR_ALL_GUESTS = List.of("all", "exclude");
-
-  @Override
-  public boolean isNamed(String id, DesiredState guests) {
-    return BackupJobMembers.named(guests).containsKey(id);
-  }
-
-  @Override
-  public boolean isNamedByAny(DesiredState guests) {
-    return !BackupJobMembers.named(guests).isEmpty();
-  }
-
-  @Override
-  public List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
-    return BackupJobMembers.faults(guests, declared);
-  }
 
   @Override
   public List<String> faults(DesiredObject entry) {
@@ -100,18 +75,7 @@ final class BackupJobRules implements CollectionRules {
   }
 
   @Override
-  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
-    for (DesiredGuest guest : BackupJobMembers.named(guests).getOrDefault(id, List.of())) {
-      for (String field : List.of("vmid", "exclude")) {
-        values.computeIfPresent(
-            field,
-            (_, listed) -> {
-              SortedSet<String> others = CollectionField.words(listed);
-              others.remove(Integer.toString(guest.vmid()));
-              return CollectionField.set(others);
-            });
-      }
-    }
+  public void dropDerived(String id, SortedMap<String, String> values) {
     // In Proxmox, the pool takes precedence over the other selection methods (pve-manager,
     // get_included_guests in PVE/VZDump.pm).
     if (values.containsKey("pool")) {
@@ -123,30 +87,6 @@ final class BackupJobRules implements CollectionRules {
   public SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
     return BackupJobMembers.complete(declared, guests, facts);
-  }
-
-  @Override
-  public List<String> unmet(DesiredState guests, ObjectFacts then) {
-    List<String> unmet = new ArrayList<>();
-    BackupJobMembers.named(guests)
-        .forEach((id, members) -> {
-          String pool = then.objects().getOrDefault(id, new TreeMap<>()).get("pool");
-          for (DesiredGuest guest : members) {
-            ObservedGuest seen = then.inventory().guest(guest.vmid());
-            if (pool != null
-                && !pool.equals(
-                    guest.pool() != null || seen == null ? guest.pool() : seen.pool())) {
-              unmet.add(
-                  guest.subject()
-                      + " is assigned to the backup job "
-                      + id
-                      + ", which only backs up the pool "
-                      + pool
-                      + "; add the guest to this pool, or choose another job");
-            }
-          }
-        });
-    return unmet;
   }
 
   /** Proxmox rewrites the jobs of a guest that it destroys, which would outdate their changes. */
@@ -324,36 +264,5 @@ final class BackupJobRules implements CollectionRules {
   @Override
   public Set<String> alternatives() {
     return Set.of("all", "exclude", "pool", "vmid");
-  }
-
-  @Override
-  public boolean isRequested(DesiredGuest guest, RequestedObjects requested) {
-    FieldSelection job = requested.asked(guest.backupJob().id());
-    return job.has("vmid." + guest.vmid()) || alternatives().stream().anyMatch(job::has);
-  }
-
-  /** A guest's {@code backup_job} is a field of the job that it joins and of the one it leaves. */
-  @Override
-  public Map<String, FieldSelection> touchedBy(
-      @Nullable DesiredGuest was, DesiredGuest now, DesiredObjects declared) {
-    String left =
-        was == null || was.power() == DesiredGuest.Power.ABSENT ? "" : was.backupJob().id();
-    if (left.equals(now.backupJob().id())) {
-      return Map.of();
-    }
-    var member = FieldSelection.of(List.of("vmid." + now.vmid(), "exclude." + now.vmid()));
-    return Stream.of(left, now.backupJob().id())
-        .filter(id -> !id.isEmpty())
-        .collect(Collectors.toMap(id -> id, _ -> member));
-  }
-
-  @Override
-  public List<ManifestChange> keeping(DesiredState leaving, DesiredObjects declared) {
-    return BackupJobMembers.keeping(leaving, declared);
-  }
-
-  @Override
-  public GuestMembership membership() {
-    return new BackupJobMembers();
   }
 }

@@ -5,8 +5,10 @@ import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
+import pivm.engine.kinds.collection.Membership;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.engine.model.reference.Link;
 
 /** Backup jobs. */
 public final class BackupRows {
@@ -42,9 +44,15 @@ public final class BackupRows {
           .computed("next-run")
           .without("dow", "starttime")
           .onlyRoot("script", "dumpdir", "tmpdir")
-          .refers("storage", StorageRows.STORAGES)
-          .refers("fleecing.storage", StorageRows.STORAGES, BackupJobRules::fleeces)
-          .refers("pool", PoolRows.POOLS)
+          .links(
+              Link.to(StorageRows.STORAGES.word(), "storage"),
+              Link.to(StorageRows.STORAGES.word(), "fleecing.storage")
+                  .when(job -> BackupJobRules.fleeces(job.getOrDefault("fleecing", ""))),
+              Link.to(PoolRows.POOLS.word(), "pool"),
+              Link.toNodes("node"),
+              Membership.list("vmid"),
+              Membership.list("exclude"))
+          .guestEnd(new BackupJobMembers())
           .rules(new BackupJobRules());
 
   public static final Family FAMILY =

@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
@@ -15,11 +14,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
-import pivm.engine.kinds.datacenter.storage.StorageRows;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.operation.ObjectOperation;
-import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.SizeText;
 import pivm.engine.model.plan.UndoRemainder;
@@ -87,20 +82,10 @@ final class CephPoolRules implements CollectionRules {
   }
 
   @Override
-  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
+  public void dropDerived(String id, SortedMap<String, String> values) {
     if (isScaled(values) && number(values, "pg_num_min", 0) <= DEFAULT_GROUPS) {
       values.remove("pg_num");
     }
-  }
-
-  @Override
-  public boolean isNeededBy(String id, Operation operation) {
-    return operation instanceof ObjectOperation write
-        && write.isOfStorage()
-        && write.action() != ChangeAction.DESTROY
-        && Stream.of(true, false)
-            .anyMatch(
-                coded -> uses(write.fields(Map.of("type", "rbd")), CephPools.created(id, coded)));
   }
 
   static void missingPools(ObjectDifference storage, ObjectFacts facts, ObjectReview review) {
@@ -138,7 +123,7 @@ final class CephPoolRules implements CollectionRules {
     if (pools.path() == null) {
       review.block("no node has Ceph; set it up with pveceph, or under Ceph in Proxmox");
     } else if (change.removes()) {
-      users(pools, pools.names(change.id()), facts, review);
+      fileSystems(pools, pools.names(change.id()), facts, review);
       pools.names(change.id()).forEach(name -> data(pools.pool(name), review));
     } else {
       refusals(change, pools, facts, review);
@@ -201,32 +186,8 @@ final class CephPoolRules implements CollectionRules {
     }
   }
 
-  private static void users(
+  private static void fileSystems(
       CephPools pools, List<String> names, ObjectFacts facts, ObjectReview review) {
-    ClusterCollection storages = StorageRows.STORAGES;
-    if (!storages.toSee().holds(facts.inventory().rights())) {
-      review.unread("the storages", storages.hidden().reason());
-    }
-    SortedMap<String, SortedMap<String, String>> then = facts.objects(storages);
-    then.forEach((id, storage) -> {
-      if (uses(storage, names)) {
-        review.block(storages.subject(id) + " uses it");
-      }
-    });
-    facts
-        .reader()
-        .objects(storages)
-        .values(storages)
-        .forEach((id, storage) -> {
-          if (uses(storage, names)) {
-            review.blockUnless(
-                facts.steps(one ->
-                    one instanceof ObjectOperation write
-                        && write.isOfStorage()
-                        && write.id().equals(id)),
-                storages.subject(id) + " uses it");
-          }
-        });
     for (Json.Obj fs : facts.reader().call(ApiCall.get(pools.path() + "/fs")).objects()) {
       if (Stream.concat(
               Stream.of(fs.get("metadata_pool"), fs.get("data_pool")),

@@ -2,12 +2,14 @@ package pivm.engine.kinds.datacenter.ceph;
 
 import java.math.BigDecimal;
 import java.util.Locale;
+import java.util.stream.Stream;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.reference.Link;
 
 /** The pools of the cluster's own Ceph. */
 public final class CephRows {
@@ -74,4 +76,19 @@ public final class CephRows {
   }
 
   private CephRows() {}
+
+  /**
+   * Returns the link from a storage's field. An erasure-coded pool is named by its two halves.
+   *
+   * @param usual the pool of a storage that lacks the field
+   */
+  public static Link link(String field, String usual) {
+    return Link.to(POOLS.word(), field)
+        .optional()
+        .by((_, storage) ->
+            Stream.of(storage.getOrDefault(field, usual))
+                .flatMap(name -> Stream.of(name, name.replaceFirst("-(meta)?data$", "")))
+                .toList())
+        .when(storage -> "rbd".equals(storage.get("type")) && !storage.containsKey("monhost"));
+  }
 }

@@ -9,14 +9,17 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
-import pivm.engine.kinds.collection.GuestMembership;
+import pivm.engine.kinds.collection.Membership;
 import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.RequestedObjects;
 import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
@@ -25,20 +28,39 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.outage.HaConflicts;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.proxmox.json.Json;
 
 /** Combines the guests in an HA rule's entry with those that name the rule in {@code ha.rules}. */
-public final class AffinityMembers implements GuestMembership {
+public final class AffinityMembers extends Membership {
   static final String FIELD = "resources";
 
-  @Override
-  public String field() {
-    return FIELD;
+  AffinityMembers() {
+    super(List.of("ha", "rules"), FIELD);
   }
 
   @Override
-  public List<String> path() {
-    return List.of("ha", "rules");
+  protected String member(DesiredGuest guest) {
+    return service(guest);
+  }
+
+  @Override
+  public int fewest(Map<String, String> rule) {
+    return rule.containsKey("affinity") && !rule.containsKey("nodes") ? 2 : 1;
+  }
+
+  /** A guest joins a rule with a step of its own, unless the rule's entry is planned too. */
+  @Override
+  public boolean isPlannedWith(DesiredState guests) {
+    return false;
+  }
+
+  @Override
+  public Map<String, FieldSelection> requested(
+      @Nullable DesiredGuest was, DesiredGuest now, DesiredObjects declared) {
+    Map<String, FieldSelection> rules = super.requested(was, now, declared);
+    rules.keySet().retainAll(declared.objects().keySet());
+    return rules;
   }
 
   @Override
@@ -48,12 +70,14 @@ public final class AffinityMembers implements GuestMembership {
 
   /** If the entry takes its guest out of HA, the undo of the guest has reverted that first. */
   @Override
-  public @Nullable EntryEdit naming(DesiredGuest guest, List<String> ids) {
+  protected @Nullable EntryEdit edit(DesiredGuest guest, List<String> ids) {
     return guest.ha() == null
             || (guest.ignored().contains("ha") && !rulesOf(guest).containsAll(ids))
         ? null
         : new EntryEdit(
-            guest.vmid(), path(), Json.array(ids.stream().<Json>map(Json::of).toList()));
+            guest.vmid(),
+            fields().getFirst(),
+            Json.array(ids.stream().<Json>map(Json::of).toList()));
   }
 
   static String service(DesiredGuest guest) {
@@ -72,7 +96,7 @@ public final class AffinityMembers implements GuestMembership {
   }
 
   /** Returns the entries that name each rule, including those that remove their guests. */
-  static Map<String, List<DesiredGuest>> naming(DesiredState guests) {
+  private static Map<String, List<DesiredGuest>> byRule(DesiredState guests) {
     var named = new TreeMap<String, List<DesiredGuest>>();
     for (DesiredGuest guest : guests.guests()) {
       if (guest.ha() != null) {
@@ -88,7 +112,7 @@ public final class AffinityMembers implements GuestMembership {
   /** A guest joins a rule that has no entry with a step of its own. */
   static SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
-    Map<String, List<DesiredGuest>> named = naming(guests);
+    Map<String, List<DesiredGuest>> named = byRule(guests);
     var rules = new TreeMap<String, DesiredObject>();
     declared.forEach((id, entry) ->
         rules.compute(
@@ -152,9 +176,10 @@ public final class AffinityMembers implements GuestMembership {
         FIELD, members.isEmpty() ? new Setting.Unset() : Setting.of(CollectionField.set(members)));
   }
 
-  static List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
+  @Override
+  public List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
     List<Finding> found = new ArrayList<>();
-    Map<String, List<DesiredGuest>> named = naming(guests);
+    Map<String, List<DesiredGuest>> named = byRule(guests);
     var rules = new TreeMap<String, HaRule>();
     for (DesiredObject entry : declared.objects().values()) {
       SortedSet<String> members = CollectionField.words(entry.value(FIELD));
@@ -218,19 +243,13 @@ public final class AffinityMembers implements GuestMembership {
   }
 
   /** Returns the command that takes all absent rules out of a guest's entry. */
-  private static String leaving(DesiredGuest guest, DesiredObjects declared) {
+  private String leaving(DesiredGuest guest, DesiredObjects declared) {
     return leaving(
         guest,
         declared.objects().values().stream()
             .filter(DesiredObject::absent)
             .map(DesiredObject::id)
             .toList());
-  }
-
-  private static String leaving(DesiredGuest guest, List<String> rules) {
-    List<String> kept = new ArrayList<>(rulesOf(guest));
-    kept.removeAll(rules);
-    return "pivm guest set " + guest.vmid() + " ha.rules=" + String.join(",", kept);
   }
 
   /** Names the guests that a rule shares with conflicting rules, and the entries that say so. */
@@ -309,16 +328,58 @@ public final class AffinityMembers implements GuestMembership {
     return notes;
   }
 
-  /** Names the guests that stay in a rule although its list leaves them out. */
-  static List<String> staying(String id, List<String> listed, DesiredState guests) {
-    return guests.guests().stream()
-        .filter(guest -> rulesOf(guest).contains(id) && !listed.contains(service(guest)))
-        .map(guest ->
-            guest.subject()
-                + " stays in "
-                + id
-                + ", because its entry names the rule; to take it out: "
-                + leaving(guest, List.of(id)))
-        .toList();
+  /**
+   * A declared rule gets all its guests with one call, so they needn't join it themselves. New
+   * guests are placed by the rules as they will be.
+   */
+  @Override
+  public Inventory anticipate(
+      DesiredObjects declared,
+      DesiredState guests,
+      RequestedObjects requested,
+      Inventory inventory) {
+    var rules = new TreeMap<>(inventory.cluster().haRules());
+    Map<String, List<DesiredGuest>> naming = byRule(guests);
+    declared
+        .objects()
+        .forEach((id, entry) -> {
+          FieldSelection asked = requested.asked(id);
+          if (rules.containsKey(id) || (!entry.absent() && asked.has("absent"))) {
+            HaRule rule = anticipated(rules.get(id), entry, asked);
+            var services = new TreeSet<>(rule.services());
+            Stream.concat(
+                    naming.getOrDefault(id, List.of()).stream().map(AffinityMembers::service),
+                    CollectionField.words(entry.value(FIELD)).stream())
+                .filter(service -> asked.has(FIELD + "." + service))
+                .forEach(services::add);
+            rules.put(id, rule.withServices(services));
+          }
+        });
+    return inventory.withCluster(inventory.cluster().withHaRules(rules));
+  }
+
+  private static HaRule anticipated(
+      @Nullable HaRule present, DesiredObject entry, FieldSelection asked) {
+    var fields = new TreeMap<String, String>(present == null ? Map.of() : present.fields());
+    entry.settings().keySet().stream()
+        .filter(name ->
+            present == null
+                || asked.has(name)
+                || (name.equals("nodes") && !asked.parts(name).isEmpty()))
+        .forEach(name -> fields.compute(name, (_, _) -> entry.value(name)));
+    if (entry.absent() && asked.has("absent")) {
+      fields.put("disable", "1");
+    }
+    return AffinityRules.rule(fields);
+  }
+
+  /** Returns an imported entry without the guests that are imported with it, and so name it. */
+  public static Json.Obj besides(Json.Obj entry, List<ObservedGuest> imported) {
+    CollectionField field = HaRows.RULES.field(FIELD);
+    SortedSet<String> others = CollectionField.words(field.normal(entry.get(FIELD)));
+    imported.stream()
+        .filter(guest -> guest.ha() != null)
+        .forEach(guest -> others.remove(OperationCalls.serviceId(guest.type(), guest.vmid())));
+    return entry.has(FIELD) ? entry.with(FIELD, field.written(CollectionField.set(others))) : entry;
   }
 }

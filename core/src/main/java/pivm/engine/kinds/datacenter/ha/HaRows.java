@@ -4,8 +4,11 @@ import java.util.List;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.kinds.collection.Membership;
 import pivm.engine.kinds.collection.ObjectType;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.HaRule;
+import pivm.engine.model.reference.Link;
 
 /** HA rules and replication jobs. */
 public final class HaRows {
@@ -39,6 +42,8 @@ public final class HaRows {
           .prose("comment", AffinityFormats.COMMENT)
           .fixed("type")
           .computed("order", "errors")
+          .links(Membership.list("resources"), Link.toNodes("nodes").each("([^:]+).*"))
+          .guestEnd(new AffinityMembers())
           .rules(new AffinityRules());
 
   /** From pve-manager, {@code PVE/API2/ReplicationConfig.pm}. */
@@ -66,6 +71,12 @@ public final class HaRows {
                           ? "must be one line"
                           : FieldFormat.COMMENT.check().apply(text)))
           .computed("type", "source", "guest", "jobnum", "remove_job")
+          .links(
+              Link.loose(Address.GUESTS, Link.ID)
+                  .each("(\\d+)-.*")
+                  .onRemoval(Link.OnRemoval.TAKES_ALONG),
+              Link.toNodes("target"))
+          .guestEnd(new ReplicatedGuests())
           .rules(new ReplicationRules());
 
   public static final Family FAMILY =

@@ -1,20 +1,13 @@
 package pivm.engine.kinds.datacenter.ha;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.DesiredObject;
-import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
-import pivm.engine.kinds.collection.RequestedObjects;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -22,13 +15,9 @@ import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.Finding;
-import pivm.engine.model.manifest.GuestReplication;
-import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.rails.move.UnreplicableDisks;
 import pivm.proxmox.config.GuestConfig;
 
@@ -37,138 +26,6 @@ import pivm.proxmox.config.GuestConfig;
  * run.
  */
 final class ReplicationRules implements CollectionRules {
-  private static boolean declares(@Nullable DesiredGuest guest) {
-    return guest != null
-        && guest.replication().declared()
-        && (guest.power() != DesiredGuest.Power.ABSENT || guest.replication().nodes().isEmpty());
-  }
-
-  @Override
-  public boolean isNamedByAny(DesiredState guests) {
-    return guests.guests().stream().anyMatch(ReplicationRules::declares);
-  }
-
-  @Override
-  public boolean isDeclaredByGuest(String id, DesiredState guests) {
-    return declares(guests.guest(ReplicationJob.guestOf(id)));
-  }
-
-  @Override
-  public String changeThroughGuest(String id) {
-    return "Change its replicate or replicate_schedule. To set other fields such as rate, first run pivm guest set "
-        + ReplicationJob.guestOf(id)
-        + " replicate= replicate_schedule= (the jobs stay). To remove all its jobs: pivm guest set "
-        + ReplicationJob.guestOf(id)
-        + " replicate=null";
-  }
-
-  /** A new guest is placed away from the targets of its jobs. */
-  @Override
-  public Inventory anticipate(
-      DesiredObjects declared,
-      DesiredState guests,
-      RequestedObjects requested,
-      Inventory inventory) {
-    List<ReplicationJob> present = inventory.cluster().replication();
-    List<ReplicationJob> coming =
-        declared.objects().values().stream()
-            .filter(job ->
-                job.value("target") != null
-                    && !job.absent()
-                    && inventory.guest(ReplicationJob.guestOf(job.id())) == null)
-            .map(job -> ReplicationJob.of(job.id(), job::value))
-            .toList();
-    return present == null || coming.isEmpty()
-        ? inventory
-        : inventory.withCluster(
-            inventory
-                .cluster()
-                .withReplication(Stream.concat(present.stream(), coming.stream()).toList()));
-  }
-
-  @Override
-  public boolean isWithdrawnBy(EntryEdit edit) {
-    return edit.path().isEmpty();
-  }
-
-  @Override
-  public List<EntryEdit> reverting(
-      SortedMap<String, DesiredObject> reverted,
-      SortedMap<String, SortedMap<String, String>> present,
-      DesiredState guests) {
-    return guests.guests().stream()
-        .filter(ReplicationRules::declares)
-        .map(guest ->
-            new ReplicationUndo(
-                guest,
-                GuestReplicas.jobsOf(guest.vmid(), present),
-                GuestReplicas.jobsOf(guest.vmid(), reverted).values()))
-        .flatMap(undo -> undo.edits().stream())
-        .toList();
-  }
-
-  @Override
-  public boolean follows(EntryEdit edit, DesiredGuest guest, String id) {
-    return id.startsWith(guest.vmid() + "-") && guestFields().contains(edit.path());
-  }
-
-  @Override
-  public List<List<String>> guestFields() {
-    return List.of(ReplicationUndo.NODES, ReplicationUndo.SCHEDULE);
-  }
-
-  @Override
-  public String group(String id) {
-    return ReplicationJob.guestOf(id) + "-*";
-  }
-
-  @Override
-  public Map<String, FieldSelection> touchedBy(
-      @Nullable DesiredGuest was, DesiredGuest now, DesiredObjects declared) {
-    GuestReplication before =
-        was != null && declares(was) ? was.replication() : GuestReplication.UNDECLARED;
-    if (!declares(now) || before.equals(now.replication())) {
-      return Map.of();
-    }
-    boolean sameNodes = before.declared() && before.nodes().equals(now.replication().nodes());
-    return Map.of(
-        group(now.vmid() + "-0"),
-        sameNodes ? FieldSelection.of(List.of("schedule")) : FieldSelection.ALL);
-  }
-
-  @Override
-  public List<Finding> contradictions(DesiredState guests, DesiredObjects declared) {
-    List<Finding> found = new ArrayList<>();
-    var targets = new HashMap<String, String>();
-    for (DesiredObject job : declared.objects().values()) {
-      int vmid = ReplicationJob.guestOf(job.id());
-      DesiredGuest guest = guests.guest(vmid);
-      String target = job.value("target");
-      if (guest != null && declares(guest)) {
-        found.add(
-            new Finding(
-                Finding.Severity.ERROR,
-                guest.place(),
-                guest.subject(),
-                "it has replicate, and its replication job "
-                    + job.id()
-                    + " has an entry at "
-                    + job.place()
-                    + "; declare it in one place only"));
-      } else if (target != null && targets.putIfAbsent(vmid + " " + target, job.id()) != null) {
-        String first = targets.get(vmid + " " + target);
-        found.add(
-            new Finding(
-                Finding.Severity.ERROR,
-                job.place(),
-                HaRows.REPLICATION_JOBS.subject(job.id()),
-                "the job "
-                    + first
-                    + " has the same target; a guest can only have one job for each node"));
-      }
-    }
-    return found;
-  }
 
   @Override
   public SortedMap<String, DesiredObject> complete(
@@ -185,7 +42,7 @@ final class ReplicationRules implements CollectionRules {
       }
     });
     for (DesiredGuest guest : guests.guests()) {
-      if (declares(guest)) {
+      if (ReplicatedGuests.declares(guest)) {
         new GuestReplicas(guest.vmid(), guest, facts)
             .entries(guest.place(), guest.replication())
             .forEach(job -> jobs.put(job.id(), job));

@@ -4,6 +4,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
+import pivm.engine.model.reference.Link;
 
 /**
  * Names for devices and directories that differ between nodes (pve-manager, {@code
@@ -81,6 +82,7 @@ public final class MappingRows {
         .format("description", FieldFormat.COMMENT)
         .alwaysSet("map")
         .alwaysSent("map")
+        .links(Link.toNodes("map.node").optional())
         .rules(new MappingRules(type));
   }
 }

@@ -5,7 +5,9 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.SingleShape;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredNetwork;
+import pivm.engine.model.reference.Link;
 import pivm.proxmox.schema.ValueKind;
 
 /**
@@ -44,6 +46,7 @@ public final class NodeRows {
               "acmedomain3",
               "acmedomain4",
               "acmedomain5")
+          .links(Link.loose(Address.NETWORK, "wakeonlan.bind-interface").each(name -> "*/" + name))
           .rules(new NodeOptionsRules());
 
   public static final ClusterCollection DNS =

@@ -8,6 +8,9 @@ import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectShape;
 import pivm.engine.kinds.collection.ObjectType;
 import pivm.engine.kinds.collection.SecretForm;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.reference.Link;
+import pivm.proxmox.config.WordList;
 import pivm.proxmox.schema.ValueKind;
 
 /**
@@ -72,6 +75,7 @@ public final class NotificationRows {
                   ObjectType.of("smtp", MAIL + "from-address* server* port mode username password"),
                   ObjectType.of("gotify", "server* token* comment disable"),
                   ObjectType.of("webhook", "url* method* header body secret comment disable")))
+          .links(Link.loose("users", "mailto-user"))
           .rules(new TargetRules());
 
   public static final ClusterCollection MATCHERS =
@@ -96,7 +100,11 @@ public final class NotificationRows {
           .format("match-severity", MatchRule.SEVERITIES)
           .format("match-field", MatchRule.FIELDS)
           .format("match-calendar", DailyPeriod.FORMAT)
-          .refers("target", TARGETS)
+          .links(
+              Link.to(TARGETS.word(), "target"),
+              matching("backup-jobs", "job-id"),
+              matching("replication-jobs", "job-id"),
+              matching(Address.NODES, "hostname"))
           .rules(new MatcherRules());
 
   public static final Family FAMILY =
@@ -114,6 +122,17 @@ public final class NotificationRows {
             FieldFormat.matching("[^\\t]{1,128}", "a line of up to 128 characters, without tabs"))
         .unicode()
         .computed("origin");
+  }
+
+  private static Link matching(String kind, String field) {
+    return Link.loose(kind, "match-field." + field)
+        .by((_, values) ->
+            values
+                .getOrDefault("match-field", "")
+                .lines()
+                .filter(line -> line.startsWith("exact:" + field + "="))
+                .flatMap(line -> WordList.split(line.split("=", 2)[1]).stream())
+                .toList());
   }
 
   private NotificationRows() {}

@@ -6,6 +6,7 @@ import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.engine.model.reference.Link;
 import pivm.proxmox.schema.ValueKind;
 
 /** Resource pools. */
@@ -27,7 +28,9 @@ public final class PoolRows {
           .ownField(PoolShape.STORAGE, ValueKind.TEXT, "The storages that its permissions cover")
           .form(PoolShape.STORAGE, CollectionField.Form.SET)
           .format(PoolShape.STORAGE, FieldFormat.named("pve-storage-id-list"))
-          .refers(PoolShape.STORAGE, StorageRows.STORAGES)
+          .links(
+              Link.to(StorageRows.STORAGES.word(), PoolShape.STORAGE),
+              Link.to("pools", Link.ID).each("(.+)/[^/]+"))
           .details(PoolShape.STORAGE)
           .rules(new PoolRules());
 

@@ -3,7 +3,6 @@ package pivm.engine.kinds.datacenter.pool;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.CollectionRules;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
@@ -11,11 +10,10 @@ import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
-import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.engine.model.reference.GuestLinks;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -38,21 +36,13 @@ final class PoolRules implements CollectionRules {
   @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
     String id = change.id();
-    int slash = id.lastIndexOf('/');
-    if (change.action() == ChangeAction.CREATE
-        && slash > 0
-        && !facts.objects().containsKey(id.substring(0, slash))) {
-      review.block("the parent pool " + id.substring(0, slash) + " doesn't exist; declare it too");
-    }
     if (!change.removes()) {
       PoolShape.leaving(change)
           .forEach(storage -> review.risk("take storage {} from the pool's users", storage));
       return;
     }
     var inside = new LinkedHashSet<String>();
-    facts.objects().keySet().stream()
-        .filter(other -> other.startsWith(id + "/"))
-        .forEach(other -> inside.add("pool " + other));
+
     for (Json.Obj pool : facts.answer(members(change), "its members", review).objects()) {
       for (Json.Obj member : pool.get("members").objects()) {
         long vmid = member.integer("vmid", 0);
@@ -72,20 +62,10 @@ final class PoolRules implements CollectionRules {
               + inside.getFirst()
               + (inside.size() == 1 ? "" : " and " + (inside.size() - 1) + " more"));
     }
-    if (!facts.steps(one -> id.equals(joined(one))).isEmpty()) {
+    if (!facts.steps(one -> GuestLinks.usedBy(one, PoolRows.POOLS.word()).contains(id)).isEmpty()) {
       review.block("this plan puts a guest into it; take the pool out of that guest's entry");
     }
     review.risk("delete the {} on it", "permissions");
-  }
-
-  /** Returns the pool that an operation puts its guest into; null for none. */
-  private static @Nullable String joined(Operation operation) {
-    return switch (operation) {
-      case Operation.Create create -> Setting.values(create.parameters()).get("pool");
-      case Operation.Clone clone -> clone.pool();
-      case Operation.SetPool move -> move.pool();
-      default -> null;
-    };
   }
 
   @Override
@@ -103,16 +83,6 @@ final class PoolRules implements CollectionRules {
   @Override
   public Inventory provide(ObjectDifference change, Inventory inventory) {
     return inventory.withCluster(inventory.cluster().withPool(change.id()));
-  }
-
-  @Override
-  public boolean isNeededBy(String id, Operation operation) {
-    return switch (operation) {
-      case Operation.Create create -> Setting.of(id).equals(create.parameters().get("pool"));
-      case Operation.Clone clone -> id.equals(clone.pool());
-      case Operation.SetPool move -> id.equals(move.pool());
-      default -> false;
-    };
   }
 
   @Override

@@ -6,9 +6,13 @@ import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
+import pivm.engine.kinds.collection.ObjectScope;
 import pivm.engine.kinds.collection.ObjectType;
 import pivm.engine.kinds.collection.SecretForm;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.schema.SchemaFields;
+import pivm.engine.model.reference.Link;
+import pivm.proxmox.config.WordList;
 import pivm.proxmox.schema.ValueKind;
 
 /**
@@ -118,6 +122,13 @@ public final class SdnRows {
           .parts("interfaces", "name")
           .computed("protocol", "fabric_id", "role")
           .harmlessOnly()
+          .links(
+              Link.toNodes(Link.ID).optional().each(".+/(.+)"),
+              Link.loose(Address.NETWORK, "interfaces.name")
+                  .by((id, values) ->
+                      Link.part(values.get("interfaces"), "name").stream()
+                          .map(name -> id.substring(id.indexOf('/') + 1) + "/" + name)
+                          .toList()))
           .rules(new FabricNodeRules());
 
   public static final ClusterCollection CONTROLLERS =
@@ -148,7 +159,12 @@ public final class SdnRows {
           .field("isis-net", "Network entity title (isis)")
           .field("isis-ifaces", "Interfaces that take part (isis)")
           .format("peers", SdnValues.PEERS)
-          .refers("fabric", FABRICS)
+          .links(
+              Link.to(FABRICS.word(), "fabric"),
+              Link.toNodes("node"),
+              Link.toNodes("nodes"),
+              interfaces("loopback", "node"),
+              interfaces("isis-ifaces", "node"))
           .types(
               List.of(
                   ObjectType.of(
@@ -197,12 +213,18 @@ public final class SdnRows {
           .format("rt-import", SdnValues.ROUTE_TARGETS)
           // Proxmox only accepts dnszone in a call that also has dns.
           .alwaysSent("dns")
-          .refers("ipam", IPAMS)
-          .refers("dns", DNS)
-          .refers("reversedns", DNS)
-          .refers("fabric", FABRICS)
-          .refers("controller", CONTROLLERS)
-          .refers("secondary-controllers", CONTROLLERS)
+          .links(
+              Link.to(IPAMS.word(), "ipam"),
+              Link.to(DNS.word(), "dns"),
+              Link.to(DNS.word(), "reversedns"),
+              Link.to(FABRICS.word(), "fabric"),
+              Link.to(CONTROLLERS.word(), "controller"),
+              Link.to(CONTROLLERS.word(), "secondary-controllers"),
+              Link.toNodes("nodes"),
+              Link.toNodes("exitnodes"),
+              Link.toNodes("exitnodes-primary"),
+              interfaces("bridge", "nodes"),
+              Link.loose("sdn-vnets", "bridge"))
           .format("secondary-controllers", SdnValues.NAMES)
           .types(
               List.of(
@@ -235,7 +257,7 @@ public final class SdnRows {
           .ownField("alias", ValueKind.TEXT, "Description")
           .format("alias", SdnValues.ALIAS)
           .computed("type")
-          .refers("zone", ZONES)
+          .links(Link.to(ZONES.word(), "zone"))
           .rules(new VnetRules());
 
   public static final ClusterCollection SUBNETS =
@@ -277,4 +299,16 @@ public final class SdnRows {
           .checkedBy(SdnContradictions::in);
 
   private SdnRows() {}
+
+  /**
+   * @param nodes the field that limits an object to some nodes
+   */
+  private static Link interfaces(String field, String nodes) {
+    return Link.loose(Address.NETWORK, field)
+        .by((_, values) ->
+            WordList.split(values.getOrDefault(nodes, ObjectScope.EVERY_NODE)).stream()
+                .flatMap(node ->
+                    WordList.split(values.get(field)).stream().map(name -> node + "/" + name))
+                .toList());
+  }
 }

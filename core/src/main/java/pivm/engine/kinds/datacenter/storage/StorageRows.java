@@ -7,6 +7,8 @@ import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.SecretForm;
+import pivm.engine.kinds.datacenter.ceph.CephRows;
+import pivm.engine.model.reference.Link;
 
 /** Storages. */
 public final class StorageRows {
@@ -73,6 +75,11 @@ public final class StorageRows {
               "master-pubkey",
               "keyring")
           .harmlessIfNew(_ -> true)
+          .links(
+              Link.toNodes("nodes"),
+              Link.to("storages", "base").optional().each("([^:]+):.*"),
+              CephRows.link("pool", "rbd"),
+              CephRows.link("data-pool", ""))
           .rules(new StorageRules());
 
   public static final Family FAMILY =

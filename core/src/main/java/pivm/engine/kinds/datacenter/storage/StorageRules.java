@@ -21,7 +21,6 @@ import pivm.engine.kinds.datacenter.ceph.CephRows;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
@@ -95,7 +94,7 @@ final class StorageRules implements CollectionRules {
   }
 
   @Override
-  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
+  public void dropDerived(String id, SortedMap<String, String> values) {
     if (isAlwaysShared(values)) {
       values.remove("shared");
     }
@@ -241,13 +240,7 @@ final class StorageRules implements CollectionRules {
       review.block(LOCAL_STAYS);
       return;
     }
-    facts
-        .objects()
-        .forEach((id, other) -> {
-          if (other.getOrDefault("base", "").startsWith(change.id() + ":")) {
-            review.block("it is the base of the storage " + id);
-          }
-        });
+
     if ("esxi".equals(change.before().get("type"))) {
       // It only shows the VMs of another host, for importing them.
       return;
@@ -344,11 +337,6 @@ final class StorageRules implements CollectionRules {
       }
     }
     return values;
-  }
-
-  @Override
-  public boolean isNeededBy(String id, Operation operation) {
-    return new StorageUses(id).needed(operation).findAny().isPresent();
   }
 
   private static boolean addsKey(ObjectDifference change) {

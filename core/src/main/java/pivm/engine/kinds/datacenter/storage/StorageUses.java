@@ -24,7 +24,7 @@ record StorageUses(String id) {
   /**
    * Returns the content types of the volumes that an operation puts on the storage, or attaches.
    */
-  Stream<String> needed(Operation operation) {
+  private Stream<String> needed(Operation operation) {
     return switch (operation) {
       case Operation.Create create -> named(create.type(), create.parameters());
       case Operation.Configure configure -> named(configure.type(), configure.set());

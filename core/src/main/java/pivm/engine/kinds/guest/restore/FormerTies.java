@@ -36,4 +36,17 @@ public record FormerTies(
     String pool = old == null ? null : old.pool();
     return pool == null && unfinished != null ? unfinished.pool() : pool;
   }
+
+  /** Returns a copy for a guest whose entry takes it out of HA. */
+  FormerTies withoutHa() {
+    String ha = GuestAttachment.Kind.HA_RESOURCE.step();
+    return new FormerTies(
+        reader.andThen(found ->
+            new GuestAttachment.Found(
+                found.all().stream().filter(one -> !one.kind().step().equals(ha)).toList(),
+                found.unread())),
+        unfinished,
+        rawLines,
+        account);
+  }
 }

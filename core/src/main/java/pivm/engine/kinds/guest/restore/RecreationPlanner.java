@@ -220,9 +220,18 @@ public final class RecreationPlanner {
       creationSteps = creationSteps.stream().map(step -> step.on(diskOwner.node())).toList();
     }
     make(entry.type(), creationSteps, before, dataDisks, foreign.attachment());
-    var carryover = new Carryover(old, successor(creationSteps), ties, inventory);
+    boolean leavesHa =
+        old != null && old.ha() != null && HighAvailability.NONE.equals(entry.compared().ha());
+    var carryover =
+        new Carryover(old, successor(creationSteps), leavesHa ? ties.withoutHa() : ties, inventory);
     List<String> notes =
-        Stream.of(foreign.notes(), losses(entry, old, ties), carryover.notes())
+        Stream.of(
+                foreign.notes(),
+                losses(entry, old, ties),
+                carryover.notes(),
+                leavesHa
+                    ? List.of("it leaves HA and its HA rules, as its entry says")
+                    : List.<String>of())
             .flatMap(List::stream)
             .toList();
     return Planner.assemble(

@@ -1,0 +1,88 @@
+package pivm.engine.model.reference;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ImageOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.SetupHandOver;
+import pivm.engine.model.outage.CpuTypes;
+import pivm.proxmox.config.WordList;
+
+/** The objects that a guest's settings name. */
+public final class GuestLinks {
+  private static final Pattern VOLUME = Pattern.compile("(?:^|[=,])([A-Za-z][\\w.-]*):");
+  private static final String POOL = "pool";
+  private static final String STORAGE = "storage";
+
+  /** The links of config keys, and of the parameters that create a guest. */
+  public static final List<Link> OF_SETTINGS =
+      List.of(
+          Link.to("pools", POOL),
+          Link.to("storages", STORAGE).by((_, values) -> storages(values)),
+          Link.to("sdn-vnets", "net").by((_, values) -> numbered(values, "net", "bridge")),
+          Link.to("pci-mappings", "hostpci")
+              .by((_, values) -> numbered(values, "hostpci", "mapping")),
+          Link.to("usb-mappings", "usb").by((_, values) -> numbered(values, "usb", "mapping")),
+          Link.to("directory-mappings", "virtiofs")
+              .by((_, values) -> numbered(values, "virtiofs", "dirid")),
+          Link.to("cpu-models", "cpu")
+              .by((_, values) -> List.of(CpuTypes.configured(values)))
+              .each("custom-(.+)"));
+
+  private GuestLinks() {}
+
+  /** Returns the objects of one kind that a step for a guest or an image begins to use. */
+  public static Set<String> usedBy(Operation operation, String kind) {
+    return OF_SETTINGS.stream()
+        .filter(link -> link.kind().equals(kind))
+        .flatMap(link -> link.names().in("", written(operation)).stream())
+        .collect(Collectors.toSet());
+  }
+
+  private static Map<String, String> written(Operation operation) {
+    return switch (operation) {
+      case Operation.Create create -> Setting.values(create.parameters());
+      case Operation.Configure configure -> Setting.values(configure.set());
+      case Operation.Clone clone ->
+          Map.of(
+              POOL,
+              Objects.toString(clone.pool(), ""),
+              STORAGE,
+              Objects.toString(clone.storage(), ""));
+      case Operation.SetPool move -> Map.of(POOL, Objects.toString(move.pool(), ""));
+      case Operation.MoveDisk move -> Map.of(STORAGE, move.storage());
+      case ImageOperation image -> Map.of("volume", image.volume());
+      case SetupHandOver setup -> Map.of(STORAGE, Objects.toString(setup.storage(), ""));
+      default -> Map.of();
+    };
+  }
+
+  private static List<String> storages(Map<String, String> values) {
+    List<String> names = new ArrayList<>(WordList.split(values.get(STORAGE)));
+    names.addAll(WordList.split(values.get("vmstatestorage")));
+    values
+        .values()
+        .forEach(value -> VOLUME.matcher(value).results().forEach(one -> names.add(one.group(1))));
+    return names;
+  }
+
+  /** A value may begin with the part's value alone. */
+  private static List<String> numbered(Map<String, String> values, String key, String part) {
+    return values.entrySet().stream()
+        .filter(one -> one.getKey().startsWith(key))
+        .flatMap(one ->
+            Link.part(
+                key.equals("virtiofs")
+                    ? one.getValue().replaceFirst("^(?=[^=,]+(,|$))", "dirid=")
+                    : one.getValue(),
+                part)
+                .stream())
+        .toList();
+  }
+}
