@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NewGuestNotes;
 import pivm.engine.model.manifest.Origin;
@@ -169,9 +170,8 @@ record ChangeRemarks(PlanningResult planned) {
 
   private static List<String> snapshots(Preflight check) {
     return switch (check.snapshots()) {
-      case Preflight.Reading.Unreadable(String reason, _) ->
-          List.of("any snapshots are lost too: " + reason);
-      case Preflight.Reading.Known(var all) ->
+      case Reading.Unreadable(String reason, _) -> List.of("any snapshots are lost too: " + reason);
+      case Reading.Known(var all) ->
           all.isEmpty()
               ? List.of()
               : List.of(CountedNouns.of(all.size(), "snapshot is", "snapshots are") + " lost too");
@@ -236,9 +236,8 @@ record ChangeRemarks(PlanningResult planned) {
     List<String> losses = new ArrayList<>();
     losses.add(
         switch (check.backup()) {
-          case Preflight.Reading.Unreadable(String reason, _) ->
-              "its backups are unknown: " + reason;
-          case Preflight.Reading.Known(var all) ->
+          case Reading.Unreadable(String reason, _) -> "its backups are unknown: " + reason;
+          case Reading.Known(var all) ->
               all.stream()
                   .max(Comparator.comparing(Preflight.Backup::taken))
                   .map(last ->
@@ -252,7 +251,7 @@ record ChangeRemarks(PlanningResult planned) {
                               ? " unless the user chooses a backup when approving"
                               : ""));
         });
-    if (check.dependents() instanceof Preflight.Reading.Known(var all) && !all.isEmpty()) {
+    if (check.dependents() instanceof Reading.Known(var all) && !all.isEmpty()) {
       losses.add("needed by " + String.join(", ", all));
     }
     return losses;

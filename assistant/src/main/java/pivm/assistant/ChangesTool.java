@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.model.operation.Operation;
@@ -27,6 +28,7 @@ import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.reason.GuestReasons;
 import pivm.gitops.reason.ManifestCommits;
+import pivm.gitops.reason.ObjectReasons;
 import pivm.gitops.reason.ReasonFinder;
 import pivm.gitops.reason.ReasonText;
 import pivm.proxmox.Upid;
@@ -116,6 +118,21 @@ record ChangesTool(ToolContext context) {
     if (guest.isEmpty()) {
       return ToolAnswer.error("field needs find: the guest's VMID or name.");
     }
+    ObjectName object = ObjectName.parse(guest);
+    if (object != null) {
+      // A firewall's lines have comments anywhere; the tool for firewalls knows how to show them.
+      ObjectReasons found =
+          ObjectReasons.of(context.manager(), object, field)
+              .with(
+                  (key, value) ->
+                      key.matches("(rules|ipsets|aliases|groups\\.|promises).*")
+                              || value.contains("#")
+                          ? "(read_untrusted)"
+                          : UntrustedText.setting(key, value),
+                  change ->
+                      UntrustedText.change(change.replaceFirst("(?s) #.*", ""), context.seen()));
+      return reasons(new ReasonText(context.dates(), UntrustedText::value).lines(found));
+    }
     int vmid = context.manager().guest(guest);
     GuestReasons found =
         ReasonFinder.of(context.manager(), vmid, field.equalsIgnoreCase("ram") ? "memory" : field);
@@ -124,7 +141,10 @@ record ChangesTool(ToolContext context) {
             found.fields().stream().anyMatch(one -> OthersText.isText(one.field(), value))
                 ? "(read_untrusted)"
                 : UntrustedText.value(value);
-    List<String> lines = new ReasonText(context.dates(), shown).lines(found);
+    return reasons(new ReasonText(context.dates(), shown).lines(found));
+  }
+
+  private static ToolAnswer reasons(List<String> lines) {
     return ToolAnswer.of(AnswerPages.of(lines, ""))
         .with(
             Json.object()

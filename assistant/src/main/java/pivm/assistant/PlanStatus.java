@@ -18,7 +18,7 @@ import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanRuns;
-import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.manager.order.ScheduleOutlook;
 import pivm.engine.model.action.Action;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.history.History;
@@ -254,7 +254,7 @@ final class PlanStatus {
   private ToolAnswer scheduled(PlanRecord storedPlan) {
     if (!storedPlan.isScheduled()) {
       return ToolAnswer.of(
-              "Plan " + storedPlan.id() + ": approved\n" + ScheduledPlans.NOT_AUTOMATIC)
+              "Plan " + storedPlan.id() + ": approved\n" + ScheduleOutlook.NOT_AUTOMATIC)
           .with(data(storedPlan, Needs.PERSON));
     }
     return ToolAnswer.of(
@@ -264,7 +264,7 @@ final class PlanStatus {
                 + (storedPlan.progress().done() == 0
                     ? ""
                     : storedPlan.resultText() + "\nNext: " + storedPlan.order().words() + ". ")
-                + ScheduledPlans.outlook(storedPlan.workspace(context.workspace()), storedPlan)
+                + ScheduleOutlook.outlook(storedPlan.workspace(context.workspace()), storedPlan)
                 + (AssistantPolicy.of(records.store()).stopped()
                     ? " It won't start while assistants are stopped."
                     : "")

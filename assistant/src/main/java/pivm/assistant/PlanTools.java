@@ -16,6 +16,7 @@ import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.LaterStart;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.OrderForm;
@@ -33,6 +34,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.run.history.History;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 
 /** The tools for planning. */
@@ -92,6 +94,17 @@ final class PlanTools {
     PlanRecord same = same(before, asked);
     GitSource source = context.manager().source();
     if (source != null && source.pauseAt(now()) == null) {
+      List<String> resets =
+          asked.edits().stream()
+              .filter(edit -> edit.verb() == Edit.Verb.RESET_TO_GIT)
+              .map(edit ->
+                  NodeCommand.quoted(edit.isOfGuests() ? edit.id() : edit.object().toString()))
+              .toList();
+      if (!resets.isEmpty()) {
+        return right(
+            "A reset has nothing to propose in git, and overwrites somebody's change. Ask the user to choose \"Reset to git\" on PIVM's page, or to run: pivm gitops reset "
+                + String.join(" ", resets));
+      }
       if (!before.isEmpty()) {
         throw Order.refused(
             "This cluster follows git, where a change is a proposal of its own. Leave out after.");

@@ -50,7 +50,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
   Order changes(Order asked, List<Order> before) throws InterruptedException {
     List<Edit> edits = new ArrayList<>();
     for (Edit edit : asked.edits()) {
-      if (edit.kind().equals(ResourceKinds.FIREWALL.entry())) {
+      if (edit.kind().equals(ResourceKinds.FIREWALL.entry()) && !edit.verb().answersDifference()) {
         edits.addAll(ofFirewall(edit));
       } else if (!edit.isOfGuests()) {
         List<Edit> earlier =

@@ -112,7 +112,7 @@ abstract class CollectionContract {
 
     Files.delete(folder.resolve(row.manifest()));
     try (ClusterManager manager = manager()) {
-      ObjectAdoption found = ObjectAdoption.of(manager, List.of(row), List.of());
+      ObjectAdoption found = ObjectAdoption.of(manager, List.of(row));
       assertThat(found.leftOut()).isEmpty();
       ManifestTexts.write(manager.workspace(), found.changes());
     }

@@ -1,13 +1,18 @@
 package pivm.cli.gitops;
 
+import java.util.ArrayList;
 import java.util.List;
 import pivm.cli.plan.ProposalPrinter;
+import pivm.cli.plan.SelectedResources;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.kind.ObjectName;
+import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.EditCompletion;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.TimeSource;
@@ -20,7 +25,7 @@ public final class GitopsDriftAnswerCommand implements Command {
   private final boolean updates;
 
   /**
-   * @param updates true to write the current value to git, false to remove it from git
+   * @param updates true to write the current value to git, false to ignore it
    */
   public GitopsDriftAnswerCommand(boolean updates) {
     this.updates = updates;
@@ -29,10 +34,17 @@ public final class GitopsDriftAnswerCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     if (updates) {
-      options.parameters("GUEST", 1, Integer.MAX_VALUE, "web-1, 401-410, tag:web");
+      options.parameters(
+          "GUEST|KIND[/ID]",
+          1,
+          Integer.MAX_VALUE,
+          "web-1, 401-410, tag:web; storages, network/pve-1/vmbr0");
     } else {
       options.parameters(
-          "GUEST FIELD", 2, Integer.MAX_VALUE, "fields as shown by pivm drift: memory, power");
+          "GUEST|KIND/ID FIELD",
+          2,
+          Integer.MAX_VALUE,
+          "fields as shown by pivm drift: memory, power");
     }
     options.connection();
   }
@@ -42,17 +54,29 @@ public final class GitopsDriftAnswerCommand implements Command {
     Workspace settings = ClusterSelection.one(call).settings();
     var proposals = new GitProposals(settings, CommandCall.version(), TimeSource.system());
     List<String> words = call.parsed().parameters();
-    ManifestChange change;
-    String title;
-    if (updates) {
-      change = new ManifestChange.AsItRuns(proposals.guests(words));
-      title = String.join(", ", words) + " as it runs";
-    } else {
-      List<String> fields = words.subList(1, words.size());
-      change = new ManifestChange.Ignore(proposals.guests(words.subList(0, 1)), fields);
-      title = words.getFirst() + ": ignore " + String.join(", ", fields);
+    List<String> fields = updates ? List.of() : words.subList(1, words.size());
+    Edit.Verb verb = updates ? Edit.Verb.UPDATE_GIT : Edit.Verb.IGNORE;
+    List<Edit> edits = new ArrayList<>();
+    List<String> guests = new ArrayList<>();
+    try (ClusterManager manager = ClusterManager.open(proposals.newest(), call.caller())) {
+      for (String word : updates ? words : words.subList(0, 1)) {
+        List<ObjectName> named = SelectedResources.objects(manager, word);
+        for (ObjectName one : named) {
+          edits.add(new EditCompletion(manager, List.of()).of(one.edit(verb, fields)));
+        }
+        if (named.isEmpty()) {
+          guests.add(word);
+        }
+      }
+      if (!guests.isEmpty()) {
+        edits.add(new Edit(verb, Edit.GUEST, "", fields).on(manager.guests(guests)));
+      }
     }
+    String title =
+        updates
+            ? String.join(", ", words) + " as it runs"
+            : words.getFirst() + ": ignore " + String.join(", ", fields);
     return new ProposalPrinter(call)
-        .send(proposals, proposals.draft(List.of(change), title, Actors.of(call.shell())));
+        .send(proposals, proposals.draft(proposals.changes(edits), title, Actors.of(call.shell())));
   }
 }

@@ -11,10 +11,12 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.kind.ObjectName;
+import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.cluster.ManagedCluster;
 
@@ -24,10 +26,10 @@ public final class GitopsResetCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options.parameters(
-        "GUEST|KIND",
+        "GUEST|KIND[/ID]",
         1,
         Integer.MAX_VALUE,
-        "web-1, 401-410, tag:web; storages, backup-jobs, network");
+        "web-1, 401-410, tag:web; storages, network/pve-1/vmbr0");
     ApplyFlow.declare(options);
   }
 
@@ -39,20 +41,26 @@ public final class GitopsResetCommand implements Command {
             FollowedManifests.workspace(cluster.settings(), cluster.store()), call.caller())) {
       var kinds = new TreeSet<ResourceKind<?>>();
       List<String> guests = new ArrayList<>();
+      RequestedFields fields = RequestedFields.NONE;
+      boolean single = false;
       for (String word : call.parsed().parameters()) {
-        List<ClusterCollection> rows = SelectedResources.collections(manager, word);
-        rows.forEach(row -> kinds.add(ResourceKinds.of(row)));
-        if (SelectedResources.isFirewall(manager, word)) {
-          kinds.add(ResourceKinds.FIREWALL);
-        } else if (SelectedResources.names(manager, word, ResourceKinds.NETWORK)) {
-          kinds.add(ResourceKinds.NETWORK);
-        } else if (rows.isEmpty()) {
+        List<ObjectName> named = SelectedResources.objects(manager, word);
+        for (ObjectName one : named) {
+          boolean whole = one.id().isEmpty() && one.kind().planned();
+          kinds.add(one.kind());
+          single |= !whole;
+          fields =
+              fields.and(
+                  (whole ? one : one.in(ObjectListing.read(manager, one.kind()), manager))
+                      .fields());
+        }
+        if (named.isEmpty()) {
           kinds.add(ResourceKinds.GUESTS);
           guests.add(word);
         }
       }
       // A reset also restores the power state of a guest that was started or stopped manually.
-      Request reset =
+      var reset =
           new Request.Reconcile(
               kinds,
               manager.guests(guests),
@@ -60,7 +68,11 @@ public final class GitopsResetCommand implements Command {
                   ? NetworkOptions.unattended(cluster.settings().settings())
                   : NetworkOptions.DEFAULT,
               true);
-      return new ApplyFlow(call, manager, reset).apply();
+      return new ApplyFlow(
+              call,
+              manager,
+              single ? reset.only(fields.and(RequestedFields.allOf(reset.guests()))) : reset)
+          .apply();
     }
   }
 }

@@ -5,12 +5,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.plan.ProposalPrinter;
@@ -21,6 +24,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
@@ -30,7 +34,8 @@ import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestTexts;
-import pivm.engine.manager.edit.ObjectAdoption;
+import pivm.engine.manager.kind.Adoption;
+import pivm.engine.manager.kind.KindContract;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Inventory;
@@ -61,7 +66,7 @@ public final class ImportCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters(
-            "GUEST|KIND",
+            "GUEST|KIND[/ID]",
             0,
             Integer.MAX_VALUE,
             "guests, kinds of resources or .fw files to import or update (default: all guests that aren't in a manifest)")
@@ -100,29 +105,28 @@ public final class ImportCommand implements Command {
     Store store;
     SortedSet<Integer> named;
     ObjectsImport objects;
-    List<KindImport> kinds;
-    ObjectAdoption found;
+    List<Adoption> kinds;
     try (ClusterManager manager = call.manager()) {
       store = manager.context().store();
       objects = ObjectsImport.of(call, manager);
-      found = objects.read(manager);
+
       SortedSet<Integer> words = manager.guests(objects.guestWords());
       inventory = new FirewallAdoption(manager).observe(new ObservationRequest(words, true, null));
       VisibilityNote.warn(call, inventory, manager.connection().user());
       named = terraform == null ? words : terraform.guests(inventory);
       kinds =
-          otherKinds(
-              call,
+          objects.read(
               manager,
               inventory,
               objects.withGuests() ? newcomers(inventory, call.workspace(), named) : List.of());
     }
-    if (objects.withGuests() && !found.changes().isEmpty() && !call.parsed().has("--minimal")) {
-      found = found.besides(newcomers(inventory, call.workspace(), named));
-    }
     var report = new ImportReport();
-    kinds.forEach(one -> one.announce(report));
-    ExitCode exit = objects.write(found, report, kinds.stream().allMatch(KindImport::complete));
+    kinds.forEach(one -> report.objects(one.kind().word(), one.ids()));
+    ExitCode exit = exit(kinds);
+    objects.write(kinds.stream().filter(ObjectsImport::precedesGuests).toList());
+    if (exit == ExitCode.DONE && !objects.withGuests() && !report.hasObjects()) {
+      call.printProgress("Nothing to import.");
+    }
     if (objects.withGuests()) {
       exit =
           ExitCode.of(
@@ -131,9 +135,7 @@ public final class ImportCommand implements Command {
                   ManifestEditLock.withLock(
                       call.workspace(), () -> adopt(call, store, inventory, named, report))));
     }
-    for (KindImport one : kinds) {
-      exit = ExitCode.of(List.of(exit, one.write(call)));
-    }
+    objects.write(kinds.stream().filter(one -> !ObjectsImport.precedesGuests(one)).toList());
     if (call.parsed().has("--print")) {
       return exit;
     }
@@ -142,15 +144,6 @@ public final class ImportCommand implements Command {
       call.output().json(report.form(terraform == null ? null : terraform.form()));
     }
     return exit;
-  }
-
-  /** These are written last, since a guest's firewall needs its entry. */
-  private static List<KindImport> otherKinds(
-      CommandCall call, ClusterManager manager, Inventory inventory, List<ObservedGuest> newcomers)
-      throws IOException {
-    return List.of(
-        FirewallsImport.read(call, manager, inventory, newcomers),
-        KindImport.networks(call, manager, inventory));
   }
 
   /** Returns the guests that this import gives their first entry. */
@@ -167,25 +160,20 @@ public final class ImportCommand implements Command {
       throws IOException, InterruptedException {
     Workspace newest = git.newest();
     var guests = new TreeSet<Integer>();
-    List<ManifestChange.DeclareObjects> others;
-    List<KindImport> kinds;
+    List<Adoption> kinds;
     try (ClusterManager manager = ClusterManager.open(newest, call.caller())) {
       ObjectsImport objects = ObjectsImport.of(call, manager);
-      ObjectAdoption found = objects.read(manager);
+
       SortedSet<Integer> named = manager.guests(objects.guestWords());
       Inventory inventory =
           manager.connection().observer().observe(ObservationRequest.everything());
       VisibilityNote.warn(call, inventory, manager.connection().user());
       kinds =
-          otherKinds(
-              call,
+          objects.read(
               manager,
               inventory,
               objects.withGuests() ? newcomers(inventory, newest, named) : List.of());
-      others =
-          found
-              .besides(objects.withGuests() ? newcomers(inventory, newest, named) : List.of())
-              .changes();
+
       for (ObservedGuest guest :
           objects.withGuests()
               ? chosen(inventory, GuestListCommand.declared(newest), named)
@@ -197,35 +185,43 @@ public final class ImportCommand implements Command {
           call.shell().err().println("left out: " + guest.subject() + ": " + reason);
         }
       }
+      Adoption ofGuests =
+          KindContract.of(ResourceKinds.GUESTS)
+              .adopt(
+                  manager,
+                  new Adoption.Scope(
+                      inventory,
+                      guests.stream().map(String::valueOf).collect(Collectors.joining(",")),
+                      Adoption.Depth.VALUES,
+                      true,
+                      List.of(),
+                      false));
+      kinds = Stream.concat(Stream.of(ofGuests), kinds.stream()).toList();
     }
-    if (guests.isEmpty()
-        && others.isEmpty()
-        && kinds.stream().allMatch(one -> one.ids().isEmpty())) {
-      if (!kinds.stream().allMatch(KindImport::complete)) {
-        return ExitCode.PARTLY_DONE;
+    List<Adoption> found = kinds.stream().filter(one -> !one.ids().isEmpty()).toList();
+    if (found.isEmpty()) {
+      if (exit(kinds) == ExitCode.DONE) {
+        call.output().line("Nothing to import: every visible guest is in git.");
       }
-      call.output().line("Nothing to import: every visible guest is in git.");
-      return ExitCode.DONE;
+      return exit(kinds);
     }
     call.printProgress(
         "This cluster follows a git repository, so the import is proposed as a change to that repository:");
-    List<ManifestChange> changes = new ArrayList<>(others);
-    List<String> counts = new ArrayList<>();
-    if (!guests.isEmpty()) {
-      changes.add(new ManifestChange.AsItRuns(guests));
-      counts.add(CountedNouns.of(guests.size(), "guest"));
-    }
-    others.forEach(one ->
-        counts.add(
-            CountedNouns.of(
-                one.entries().size(), ClusterCollections.get(one.collection()).kind().noun())));
-    for (KindImport one : kinds) {
-      if (changes.addAll(one.changes())) {
-        counts.add(one.count());
-      }
-    }
-    String title = "Import " + String.join(", ", counts);
-    return new ProposalPrinter(call).send(git, git.draft(changes, title, Actors.of(call.shell())));
+    List<ManifestChange> changes = new ArrayList<>();
+    found.stream()
+        .sorted(Comparator.comparing(one -> !ObjectsImport.precedesGuests(one)))
+        .forEach(one -> changes.addAll(one.changes()));
+    String title =
+        "Import " + found.stream().map(Adoption::count).collect(Collectors.joining(", "));
+    return ExitCode.of(
+        List.of(
+            exit(kinds),
+            new ProposalPrinter(call)
+                .send(git, git.draft(changes, title, Actors.of(call.shell())))));
+  }
+
+  private static ExitCode exit(List<Adoption> kinds) {
+    return kinds.stream().allMatch(Adoption::complete) ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
   /** Reads the manifests again, because another import may have finished in the meantime. */

@@ -34,7 +34,7 @@ final class ImportReport {
   }
 
   void objects(String collection, List<String> ids) {
-    objects.put(collection, ids);
+    ids.forEach(id -> objects.computeIfAbsent(collection, _ -> new ArrayList<>()).add(id));
   }
 
   boolean hasObjects() {

@@ -83,7 +83,7 @@ record KitSources(ClusterManager manager, @Nullable ManagedCluster followed) {
   /** The keys matter more, so nothing here keeps the kit from being written. */
   private void undeclared(KitDraft draft) {
     try {
-      ObjectAdoption found = ObjectAdoption.of(manager, UndeclaredParts.collections(), List.of());
+      ObjectAdoption found = ObjectAdoption.of(manager, UndeclaredParts.collections());
       // The kit has whole copies of webhooks.
       Stream.concat(
               found.unread().stream(),

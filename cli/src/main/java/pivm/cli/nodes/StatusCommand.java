@@ -20,6 +20,7 @@ import pivm.engine.manager.GitSource;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.manager.order.InterruptedPlans;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.BackupCoverage;
@@ -95,6 +96,7 @@ public final class StatusCommand implements Command {
       store = manager.context().store();
       last = new History(store).before(null).findFirst().orElse(null);
       waiting = new ArrayList<>(manager.unfinished());
+      waiting.addAll(new InterruptedPlans(manager).unfinished());
       waiting.addAll(new ScheduledPlans(store).lines(call.workspace()));
       waiting.addAll(new ScheduledPlans(store).unsuccessful(planned.request().now()));
       List<String> copies = LeftoverCopies.lines(planned.inventory());

@@ -74,18 +74,19 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
       GuestManifests.of(call.workspace()).main();
     }
     var flow = new EditFlow(call, followed);
-    Edit edit;
+    List<ManifestChange> changes;
     try (ClusterManager manager = flow.manager()) {
-      edit =
+      Edit edit =
           new EditCompletion(manager, List.of())
               .of(
                   SecretEdits.without(asked),
                   call.parsed().has("--vm") ? GuestType.QEMU : GuestType.LXC);
       EditNotes.of(edit, manager.declared())
           .forEach(note -> call.workspace().remark("note: " + note));
+      changes = EditChanges.of(List.of(edit), manager);
     }
     return flow.save(
-        Stream.concat(EditChanges.of(List.of(edit)).stream(), secrets.stream()).toList(),
+        Stream.concat(changes.stream(), secrets.stream()).toList(),
         call.parsed().command() + " " + String.join(" ", words),
         "Next: pivm apply " + ObjectCommands.applied(kind));
   }

@@ -23,7 +23,7 @@ import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanRun;
 import pivm.engine.manager.order.RunObserver;
-import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.manager.order.ScheduleOutlook;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.PrintableText;
@@ -206,7 +206,7 @@ final class AssistantApproval {
 
   static ExitCode schedule(
       CommandCall call, Prompt prompt, Workspace workspace, PlanRecord storedPlan) {
-    String timer = ScheduledPlans.timerToEnable(workspace, storedPlan);
+    String timer = ScheduleOutlook.timerToEnable(workspace, storedPlan);
     if (timer != null
         && call.caller().actor() instanceof Actor.Human
         && prompt.yes(

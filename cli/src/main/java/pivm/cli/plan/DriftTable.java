@@ -51,7 +51,14 @@ record DriftTable(
 
   TextTable forPeople(DeclaredIn source, DateText dates) {
     TextTable.Builder table =
-        TextTable.of("Guest", "Field", "Proxmox", source.title(), "Changed in", "Seen since", "By")
+        TextTable.of(
+                plan.changes().stream().allMatch(one -> one.vmid() != null) ? "Guest" : "Object",
+                "Field",
+                "Proxmox",
+                source.title(),
+                "Changed in",
+                "Seen since",
+                "By")
             .noWrap("Seen since")
             .spare("By")
             .spare("Seen since");

@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -54,16 +55,17 @@ public final class SelectedResources {
     var resources = new TreeSet<ResourceKind<?>>();
     var guests = new ArrayList<String>();
     for (String word : call.parsed().parameters()) {
-      ResourceKind<?> resource =
-          word.equals(ResourceKinds.FIREWALL.word()) ? null : ResourceKinds.planned(word);
-      if (isFirewall(manager, word)) {
-        resource = ResourceKinds.FIREWALL;
+      ResourceKind<?> reserved = ResourceKinds.planned(word);
+      List<ObjectName> named =
+          reserved != null && ResourceKinds.isShipped(reserved)
+              ? List.of(new ObjectName(reserved, ""))
+              : objects(manager, word);
+      if (named.stream().anyMatch(one -> !one.id().isEmpty() || !one.kind().planned())) {
+        throw call.parsed()
+            .usage(word + " can't be selected here; name guests, or whole kinds such as storages");
       }
-      List<ClusterCollection> rows = collections(manager, word);
-      rows.forEach(row -> resources.add(ResourceKinds.of(row)));
-      if (resource != null && !ResourceKinds.COLLECTIONS.contains(resource)) {
-        resources.add(resource);
-      } else if (rows.isEmpty()) {
+      named.forEach(one -> resources.add(one.kind()));
+      if (named.isEmpty()) {
         guests.add(word);
       }
     }
@@ -75,18 +77,26 @@ public final class SelectedResources {
     return new Request.Reconcile(resources, declared(manager, guests), network(call, false));
   }
 
-  /** Returns the collections that a word selects; none if it means a guest. */
-  public static List<ClusterCollection> collections(ClusterManager manager, String word) {
-    return ClusterCollections.selected(word, name -> isGuest(manager, name));
+  /** Returns the kinds or the object that a word selects; none if it means guests. */
+  public static List<ObjectName> objects(ClusterManager manager, String word) {
+    List<ObjectName> kinds = new ArrayList<>();
+    ClusterCollections.selected(word, name -> isGuest(manager, name))
+        .forEach(row -> kinds.add(new ObjectName(ResourceKinds.of(row), "")));
+    if (word.equals(ClusterCollections.EVERY)) {
+      kinds.add(new ObjectName(ResourceKinds.FIREWALL, ""));
+    }
+    return kinds.isEmpty() ? Stream.ofNullable(object(manager, word)).toList() : kinds;
   }
 
-  public static boolean isFirewall(ClusterManager manager, String word) {
-    return word.equals(ClusterCollections.EVERY) || names(manager, word, ResourceKinds.FIREWALL);
-  }
-
-  /** True if a word selects a kind. A guest of that name goes first, so the plural works too. */
-  public static boolean names(ClusterManager manager, String word, ResourceKind<?> kind) {
-    return List.of(kind.word(), kind.plural()).contains(word) && !isGuest(manager, word);
+  /**
+   * Returns the one kind or object that a word names; null if there is none. A guest with a kind's
+   * name goes first, unless a slash follows.
+   */
+  public static @Nullable ObjectName object(ClusterManager manager, String word) {
+    ResourceKind<?> kind = ObjectName.kind(word);
+    return kind == null || isGuest(manager, word)
+        ? ObjectName.parse(word)
+        : new ObjectName(kind, "");
   }
 
   private static boolean isGuest(ClusterManager manager, String name) {

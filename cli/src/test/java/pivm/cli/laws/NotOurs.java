@@ -72,6 +72,13 @@ final class NotOurs {
     return run.isReplica(volume)
         || volume.name().matches(".*(-state-pre_automation_backup|-cloudinit).*")
         || run.plan().steps(owner).contains("template")
+        // While a job is turned round, it deletes the replica of a former guest with this VMID.
+        || (run.plan().steps(owner).contains("/leave-")
+            && run.before().has("replication-jobs", owner + "-0")
+            && !run.before()
+                .fields(new Item(Dump.GUESTS, owner))
+                .toString()
+                .contains(volume.name()))
         // A volume gets another name on a node that has a leftover with its name.
         || (run.plan().steps(owner).contains("/leave-")
             && run.after().volumesOf(owner) == run.before().volumesOf(owner))

@@ -15,14 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import pivm.cli.GitFolder;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.order.SecretEdits;
 import pivm.engine.model.plan.ObjectKind;
-import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 import pivm.server.service.EntryEditRequest;
 
@@ -59,7 +57,7 @@ class OneEditTest {
     edits.stream().filter(line -> !line.startsWith(own)).forEach(scene::type);
     List<String> life = edits.stream().filter(line -> line.startsWith(own)).toList();
     if (row.isPermanent()) {
-      prepare("follow");
+      scene.prepare("follow");
       assertThat(agreed(life.getFirst())).startsWith("diff");
     } else {
       absentAndPresent(life.get(0), life.get(1), life.get(2));
@@ -77,13 +75,13 @@ class OneEditTest {
 
   @Test
   void forAnImage() throws Exception {
-    prepare("follow");
+    scene.prepare("follow");
     assertThat(agreed("pivm images add alpine")).contains("pveam");
   }
 
   @Test
   void forAJobThatAGuestNames() throws Exception {
-    prepare(
+    scene.prepare(
         "pivm backup-job add weekly vmid=120 storage=local schedule=sat",
         "pivm guest set 101 backup_job=weekly",
         "pivm apply --yes",
@@ -109,22 +107,16 @@ class OneEditTest {
   }
 
   private void absentAndPresent(String add, String set, String remove) throws Exception {
-    prepare("follow");
+    scene.prepare("follow");
     assertThat(agreed(add)).doesNotContain("already");
 
     assertThat(agreed(set)).contains("was found");
     assertThat(agreed(remove)).contains("was found");
-    prepare(add);
+    scene.prepare(add);
     scene.commit();
     assertThat(agreed(add)).contains("is already declared");
     assertThat(agreed(set)).doesNotContain("was found");
     assertThat(agreed(remove)).startsWith("diff").contains("absent");
-  }
-
-  private void prepare(String... lines) {
-    for (String line : lines) {
-      assertThat(scene.type(line)).as(line).isEmpty();
-    }
   }
 
   /** Returns the proposed difference, or the refusal's first sentence. */
@@ -144,41 +136,29 @@ class OneEditTest {
     List<String> fields = words.subList(hasId ? 4 : 3, words.size());
 
     String expected =
-        proposed(
+        scene.proposed(
             scene
                 .pivm(words.subList(1, words.size()))
                 .err()
                 .replaceFirst("(?s).*?error: (?:\\S+:\\d+:\\d+: )?([^\\n]*).*", "$1"));
     assertThat(expected).isNotBlank();
-    assertThat(proposed(byTool(kind, verb, id, fields)))
+    assertThat(
+            scene.proposed(
+                OtherFrontEnds.change(
+                    scene,
+                    Map.of("add", "create", "set", "change").getOrDefault(verb, verb),
+                    kind,
+                    id,
+                    fields)))
         .as("the tool for %s", line)
         .contains(expected);
     // The page only has forms for collections.
     if (row != null) {
-      assertThat(proposed(byForm(kind, verb, id, fields)))
+      assertThat(scene.proposed(byForm(kind, verb, id, fields)))
           .as("the form for %s", line)
           .contains(expected);
     }
     return expected;
-  }
-
-  private String byTool(ResourceKind<?> kind, String verb, String id, List<String> fields) {
-    Json.Obj change =
-        Json.object()
-            .put("action", Map.of("add", "create", "set", "change").getOrDefault(verb, verb))
-            .put("kind", kind.entry())
-            .put("id", id)
-            .put("set", Json.array(fields.stream().map(Json::of).toList()))
-            .build();
-    // Otherwise, the same call would return its earlier proposal.
-    SavedFiles state = SavedFiles.of(folder.resolve("state"));
-    String answer =
-        OtherFrontEnds.tool(
-            scene,
-            "plan_change",
-            Json.object().put("changes", Json.array(List.of(change))).build());
-    state.restore();
-    return answer;
   }
 
   private String byForm(ResourceKind<?> kind, String verb, String id, List<String> fields) {
@@ -192,17 +172,5 @@ class OneEditTest {
             verb.equals("remove") ? List.of("state=absent") : fields,
             "",
             kind.word() + "/" + id));
-  }
-
-  /** Returns the only proposal's difference, and deletes its branch; or what was said instead. */
-  private String proposed(String said) throws IOException, InterruptedException {
-    var git = new GitFolder(scene.manifests);
-    String branch = git.run("for-each-ref", "--format=%(refname:short)", "refs/heads/pivm").strip();
-    if (branch.isEmpty()) {
-      return said;
-    }
-    String difference = git.run("diff", "HEAD", branch);
-    git.run("branch", "-q", "-D", branch);
-    return difference;
   }
 }

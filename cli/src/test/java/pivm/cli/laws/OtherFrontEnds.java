@@ -1,9 +1,11 @@
 package pivm.cli.laws;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import pivm.assistant.AssistantTools;
+import pivm.engine.kinds.ResourceKind;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
@@ -41,15 +43,26 @@ final class OtherFrontEnds {
 
   /** Sends a form that edits the manifests of a cluster that follows git. */
   static String propose(Scene scene, EntryEditRequest form) {
+    return followed(scene, (api, root) -> api.proposals().propose(root, form).sentence());
+  }
+
+  /** Asks the page of a cluster that follows git. */
+  static <T> T followed(Scene scene, BiFunction<ClusterService, LoggedInUser, T> question) {
     String folder = scene.manifests.toString();
     return page(
         scene,
-        workspace(scene, "PIVM_MANIFEST", folder),
+        new Workspace(
+            scene.manifests,
+            scene.manifests,
+            scene.manifests,
+            scene.environment(),
+            Map.of(),
+            _ -> {}),
         (api, root) -> {
           api.proposeBy(
               new GitProposals(
                   workspace(scene, "PIVM_GITOPS_URL", folder), "test", TimeSource.system()));
-          return api.proposals().propose(root, form).sentence();
+          return question.apply(api, root);
         });
   }
 
@@ -76,5 +89,27 @@ final class OtherFrontEnds {
   private static Workspace workspace(Scene scene, String... variables) {
     return new Workspace(
         scene.home(), scene.home(), scene.home(), scene.environment(variables), Map.of(), _ -> {});
+  }
+
+  /**
+   * Asks the tool for one change, and forgets its plan, which the same call would otherwise return.
+   */
+  static String change(
+      Scene scene, String action, ResourceKind<?> kind, String id, List<String> fields) {
+    Json.Obj change =
+        Json.object()
+            .put("action", action)
+            .put("kind", kind.entry())
+            .put("id", id)
+            .put("set", Json.array(fields.stream().map(Json::of).toList()))
+            .build();
+    SavedFiles state = SavedFiles.of(scene.manifests.resolveSibling("state"));
+    String answer =
+        tool(
+            scene,
+            "plan_change",
+            Json.object().put("changes", Json.array(List.of(change))).build());
+    state.restore();
+    return answer;
   }
 }

@@ -1,5 +1,7 @@
 package pivm.cli.laws;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -364,5 +366,28 @@ final class Scene {
       }
     }
     return String.join("\n", lines.reversed());
+  }
+
+  /**
+   * Returns the only proposal's difference, whose branch is then called {@code proposed}; or what
+   * was said instead.
+   */
+  String proposed(String said) throws IOException, InterruptedException {
+    var repository = new GitFolder(manifests);
+    String branch =
+        repository.run("for-each-ref", "--format=%(refname:short)", "refs/heads/pivm").strip();
+    if (branch.isEmpty()) {
+      return said;
+    }
+    String difference = repository.run("diff", "HEAD", branch);
+    repository.run("branch", "-q", "-M", branch, "proposed");
+    return difference;
+  }
+
+  /** Carries out lines that have to succeed. */
+  void prepare(String... lines) {
+    for (String line : lines) {
+      assertThat(type(line)).as("%s%n%s", line, transcript(2)).isEmpty();
+    }
   }
 }

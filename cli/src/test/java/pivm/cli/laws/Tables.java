@@ -10,6 +10,7 @@ import pivm.cli.laws.Walk.Step;
 import pivm.cli.laws.Walk.Trait;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -74,7 +75,7 @@ record Tables(List<Block> traits, List<Block> requests) {
     lines.add(edit(row, row.isPermanent() ? "set" : "add", sample(row).get("first")));
   }
 
-  private static Json.Obj sample(ClusterCollection row) {
+  static Json.Obj sample(ClusterCollection row) {
     return JsonText.read(
             Block.resource("/pivm/contract/" + row.word() + ".json")
                 .replace("CT:GUEST", "{sid}")
@@ -94,7 +95,11 @@ record Tables(List<Block> traits, List<Block> requests) {
     for (Map.Entry<String, Json> field : fields.asObject().members().entrySet()) {
       List<Json> values =
           field.getValue() instanceof Json.Arr list ? list.elements() : List.of(field.getValue());
-      values.forEach(value -> words.add(field.getKey() + "=" + word(value)));
+      List<String> items = values.stream().map(Tables::word).toList();
+      (row.field(field.getKey()).form() == CollectionField.Form.SET
+              ? List.of(String.join(",", items))
+              : items)
+          .forEach(item -> words.add(field.getKey() + "=" + item));
     }
     return Words.join(words);
   }

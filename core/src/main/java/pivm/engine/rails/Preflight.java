@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.Operation;
@@ -97,38 +98,6 @@ public record Preflight(
   public record Backup(String volume, Instant taken, boolean certain, @Nullable String problem) {
     public Backup(String volume, Instant taken, boolean certain) {
       this(volume, taken, certain, null);
-    }
-  }
-
-  /** The result of an attempt to read one piece of information. */
-  public sealed interface Reading<T> {
-
-    record Known<T>(T value) implements Reading<T> {}
-
-    /**
-     * @param reason a sentence without a full stop: {@code services of lxc 210 can't be read: no
-     *     shell on pve-02}
-     * @param brief the reason without the guest, for reports that have already named it
-     */
-    record Unreadable<T>(String reason, String brief) implements Reading<T> {}
-
-    static <T> Reading<T> of(T value) {
-      return new Known<>(value);
-    }
-
-    static <T> Reading<T> unreadable(String reason) {
-      return new Unreadable<>(reason, reason);
-    }
-
-    /**
-     * Variant for a part of a guest.
-     *
-     * @param part {@code services}
-     * @param subject {@code lxc 210}
-     */
-    static <T> Reading<T> unreadable(String part, String subject, String cause) {
-      String rest = " can't be read: " + cause;
-      return new Unreadable<>(part + " of " + subject + rest, part + rest);
     }
   }
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
@@ -107,7 +108,7 @@ public record QuestionBinding(
 
   private static SortedSet<String> ports(@Nullable Preflight preflight) {
     var ports = new TreeSet<String>();
-    if (preflight != null && preflight.ports() instanceof Preflight.Reading.Known(var all)) {
+    if (preflight != null && preflight.ports() instanceof Reading.Known(var all)) {
       all.stream().filter(port -> number(port) < EPHEMERAL).forEach(ports::add);
     }
     return ports;

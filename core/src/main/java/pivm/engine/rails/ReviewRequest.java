@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.lockout.ConnectionUses;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -360,7 +361,7 @@ public record ReviewRequest(
     preflights()
         .forEach((vmid, preflight) -> {
           var found = new HashSet<>(preflight.duty().servers());
-          if (preflight.addresses() instanceof Preflight.Reading.Known(var known)) {
+          if (preflight.addresses() instanceof Reading.Known(var known)) {
             found.addAll(known);
           }
           hosts.put(vmid, found);

@@ -7,10 +7,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Preflight;
-import pivm.engine.rails.Preflight.Reading;
 import pivm.engine.rails.SpelledNumbers;
 
 /** Explains to the user in advance what will happen if a guest is destroyed or stopped. */

@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Reading;
 
 /** Variants of observed guests, and pre-flight checks for them. */
 public final class Guests {
@@ -68,9 +69,8 @@ public final class Guests {
   }
 
   /** A pre-flight check of a guest that runs only these services. */
-  static Preflight preflight(
-      ObservedGuest guest, Instant now, Preflight.Reading<List<String>> services) {
-    Preflight.Reading<List<String>> none = Preflight.Reading.of(List.of());
+  static Preflight preflight(ObservedGuest guest, Instant now, Reading<List<String>> services) {
+    Reading<List<String>> none = Reading.of(List.of());
     return new Preflight(
         guest.type(),
         guest.vmid(),
@@ -84,10 +84,10 @@ public final class Guests {
         1L << 30,
         none,
         services,
-        Preflight.Reading.of(List.of("tcp/443", "tcp/51234")),
+        Reading.of(List.of("tcp/443", "tcp/51234")),
         List.of(),
         none,
-        Preflight.Reading.of(List.of()),
+        Reading.of(List.of()),
         "",
         false,
         none,
@@ -114,10 +114,10 @@ public final class Guests {
         one.memory(),
         one.addresses(),
         one.services(),
-        Preflight.Reading.of(ports),
+        Reading.of(ports),
         one.disks(),
         one.snapshots(),
-        Preflight.Reading.of(List.of(backups)),
+        Reading.of(List.of(backups)),
         one.ha(),
         one.protection(),
         one.replication(),

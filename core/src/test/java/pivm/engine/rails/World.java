@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.Subject;
@@ -233,11 +234,11 @@ public final class World {
   }
 
   public World preflight(int vmid) {
-    preflights.put(vmid, preflightOf(vmid, Preflight.Reading.of(List.of("nginx"))));
+    preflights.put(vmid, preflightOf(vmid, Reading.of(List.of("nginx"))));
     return this;
   }
 
-  public Preflight preflightOf(int vmid, Preflight.Reading<List<String>> services) {
+  public Preflight preflightOf(int vmid, Reading<List<String>> services) {
     ObservedGuest guest = guests.get(vmid);
     if (guest == null) {
       throw new IllegalArgumentException("no guest " + vmid);

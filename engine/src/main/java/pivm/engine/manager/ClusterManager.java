@@ -21,18 +21,18 @@ import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ImageFinder;
 import pivm.engine.manager.identity.IdentityCheck;
-import pivm.engine.manager.order.InterruptedPlans;
 import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.PipelineContext;
-import pivm.engine.manager.query.GuestSearch;
 import pivm.engine.manager.query.HealthWatch;
 import pivm.engine.manager.rebuild.RebuildRecord;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.NetworkQuery;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.EarlierObservation;
+import pivm.engine.observe.GuestFinder;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.procedures.hostupdate.HostUpdate;
@@ -118,7 +118,11 @@ public final class ClusterManager implements AutoCloseable {
     List<String> words =
         all.stream()
             .flatMap(word -> Stream.of(word.split(",")))
-            .flatMap(new GuestSearch(this)::resolved)
+            .flatMap(word ->
+                NetworkQuery.of(word) == null
+                    ? Stream.of(word)
+                    : new GuestFinder(connection.proxmox(), connection.observer())
+                        .resolved(word, workspace::remark))
             .toList();
     if (GuestChoice.isPlain(words)) {
       return GuestChoice.plain(words);
@@ -449,7 +453,7 @@ public final class ClusterManager implements AutoCloseable {
       unfinished.add("the rebuild of this cluster is unfinished: pivm rebuild");
     }
     unfinished.addAll(openRestarts());
-    unfinished.addAll(new InterruptedPlans(this).unfinished());
+
     unfinished.addAll(maintenance().scheduled());
     Optional.ofNullable(power().unfinished()).ifPresent(unfinished::add);
     if (isUnsettled(context().store())) {

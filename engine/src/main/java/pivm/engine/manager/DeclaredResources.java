@@ -17,9 +17,11 @@ import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.PromiseResult;
 import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestFile;
+import pivm.engine.workspace.PromiseFiles;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -66,8 +68,8 @@ public final class DeclaredResources {
     }
   }
 
-  /** Reads the manifests again at their next use, because another run may have edited them. */
-  synchronized void forget() {
+  /** Reads the manifests again at their next use, because they may have been edited. */
+  public synchronized void forget() {
     earlier = read();
     known.clear();
     relations = null;
@@ -134,6 +136,15 @@ public final class DeclaredResources {
    */
   public DesiredState guests() {
     return of(ResourceKinds.GUESTS);
+  }
+
+  /** Returns the promises of one kind; none if they have errors. */
+  public List<String> promises(PromiseResult.Kind kind) {
+    try {
+      return PromiseFiles.read(workspace, kind);
+    } catch (PivmException unreadable) {
+      return List.of();
+    }
   }
 
   public DeclaredElsewhere elsewhere(ClusterCollection row) {

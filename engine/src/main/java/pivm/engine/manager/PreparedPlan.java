@@ -165,6 +165,8 @@ public record PreparedPlan(
           Stream.of(ClusterCollections.get(one.collection()).asSubject(one.id()).address());
       case ManifestChange.SetFirewalls(var fields) ->
           fields.keySet().stream().map(owner -> FirewallOperation.subject(owner).address());
+      case ManifestChange.SetNetwork one ->
+          Stream.of(Address.network(one.id().split("/", 2)[0], ""));
       default -> Stream.empty();
     };
   }
@@ -191,12 +193,16 @@ public record PreparedPlan(
 
   /** {@code storage nas: content=backup}. */
   public static String words(ManifestChange change) {
-    if (!(change instanceof ManifestChange.SetObject edit)) {
-      return change instanceof ManifestChange.SetFirewalls rules ? rules.words() : "";
-    }
-    return subject(edit)
-        + ": "
-        + String.join(", ", edit.fields()).replace("\n", CollectionEditor.NEXT_LINE);
+    return switch (change) {
+      case ManifestChange.SetObject edit ->
+          subject(edit)
+              + ": "
+              + String.join(", ", edit.fields()).replace("\n", CollectionEditor.NEXT_LINE);
+      case ManifestChange.SetFirewalls rules -> rules.words();
+      case ManifestChange.SetNetwork(String id, var fields) ->
+          "network " + id + ": " + String.join(", ", fields);
+      default -> "";
+    };
   }
 
   private static String subject(ManifestChange.SetObject edit) {

@@ -235,6 +235,7 @@ record RecoveryRequests(
     var objects = new AtomicReference<CollectionsUndo>();
     List<UndoRemainder> remains = new ArrayList<>();
     List<ManifestChange> objectEdits = new ArrayList<>();
+    var networks = new NetworkUndo(parts, declared, changes, remains::add, objectEdits::add);
     Pipeline.Addition firewalls =
         new FirewallPlanning(parts.context(), declared, workspace)
             .undoing(
@@ -245,7 +246,10 @@ record RecoveryRequests(
                 });
     PlanningResult planned =
         pipeline
-            .with(firewalls)
+            .with(
+                firewalls
+                    .and(networks)
+                    .and(new DanglingNames(parts.context(), declared, workspace, request)))
             .planDirectly(
                 declared.guests(),
                 changes.vmids(),

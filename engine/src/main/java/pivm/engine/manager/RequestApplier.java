@@ -25,7 +25,7 @@ import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.edit.ManifestEdits;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
-import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.manager.order.ScheduleOutlook;
 import pivm.engine.manager.order.UnfinishedRuns;
 import pivm.engine.manager.order.WindowRestarts;
 import pivm.engine.manager.pipeline.PlanApplier;
@@ -424,7 +424,7 @@ record RequestApplier(
             : new WindowRestarts(store)
                 .schedule(shown, restarts, workspace, parts.context().actor());
     if (plan != null) {
-      workspace.remark("Approved for the window. " + ScheduledPlans.outlook(workspace, plan));
+      workspace.remark("Approved for the window. " + ScheduleOutlook.outlook(workspace, plan));
     }
   }
 

@@ -151,7 +151,7 @@ final class RequestPlanner {
     Pipeline.ReviewInput input = answers.with(new TreeSet<>());
     PlanningResult planned =
         pipeline
-            .with(firewall.of(request))
+            .with(firewall.of(request).and(names(request)))
             .plan(
                 request.isSingleKind() ? NO_GUESTS : declared.guests(),
                 new Pipeline.Scope(
@@ -170,23 +170,26 @@ final class RequestPlanner {
     SortedSet<Integer> vmids = request.vmids();
     var settled = new ArrayList<String>();
     PlanningResult planned =
-        directly(
-            vmids,
-            answers,
-            (inventory, all) -> {
-              settled.clear();
-              var plans = new ArrayList<Plan>();
-              for (int vmid : vmids) {
-                ObservedGuest guest = NamedGuest.in(inventory, vmid);
-                String reason = request.action().settled(guest, inventory);
-                if (reason != null) {
-                  settled.add(reason);
-                }
-                plans.add(plan(request.action(), guest, inventory));
-              }
-              return new RunOptionSteps(runOptions(request.manner()), all, inventory)
-                  .in(plans.size() == 1 ? plans.getFirst() : Planner.together(plans));
-            });
+        pipeline
+            .with(firewall.following().and(names(request)))
+            .planDirectly(
+                declared.guests(),
+                vmids,
+                (inventory, all) -> {
+                  settled.clear();
+                  var plans = new ArrayList<Plan>();
+                  for (int vmid : vmids) {
+                    ObservedGuest guest = NamedGuest.in(inventory, vmid);
+                    String reason = request.action().settled(guest, inventory);
+                    if (reason != null) {
+                      settled.add(reason);
+                    }
+                    plans.add(plan(request.action(), guest, inventory));
+                  }
+                  return new RunOptionSteps(runOptions(request.manner()), all, inventory)
+                      .in(plans.size() == 1 ? plans.getFirst() : Planner.together(plans));
+                },
+                answers.with(vmids));
     PlanRenewal renewal =
         request.action() instanceof GuestActionPlanner.Rollback(String snapshot)
             ? new RollbackHolds(parts.context(), declared.guests().only(vmids), snapshot)
@@ -239,8 +242,9 @@ final class RequestPlanner {
   private PlanningResult changeOnce(Request.ChangeOnce request, PlanApprovals answers)
       throws InterruptedException {
     SortedSet<Integer> named = new TreeSet<>(List.of(request.vmid()));
-    return pipeline.planOnce(
-        declared.guests(), request.vmid(), changed(request)::entry, answers.with(named));
+    return pipeline
+        .with(firewall.following().and(names(request)))
+        .planOnce(declared.guests(), request.vmid(), changed(request)::entry, answers.with(named));
   }
 
   private TemporaryEntry changed(Request.ChangeOnce request) {
@@ -250,6 +254,10 @@ final class RequestPlanner {
       change = known;
     }
     return known;
+  }
+
+  private DanglingNames names(Request request) {
+    return new DanglingNames(parts.context(), declared, workspace, request);
   }
 
   RecoveryRequests recovery() {

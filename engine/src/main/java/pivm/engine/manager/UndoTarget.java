@@ -297,7 +297,10 @@ public final class UndoTarget {
       GuestRunChanges guest = changes.guests().get(work.vmid());
       // If the run created the guest, the undo destroys the whole guest.
       UndoRemainder one =
-          (guest != null && guest.made()) || isReversed(work, inventory)
+          (guest != null && guest.made())
+                  || isReversed(work, inventory)
+                  || changes.networks().stream()
+                      .anyMatch(network -> network.asSubject().equals(work.asSubject()))
               ? null
               : work.description().remainder();
       if (one != null && work instanceof PatchOperation.Upgrading) {

@@ -33,6 +33,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.AddressUse;
 import pivm.engine.rails.prediction.NodeAddressEffects;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.Subnet;
@@ -141,9 +142,11 @@ public final class AddressFactsReader {
   private Map<String, String> members() {
     var members = new TreeMap<String, String>();
     if (inventory.rights().has("/", "Sys.Audit")) {
-      for (Json.Obj row : list(ApiCall.get("/cluster/status"), "addresses of the nodes")) {
-        Optional.ofNullable(Subnet.address(row.text("ip", "")))
-            .ifPresent(address -> members.put(address, row.text("name", "")));
+      for (ClusterStatus.Member one :
+          Observer.members(proxmox, inventory)
+              .orReport("addresses of the nodes", unread::add, List.of())) {
+        Optional.ofNullable(Subnet.address(one.address()))
+            .ifPresent(address -> members.put(address, one.name()));
       }
     }
     return members;

@@ -5,10 +5,12 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -18,36 +20,28 @@ import pivm.proxmox.json.Json;
 /**
  * The answers to the cluster-wide calls.
  *
- * @param given the answers, keyed by question; refused calls are left out
  * @param unknown the refused calls
  */
-record ClusterAnswers(Map<ClusterQuestion, Json> given, List<UnreadPart> unknown) {
-
+record ClusterAnswers(Map<ClusterQuestion, Reading<Json>> readings, List<UnreadPart> unknown) {
   static ClusterAnswers from(Proxmox proxmox) {
-    List<Attempt> attempts =
-        ParallelReads.map(List.of(ClusterQuestion.values()), question -> ask(proxmox, question));
-    Map<ClusterQuestion, Json> given = new EnumMap<>(ClusterQuestion.class);
-    List<UnreadPart> unknown = new ArrayList<>();
-    for (Attempt attempt : attempts) {
-      attempt.answer.ifPresent(answer -> given.put(attempt.question, answer));
-      attempt.refusal.ifPresent(
-          refusal -> unknown.add(new UnreadPart(attempt.question.subject(), reason(refusal))));
-    }
-    return new ClusterAnswers(given, unknown);
+    var answers = new ClusterAnswers(new EnumMap<>(ClusterQuestion.class), new ArrayList<>());
+    ParallelReads.map(
+            List.of(ClusterQuestion.values()),
+            question -> Map.entry(question, ask(proxmox, question)))
+        .forEach(one -> answers.readings.put(one.getKey(), one.getValue()));
+    answers.readings.forEach((question, answer) ->
+        answer.orReport(question.subject(), answers.unknown::add, Json.Null.NULL));
+    return answers;
   }
 
-  private record Attempt(
-      ClusterQuestion question, Optional<Json> answer, Optional<ProxmoxException> refusal) {}
+  private static Reading<Json> ask(Proxmox proxmox, ClusterQuestion question) {
+    return question.essential()
+        ? Reading.of(proxmox.call(question.call()))
+        : Reading.attempt(() -> proxmox.call(question.call()));
+  }
 
-  private static Attempt ask(Proxmox proxmox, ClusterQuestion question) {
-    try {
-      return new Attempt(question, Optional.of(proxmox.call(question.call())), Optional.empty());
-    } catch (ProxmoxException refusal) {
-      if (question.essential() || refusal.concernsAllCalls()) {
-        throw refusal;
-      }
-      return new Attempt(question, Optional.empty(), Optional.of(refusal));
-    }
+  Reading<Json> reading(ClusterQuestion question) {
+    return Objects.requireNonNull(readings.get(question));
   }
 
   static String reason(ProxmoxException failure) {
@@ -73,37 +67,31 @@ record ClusterAnswers(Map<ClusterQuestion, Json> given, List<UnreadPart> unknown
    * throwing an exception.
    */
   static <T> @Nullable T tolerate(String subject, List<UnreadPart> unknown, Supplier<T> reading) {
-    try {
-      return reading.get();
-    } catch (ProxmoxException refusal) {
-      if (refusal.concernsAllCalls()) {
-        throw refusal;
-      }
-      unknown.add(new UnreadPart(subject, reason(refusal)));
-      return null;
-    }
+    return Reading.attempt(() -> Optional.ofNullable(reading.get()))
+        .orReport(subject, unknown::add, Optional.empty())
+        .orElse(null);
   }
 
   /** The answer; null if the call was refused. */
   @Nullable Json get(ClusterQuestion question) {
-    return given.get(question);
+    return reading(question) instanceof Reading.Known<Json>(Json answer) ? answer : null;
   }
 
   /** The objects in the answer; empty if the call was refused. */
   List<Json.Obj> rows(ClusterQuestion question) {
-    Json answer = given.get(question);
-    return answer == null ? List.of() : answer.objects();
+    return reading(question).orElse(Json.Null.NULL).objects();
   }
 
   /** The answer as one object; empty if the call was refused. */
   Json.Obj object(ClusterQuestion question) {
-    Json answer = given.get(question);
-    return answer == null ? Json.Null.NULL.asObject() : answer.asObject();
+    return reading(question).orElse(Json.Null.NULL).asObject();
   }
 
   Map<String, Json> byPath() {
     var answers = new HashMap<String, Json>();
-    given.forEach((question, answer) -> answers.put(question.call().path(), answer));
+    readings
+        .keySet()
+        .forEach(question -> answers.compute(question.call().path(), (_, _) -> get(question)));
     return answers;
   }
 }

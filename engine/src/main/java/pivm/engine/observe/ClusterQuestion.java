@@ -1,13 +1,14 @@
 package pivm.engine.observe;
 
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 
 /** The cluster-wide API calls, one for each kind of information. */
 enum ClusterQuestion {
   RESOURCES("/cluster/resources", "the list of nodes, guests and storages"),
   PERMISSIONS("/access/permissions", "effective privileges"),
   VERSION("/version", "version"),
-  STATUS("/cluster/status", "cluster status and quorum"),
+  STATUS(ClusterStatus.PATH, "cluster status and quorum"),
   STORAGES("/storage", "storage definitions"),
   OPTIONS("/cluster/options", "datacenter options"),
   HA_RESOURCES("/cluster/ha/resources", "HA resources"),

@@ -12,7 +12,9 @@ import pivm.engine.model.inventory.BackupSetup;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HaRule;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.ReplicationJob;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.json.Json;
 
 /** Converts API answers to the cluster-wide part of the inventory. */
@@ -28,19 +30,19 @@ final class ClusterReading {
 
   Cluster cluster(SortedSet<Integer> existing, AccessRights rights) {
     VmidClaims claims = claims(existing);
+    Reading<ClusterStatus> status = answers.reading(ClusterQuestion.STATUS).map(ClusterStatus::of);
+    ClusterStatus known = status instanceof Reading.Known<ClusterStatus>(var value) ? value : null;
+    Reading<Json> resources = answers.reading(ClusterQuestion.HA_RESOURCES);
     return new Cluster(
-        answers.rows(ClusterQuestion.STATUS).stream()
-            .filter(row -> row.text("type", "").equals("cluster"))
-            .findFirst()
-            .map(row -> row.text("name"))
-            .orElse(null),
+        known == null ? null : known.name(),
         answers.object(ClusterQuestion.VERSION).text("version", ""),
-        quorate(),
+        known == null ? null : known.quorate(),
         claims.found(),
-        rules(),
+        (resources.isKnown() ? answers.reading(ClusterQuestion.HA_RULES) : resources)
+            .map(_ -> rules()),
         pools(),
         forbiddenTags(rights),
-        answers.get(ClusterQuestion.HA_RESOURCES) != null,
+        status.map(ClusterStatus::members),
         BackupSetup.of(
             answers.get(ClusterQuestion.BACKUPS) == null
                 ? null
@@ -48,24 +50,12 @@ final class ClusterReading {
                     .map(job -> BackupJob.of(job.text("id", ""), FieldTexts.of(job)))
                     .toList()),
         claims.inHa(),
-        answers.get(ClusterQuestion.REPLICATION) == null
-            ? null
-            : answers.rows(ClusterQuestion.REPLICATION).stream()
-                .map(job -> ReplicationJob.of(job.text("id", ""), job::text))
-                .toList());
-  }
-
-  /** A standalone node has no entry of type cluster and needs no quorum. */
-  private @Nullable Boolean quorate() {
-    if (answers.get(ClusterQuestion.STATUS) == null) {
-      return null;
-    }
-    for (Json.Obj row : answers.rows(ClusterQuestion.STATUS)) {
-      if (row.text("type", "").equals("cluster")) {
-        return row.flag("quorate");
-      }
-    }
-    return true;
+        answers
+            .reading(ClusterQuestion.REPLICATION)
+            .map(jobs ->
+                jobs.objects().stream()
+                    .map(job -> ReplicationJob.of(job.text("id", ""), job::text))
+                    .toList()));
   }
 
   /**

@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -76,15 +75,14 @@ public final class ConditionReader {
   }
 
   private List<ReplicationJob> replication(Inventory inventory, List<UnreadPart> unknown) {
-    return Objects.requireNonNullElse(
-        ReplicationReading.withStatus(
-                proxmox,
-                inventory,
-                inventory.guests().keySet(),
-                Set.of(),
-                Collections.synchronizedList(unknown))
-            .replication(),
-        List.of());
+    return ReplicationReading.withStatus(
+            proxmox,
+            inventory,
+            inventory.guests().keySet(),
+            Set.of(),
+            Collections.synchronizedList(unknown))
+        .replication()
+        .orElse(List.of());
   }
 
   private NodeResult of(String node) {

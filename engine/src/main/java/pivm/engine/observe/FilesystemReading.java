@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
@@ -89,15 +90,16 @@ final class FilesystemReading {
             ? Boolean.TRUE
             : cluster.has("quorate") ? (Boolean) cluster.flag("quorate") : null,
         claims.found(),
-        rules(),
+        Reading.of(rules()),
         pools(),
         false,
-        true,
+        Reading.unreadable("a single node's files don't have its address"),
         BackupSetup.of(backupJobs()),
         claims.inHa(),
-        files.sections("replication.cfg").stream()
-            .map(job -> ReplicationJob.of(job.id(), job::value))
-            .toList());
+        Reading.of(
+            files.sections("replication.cfg").stream()
+                .map(job -> ReplicationJob.of(job.id(), job::value))
+                .toList()));
   }
 
   private List<BackupJob> backupJobs() {

@@ -5,8 +5,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -149,5 +153,35 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
       }
     }
     return found;
+  }
+
+  /**
+   * Replaces a {@link NetworkQuery} with the VMIDs of the guests that it matches.
+   *
+   * @throws PivmException if it matches no guest
+   */
+  public Stream<String> resolved(String word, Consumer<String> warnings) {
+
+    Result result =
+        find(observer.observe(ObservationRequest.of(new TreeSet<>())), List.of(word), false);
+    result
+        .unread()
+        .forEach(part ->
+            warnings.accept(
+                "warning: incomplete search for "
+                    + word
+                    + ": "
+                    + part.subject()
+                    + ", "
+                    + part.reason()));
+    if (result.guests().isEmpty()) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "There is no guest " + word + ". Nothing was changed.",
+              "To list all guests: pivm guest list --show network"),
+          null);
+    }
+    return result.guests().stream().map(guest -> String.valueOf(guest.vmid()));
   }
 }

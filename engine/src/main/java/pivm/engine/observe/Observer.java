@@ -2,14 +2,17 @@ package pivm.engine.observe;
 
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.files.ClusterFilesystem;
@@ -155,5 +158,12 @@ public interface Observer {
    */
   static Observer onNodeByToken(Path pmxcfs, Proxmox proxmox) {
     return new NodeObserver(pmxcfs, proxmox, false);
+  }
+
+  /** Returns the nodes with their addresses. It only asks if the inventory lacks them. */
+  static Reading<List<ClusterStatus.Member>> members(Proxmox proxmox, Inventory seen) {
+    return seen.cluster().members().isKnown()
+        ? seen.cluster().members()
+        : Reading.attempt(() -> ClusterStatus.read(proxmox).members());
   }
 }

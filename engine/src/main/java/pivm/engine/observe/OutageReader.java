@@ -38,7 +38,7 @@ public final class OutageReader {
     inventory.nodes().keySet().stream()
         .filter(node -> !inventory.online(node))
         .forEach(node -> unread.add(new UnreadPart("guests on " + node, "the node is offline")));
-    if (!inventory.cluster().haSeen()) {
+    if (!inventory.cluster().ha().isKnown()) {
       unread.add(
           new UnreadPart(
               "which guests HA would recover and which nodes it would reset",

@@ -37,8 +37,8 @@ final class ReplicationReading {
       Collection<Integer> withSnapshots,
       List<UnreadPart> unknown) {
     Cluster cluster = inventory.cluster();
-    List<ReplicationJob> jobs = cluster.replication();
-    if (jobs == null) {
+    List<ReplicationJob> jobs = cluster.replication().orElse(List.of());
+    if (!cluster.replication().isKnown()) {
       return cluster;
     }
     var nodes = new TreeSet<String>();

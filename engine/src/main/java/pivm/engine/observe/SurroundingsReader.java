@@ -51,9 +51,9 @@ public final class SurroundingsReader {
   public Surroundings read(List<Service> own) {
     unread.addAll(UsesReading.hidden(seen));
     List<String> online = seen.nodes().keySet().stream().filter(seen::online).toList();
-    get("/cluster/status", "the nodes' addresses").objects().stream()
-        .filter(one -> one.has("ip"))
-        .forEach(one -> nodeByAddress.put(one.text("ip", ""), one.text("name", "")));
+    Observer.members(proxmox, seen)
+        .orReport("the nodes' addresses", unread::add, List.of())
+        .forEach(one -> nodeByAddress.put(one.address(), one.name()));
     List<Service> services =
         Stream.of(
                 own.stream(),

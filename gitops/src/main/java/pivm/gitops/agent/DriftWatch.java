@@ -10,22 +10,24 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import pivm.engine.kinds.ResourceKind;
+import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.ClusterName;
+import pivm.engine.manager.kind.Differences;
+import pivm.engine.manager.kind.KindContract;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.BackupCoverage;
 import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.PromiseResult;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.settings.GitKeys;
@@ -59,19 +61,21 @@ record DriftWatch(CommitRun runs, Store store) {
     Instant now = runs.time().now();
     var kinds = new TreeSet<>(ResourceKinds.planned());
     kinds.remove(ResourceKinds.GUESTS);
-    // Comparing images asks their sources, and a new version is no manual change.
-    kinds.remove(ResourceKinds.IMAGES);
     kinds.removeIf(kind -> state.left().resources().contains(kind.word()) || !tree.declares(kind));
+    // A plan for images asks their sources, and a new version is no manual change.
+    boolean images = kinds.remove(ResourceKinds.IMAGES);
     if (!compared.isEmpty()) {
       kinds.add(ResourceKinds.GUESTS);
     }
-    if (kinds.isEmpty() && PromiseFiles.read(tree.workspace()).isEmpty()) {
+    if (kinds.isEmpty() && !images && PromiseFiles.read(tree.workspace()).isEmpty()) {
       return state.compared(state.outcome(), now);
     }
 
     PlanningResult planned;
     SortedSet<Integer> corrected;
     PromiseReport promises;
+    List<Change> objects;
+    List<UnreadPart> unread;
     SortedSet<Field> differ;
     SortedMap<Field, Instant> since;
     var log = new DriftLog(store);
@@ -79,6 +83,13 @@ record DriftWatch(CommitRun runs, Store store) {
         ClusterManager.open(tree.workspace(), runs.caller(tree.commit()))) {
       planned =
           manager.plan(Request.Reconcile.unattended(kinds, compared, runs.settings())).planned();
+      objects = new ArrayList<>(objects(planned.plan(), state));
+      unread = new ArrayList<>(planned.plan().coverage().unseen());
+      if (images) {
+        Differences missing = KindContract.of(ResourceKinds.IMAGES).differences(manager);
+        objects.addAll(missing.changes());
+        unread.addAll(missing.unread());
+      }
       corrected = corrected(manager);
       Workspace settings = runs.settings();
       BackupCoverage.notify(manager, planned.inventory(), ClusterName.notices(settings), "");
@@ -91,7 +102,7 @@ record DriftWatch(CommitRun runs, Store store) {
         manager.authors(planned.inventory());
       }
     }
-    if (promises.isBroken() && differ.isEmpty() && objects(planned.plan(), state).isEmpty()) {
+    if (promises.isBroken() && differ.isEmpty() && objects.isEmpty()) {
       // A new status sends its own notification.
       return state.compared(broken(promises, now), now);
     }
@@ -114,10 +125,17 @@ record DriftWatch(CommitRun runs, Store store) {
       RequestedFields both = left.and(RequestedFields.allOf(guests));
       return runs.apply(tree, both, state, shutdown).comparedAt(now);
     }
-    SyncStatus status = status(tree, planned, since, state, now);
+    SyncStatus status = status(tree, planned, objects, since, state, now);
     return state.compared(
         status.state() == SyncStatus.State.APPLIED
-            ? status.and(promises.problems().stream().map(PromiseResult::sentence).toList())
+            ? status.and(
+                Stream.concat(
+                        promises.problems().stream().map(PromiseResult::sentence),
+                        unread.stream()
+                            .filter(one -> !one.onlyByRoot())
+                            .limit(MOST_DETAILS)
+                            .map(one -> "Not checked: " + one.subject() + ": " + one.reason()))
+                    .toList())
             : status,
         now);
   }
@@ -147,13 +165,14 @@ record DriftWatch(CommitRun runs, Store store) {
   private SyncStatus status(
       CommitTree tree,
       PlanningResult planned,
+      List<Change> differing,
       SortedMap<Field, Instant> since,
       AgentState state,
       Instant now) {
     List<String> details = new ArrayList<>();
     var guests = new TreeSet<Integer>();
     since.keySet().forEach(field -> guests.add(field.vmid()));
-    List<Change> differing = objects(planned.plan(), state);
+
     List<String> objects = differing.stream().map(Change::sentence).toList();
     if (guests.isEmpty() && !objects.isEmpty()) {
       return SyncStatus.of(
@@ -167,7 +186,7 @@ record DriftWatch(CommitRun runs, Store store) {
                       + ". Reset to git: "
                       + command(
                           differing.stream()
-                              .map(change -> selector(change.kind(), planned))
+                              .map(change -> change.kind().word() + "/")
                               .distinct()
                               .collect(Collectors.joining(" ", "gitops reset ", "")))),
           objects.stream().limit(MOST_DETAILS).toList(),
@@ -223,17 +242,6 @@ record DriftWatch(CommitRun runs, Store store) {
                 && change.action() != ChangeAction.REPORT
                 && !state.left().resources().contains(change.kind().word()))
         .toList();
-  }
-
-  /** A guest with a kind's name goes first on the command line, so the plural is used then. */
-  private static String selector(ObjectKind kind, PlanningResult planned) {
-    ResourceKind<?> named = ResourceKinds.planned(kind.word());
-    return named != null
-            && !ResourceKinds.COLLECTIONS.contains(named)
-            && planned.inventory().guests().values().stream()
-                .anyMatch(guest -> kind.word().equalsIgnoreCase(guest.name()))
-        ? named.plural()
-        : kind.word();
   }
 
   private String command(String words) {

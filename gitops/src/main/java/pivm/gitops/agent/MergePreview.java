@@ -213,15 +213,15 @@ public record MergePreview(
         new Actor.Commit(commit.shortId()), version, NetworkConfirmation.NOBODY);
   }
 
-  /** Returns the guests that don't match the newest commit of the watched branch yet. */
-  public SortedSet<Integer> waiting(Store store, Commit newest)
+  /** Returns the fields that don't match the newest commit of the watched branch yet. */
+  public RequestedFields waiting(Store store, Commit newest)
       throws GitException, InterruptedException {
     AgentState state = AgentState.of(store);
-    var waiting = new TreeSet<>(state.left().guests());
+    RequestedFields waiting = state.requested();
     Commit applied = state.applied() == null ? null : mirror.find(state.applied());
     if (applied == null || !applied.id().equals(newest.id())) {
       CommitTree next = tree(newest);
-      waiting.addAll(Comparison.of(applied == null ? null : tree(applied), next).delta().guests());
+      waiting = waiting.and(Comparison.of(applied == null ? null : tree(applied), next).delta());
     }
     return waiting;
   }

@@ -10,7 +10,6 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.manager.assistant.AssistantPolicy;
-import pivm.engine.manager.order.EditChanges;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.OrderForm;
 import pivm.engine.manager.order.PlanRecord;
@@ -54,7 +53,7 @@ public record GitPlanRecords(
     GitProposals proposals = proposals();
     Proposals.Draft draft =
         proposals.draft(
-            EditChanges.of(order.edits()), PlanTopic.title(order.words()), caller.actor());
+            proposals.changes(order.edits()), PlanTopic.title(order.words()), caller.actor());
     String outside =
         ApprovalNeed.outside(AssistantPolicy.of(records.store()), order, draft.planned());
     if (outside != null) {

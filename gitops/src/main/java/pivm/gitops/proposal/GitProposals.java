@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -19,6 +18,7 @@ import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.EditChanges;
 import pivm.engine.manager.order.EditCompletion;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -119,7 +119,30 @@ public final class GitProposals implements Proposals {
     return withNewest(manager -> new EditCompletion(manager, List.of()).of(asked));
   }
 
-  private <T> T withNewest(Function<ClusterManager, T> question) throws InterruptedException {
+  @Override
+  public List<ManifestChange> changes(List<Edit> edits) throws InterruptedException {
+    return use(preview -> {
+      Commit head = preview.newest();
+      try (ClusterManager manager = ClusterManager.open(preview.workspace(head), caller(head))) {
+        for (Edit edit : edits) {
+          if (edit.verb() == Edit.Verb.UPDATE_GIT
+              && !edit.isOfGuests()
+              && preview
+                  .waiting(manager.context().store(), head)
+                  .has(edit.object().kind().object())) {
+            throw outdated("The " + edit.object().kind().plural() + " don't");
+          }
+        }
+        return EditChanges.of(edits, manager);
+      }
+    });
+  }
+
+  private interface Question<T> {
+    T apply(ClusterManager manager) throws InterruptedException;
+  }
+
+  private <T> T withNewest(Question<T> question) throws InterruptedException {
     return use(preview -> {
       Commit head = preview.newest();
       try (ClusterManager manager = ClusterManager.open(preview.workspace(head), caller(head))) {
@@ -178,7 +201,7 @@ public final class GitProposals implements Proposals {
     boolean asItRuns = changes.stream().anyMatch(ManifestChange.AsItRuns.class::isInstance);
     try (ClusterManager manager = asItRuns ? ClusterManager.open(workspace, caller(head)) : null) {
       if (manager != null) {
-        SortedSet<Integer> waiting = preview.waiting(manager.context().store(), head);
+        SortedSet<Integer> waiting = preview.waiting(manager.context().store(), head).guests();
         for (ManifestChange change : changes) {
           if (change instanceof ManifestChange.AsItRuns(var guests, _)) {
             refuseOutdated(guests, waiting);
@@ -207,14 +230,18 @@ public final class GitProposals implements Proposals {
   private static void refuseOutdated(SortedSet<Integer> guests, SortedSet<Integer> waiting) {
     for (int vmid : guests) {
       if (waiting.contains(vmid)) {
-        throw new PivmException(
-            ExitCode.BLOCKED,
-            List.of(
-                "Guest " + vmid + " doesn't match the newest commit yet. Nothing was proposed.",
-                "To see what it is waiting for: pivm gitops status"),
-            null);
+        throw outdated("Guest " + vmid + " doesn't");
       }
     }
+  }
+
+  private static PivmException outdated(String subject) {
+    return new PivmException(
+        ExitCode.BLOCKED,
+        List.of(
+            subject + " match the newest commit yet. Nothing was proposed.",
+            "To see what it is waiting for: pivm gitops status"),
+        null);
   }
 
   private ManagerCaller caller(Commit commit) {

@@ -110,6 +110,13 @@ public interface Proposals {
   Edit complete(Edit asked) throws InterruptedException;
 
   /**
+   * Translates complete edits, with the newest manifests.
+   *
+   * @throws PivmException if one would revert a commit that isn't applied yet
+   */
+  List<ManifestChange> changes(List<Edit> edits) throws InterruptedException;
+
+  /**
    * Applies changes to the newest manifests, then checks and plans the result.
    *
    * @param title the first line of the commit, such as {@code web-1: memory=2048}

@@ -8,11 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.git.Commit;
@@ -24,11 +28,11 @@ import pivm.gitops.reason.GuestReasons.Origin;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.RedactedValue;
 
-/** Finds the manifest lines and the commits that declare a guest's fields. */
+/** Finds the manifest lines and the commits that declare an object's fields. */
 final class DeclaredReason {
   private final Workspace workspace;
-  private final int vmid;
-  private final GuestType type;
+  private final ObjectName object;
+  private final Function<String, List<String>> paths;
   private final Set<String> unknown;
   private boolean unreadable;
 
@@ -38,13 +42,28 @@ final class DeclaredReason {
   private @Nullable Path file;
   private @Nullable FileHistory versions;
 
+  /** Variant for a guest, whose fields have several names. */
+  DeclaredReason(Workspace workspace, int vmid, GuestType type, Set<String> unknown) {
+    this(
+        workspace,
+        new ObjectName(ResourceKinds.GUESTS, Integer.toString(vmid)),
+        field ->
+            DeclaredField.paths(type, field).stream().map(path -> String.join(".", path)).toList(),
+        unknown);
+  }
+
   /**
+   * @param paths the names that a field can have in an entry
    * @param unknown receives what can't be looked up
    */
-  DeclaredReason(Workspace workspace, int vmid, GuestType type, Set<String> unknown) {
+  DeclaredReason(
+      Workspace workspace,
+      ObjectName object,
+      Function<String, List<String>> paths,
+      Set<String> unknown) {
     this.workspace = workspace;
-    this.vmid = vmid;
-    this.type = type;
+    this.object = object;
+    this.paths = paths;
     this.unknown = unknown;
   }
 
@@ -52,16 +71,17 @@ final class DeclaredReason {
   @Nullable Declared of(String field) throws InterruptedException {
     try {
       if (file == null) {
-        file = GuestManifests.of(workspace).declaring(vmid);
+        file =
+            object.kind().equals(ResourceKinds.GUESTS)
+                ? GuestManifests.of(workspace).declaring(Integer.parseInt(object.id()))
+                : ManifestFile.of(workspace, object.kind()).file();
       }
       if (file == null) {
         return null;
       }
       String text = Files.readString(file);
-      List<List<String>> paths =
-          field.isEmpty() ? List.of(List.of()) : DeclaredField.paths(type, field);
-      for (List<String> path : paths) {
-        FieldSource source = FieldSource.of(text, vmid, path);
+      for (String path : field.isEmpty() ? List.of("") : paths.apply(field)) {
+        FieldSource source = object.contract().source(text, object.id(), path);
         if (source != null) {
           return declared(file, source, path, field);
         }
@@ -78,7 +98,7 @@ final class DeclaredReason {
     return unreadable;
   }
 
-  private Declared declared(Path file, FieldSource source, List<String> path, String field)
+  private Declared declared(Path file, FieldSource source, String path, String field)
       throws InterruptedException {
     Origin commit = null;
     InGit history = InGit.UNKNOWN;
@@ -115,10 +135,10 @@ final class DeclaredReason {
     return new Declared(name, source.line(), source.part(), value, history, commit);
   }
 
-  private FileHistory.@Nullable Origin origin(
-      FileHistory history, FieldSource source, List<String> path)
+  private FileHistory.@Nullable Origin origin(FileHistory history, FieldSource source, String path)
       throws GitException, InterruptedException {
-    return history.origin(source.value(), text -> FieldSource.of(text, vmid, path));
+    return history.origin(
+        source.value(), text -> object.contract().source(text, object.id(), path));
   }
 
   private Origin requested(FileHistory.Origin found, RepositorySettings followed)

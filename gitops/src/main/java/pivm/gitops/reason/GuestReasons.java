@@ -121,11 +121,7 @@ public record GuestReasons(
   /** The reasons as data. */
   public Json.Obj json() {
     Json.Builder form = Json.object();
-    RecordCodec.COMMON
-        .withNames(Map.of("mergedBy", "merged_by", "approvedBy", "approved_by"))
-        .with(
-            Adapter.word(InGit.class, InGit::word),
-            Adapter.word(OwnChange.Action.class, OwnChange.Action::word))
+    codec()
         .write(this)
         .members()
         .forEach((name, value) -> {
@@ -134,5 +130,13 @@ public record GuestReasons(
           }
         });
     return form.build();
+  }
+
+  static RecordCodec codec() {
+    return RecordCodec.COMMON
+        .withNames(Map.of("mergedBy", "merged_by", "approvedBy", "approved_by"))
+        .with(
+            Adapter.word(InGit.class, InGit::word),
+            Adapter.word(OwnChange.Action.class, OwnChange.Action::word));
   }
 }

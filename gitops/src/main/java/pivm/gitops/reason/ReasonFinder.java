@@ -180,7 +180,7 @@ public final class ReasonFinder {
       return "HA rules belong to the cluster, not to the guest";
     }
     if (HA_FIELDS.contains(field)) {
-      return seen.cluster().haSeen() ? null : "the HA resources can't be read";
+      return seen.cluster().ha().isKnown() ? null : "the HA resources can't be read";
     }
     boolean known =
         switch (field) {

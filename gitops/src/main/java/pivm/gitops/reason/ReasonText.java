@@ -16,7 +16,7 @@ import pivm.gitops.reason.GuestReasons.Reason;
 import pivm.gitops.reason.GuestReasons.SetByRun;
 
 /**
- * Formats the reasons for a guest's values as text.
+ * Formats the reasons for an object's values as text.
  *
  * @param foreign prepares names, values and titles that users have written
  */
@@ -41,6 +41,53 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
     }
     reasons.unknown().forEach(one -> lines.add("Not known: " + one));
     return lines;
+  }
+
+  /** Returns the same for any other object. */
+  public List<String> lines(ObjectReasons reasons) {
+    List<String> lines = new ArrayList<>();
+    for (ObjectReasons.Field one : reasons.fields()) {
+      lines.add(
+          foreign.apply(reasons.object())
+              + (one.field().isEmpty() ? "" : ": " + one.field())
+              + state(reasons, one));
+      lines(one).forEach(line -> lines.add("  " + line));
+    }
+    reasons
+        .differences()
+        .forEach(one -> lines.add("It differs from its entry. An apply would " + one));
+    reasons.unknown().forEach(one -> lines.add("Not known: " + one));
+    return lines;
+  }
+
+  /** Says which run has set a value, and where it is declared. */
+  public List<String> lines(ObjectReasons.Field one) {
+    ObjectReasons.LastRun run = one.run();
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                run == null
+                    ? "There is no record of a PIVM run setting this"
+                    : "Last set by run %s (%s), %s: %s"
+                        .formatted(
+                            Run.shortId(run.run()),
+                            foreign.apply(run.by()),
+                            dates.moment(run.at()),
+                            run.change())));
+    lines.addAll(
+        one.declared() == null ? List.of("Not declared in a manifest") : declared(one.declared()));
+    return lines;
+  }
+
+  private String state(ObjectReasons reasons, ObjectReasons.Field one) {
+    if (!Boolean.TRUE.equals(reasons.exists())) {
+      return reasons.exists() == null ? " unknown" : " (missing in Proxmox)";
+    }
+    return one.field().isEmpty()
+        ? ""
+        : one.value() == null
+            ? " (Proxmox shows no value)"
+            : " " + value(one.value().replace("\n", " | "));
   }
 
   private String state(Reason one) {

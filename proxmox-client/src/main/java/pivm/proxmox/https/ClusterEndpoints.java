@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -26,13 +27,10 @@ public final class ClusterEndpoints {
    */
   public static List<Endpoint> read(Proxmox proxmox) {
     var found = new ArrayList<Endpoint>();
-    for (Json.Obj entry : proxmox.call(ApiCall.get("/cluster/status")).objects()) {
-      @Nullable String name = entry.text("name");
-      @Nullable String address = entry.text("ip");
-      boolean online =
-          entry.text("type", "").equals("node") && entry.text("online", "").equals("1");
-      if (online && name != null && address != null) {
-        @Nullable CertificateFingerprint certificate = certificate(proxmox, name);
+    for (ClusterStatus.Member node : ClusterStatus.read(proxmox).online()) {
+      String address = node.address();
+      if (!address.isEmpty()) {
+        @Nullable CertificateFingerprint certificate = certificate(proxmox, node.name());
         if (certificate != null) {
           found.add(new Endpoint(uri(address), Set.of(certificate)));
         }

@@ -55,6 +55,7 @@ import pivm.server.service.MaintenanceService;
 import pivm.server.service.ManagersView;
 import pivm.server.service.NetworksView;
 import pivm.server.service.NodeService;
+import pivm.server.service.ObjectView;
 import pivm.server.service.OutagesView;
 import pivm.server.service.Overview;
 import pivm.server.service.PageHeader;
@@ -360,9 +361,12 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     RunLine last = runIndex.last(rights);
     var risks = GuestRisks.of(overview.view(), index, rights, BackgroundReadings.FIRST);
     ClusterRisks.Found found = new ClusterRisks(cache, overview, rights).all();
+    var objects = new ObjectApi(cache, rights);
     var facts =
         new Overview.Facts(
-            Stream.concat(found.facts().stream(), risks.facts().stream()).toList(),
+            Stream.of(found.facts(), risks.facts(), objects.networks())
+                .flatMap(List::stream)
+                .toList(),
             found.outOfSpace(),
             risks.marks(),
             risks.unchecked(),
@@ -371,8 +375,12 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
                     OutageApi.facts(overview.view(), rights, last, index.side()).stream(),
                     new RebuildApi(cache, overview.view()).facts(rights).stream())
                 .toList(),
-            ManagedKinds.of(new DatacenterApi(cache), images, networks, updates)
-                .facts(overview.view(), rights, last, index.side()));
+            Stream.concat(
+                    objects.planned(overview.view()).stream(),
+                    ManagedKinds.of(new DatacenterApi(cache), images, networks, updates)
+                        .facts(overview.view(), rights, last, index.side())
+                        .stream())
+                .toList());
     return new OverviewBuilder(overview, runIndex, rights, cache.asOf(), neighbours.name())
         .overview(
             unsentNotices == null ? List.of() : unsentNotices,
@@ -477,6 +485,11 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     AccessRights rights = visitors.rights(visitor);
     StorageContent content = new DatacenterApi(cache).storage(rights, name);
     return new StorageView(content, new ActionForms(rights).of(content));
+  }
+
+  @Override
+  public ObjectView object(LoggedInUser visitor, String name) {
+    return new ObjectApi(cache, visitors.rights(visitor)).view(name, proposals.followed());
   }
 
   @Override

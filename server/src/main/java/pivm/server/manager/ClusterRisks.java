@@ -156,9 +156,9 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
   }
 
   private NodeConditions replication(Inventory inventory) {
-    List<ReplicationJob> jobs = inventory.cluster().replication();
+    List<ReplicationJob> jobs = inventory.cluster().replication().orElse(List.of());
     NodeConditions read =
-        jobs == null || jobs.isEmpty()
+        !inventory.cluster().replication().isKnown() || jobs.isEmpty()
             ? null
             : cache.shortly(
                 "replication",

@@ -34,10 +34,12 @@ import pivm.engine.manager.query.ClusterQueries;
 import pivm.engine.manager.query.CollectionListing;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.BackupJob;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StoragePlace;
+import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -113,7 +115,8 @@ record DatacenterApi(ClusterCache cache) {
                 !row.isPermanent() && row.toChange().holds(rights),
                 row.fields().values().stream()
                     .filter(row::isEditable)
-                    .map(DatacenterApi::field)
+                    .map(field ->
+                        field(field, rows.size() == 1 ? named(row, field, rights) : List.of()))
                     .toList(),
                 ids.stream()
                     .flatMap(id -> Stream.ofNullable(line(row, id, listing, view, rights)))
@@ -223,7 +226,21 @@ record DatacenterApi(ClusterCache cache) {
     }
   }
 
-  private static ObjectField field(CollectionField field) {
+  /** Returns the visible nodes or objects that a field can name. */
+  private List<String> named(ClusterCollection row, CollectionField field, AccessRights rights) {
+    PlanningResult planned = cache.view().planned();
+    return row.links().stream()
+        .filter(link -> link.required() && link.field().equals(field.name()))
+        .flatMap(link ->
+            link.kind().equals(Address.NODES)
+                ? planned.inventory().nodes().keySet().stream()
+                    .filter(node -> new Visibility(rights).sees(Subject.node(node).address()))
+                : Stream.ofNullable(ClusterCollections.find(link.kind()))
+                    .flatMap(other -> visible(other, listing(other), planned, rights).stream()))
+        .toList();
+  }
+
+  private static ObjectField field(CollectionField field, List<String> suggestions) {
     return new ObjectField(
         field.name(),
         field.description()
@@ -232,7 +249,8 @@ record DatacenterApi(ClusterCache cache) {
                 : ""),
         field.form() == CollectionField.Form.FLAG
             ? List.of("true", "false")
-            : field.constraint().words());
+            : field.constraint().words(),
+        suggestions);
   }
 
   /** Returns null if the object is declared as absent and doesn't exist on the cluster. */

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.order.EditChanges;
+import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
@@ -193,6 +193,8 @@ public final class ProposalApi implements ProposalService {
           case PLACE -> OtherNodes.toPlace(overview, rights, request.vmid()).name();
           case IMPORT -> "guests";
           case OBJECT, ADD_OBJECT, SET_OBJECT -> "";
+          case KEEP_OBJECT -> request.object() + " as it runs";
+          case IGNORE_OBJECT -> request.object() + ": ignore what differs";
           case JOIN_JOB ->
               NameList.some(
                       several(request).stream()
@@ -203,17 +205,11 @@ public final class ProposalApi implements ProposalService {
           case SET, AS_IT_RUNS, IGNORE -> name(overview, rights, request);
         };
     try {
-      ManifestChange change = change(overview, rights, request);
+      List<ManifestChange> changes = changes(overview, rights, request);
       String title =
-          request.title().isBlank() ? title(name, request, change) : request.title().strip();
+          request.title().isBlank() ? title(name, request, changes) : request.title().strip();
       return service.draft(
-          request.kind() == Kind.JOIN_JOB
-              ? new DatacenterApi(cache)
-                  .joining(
-                      rights,
-                      request.fields().getFirst().replaceFirst("^backup_job=", ""),
-                      several(request))
-              : List.of(change),
+          changes,
           title.substring(0, Math.min(LONGEST_TITLE, title.length())),
           new Actor.Human(visitor.user()));
     } catch (ProxmoxException away) {
@@ -233,16 +229,21 @@ public final class ProposalApi implements ProposalService {
     return guest(overview, rights, request.vmid()).name();
   }
 
-  private ManifestChange change(
+  private List<ManifestChange> changes(
       GuestOverview overview, AccessRights rights, EntryEditRequest request)
       throws InterruptedException {
     var one = new TreeSet<>(List.of(request.vmid()));
     checkImage(overview.view().planned().desired(), rights, request);
     return switch (request.kind()) {
-      case SET -> new ManifestChange.SetFields(one, known(request.fields(), false));
+      case SET -> List.of(new ManifestChange.SetFields(one, known(request.fields(), false)));
       case JOIN_JOB ->
-          new ManifestChange.SetFields(several(request), known(request.fields(), false));
-      case PLACE -> new ManifestChange.SetFields(one, OtherNodes.placed(overview, request));
+          new DatacenterApi(cache)
+              .joining(
+                  rights,
+                  known(request.fields(), false).getFirst().replaceFirst("^backup_job=", ""),
+                  several(request));
+      case PLACE ->
+          List.of(new ManifestChange.SetFields(one, OtherNodes.placed(overview, request)));
       case ADD -> {
         if (!mayCreate(rights, request.vmid())) {
           throw new AccessRefused(
@@ -255,13 +256,25 @@ public final class ProposalApi implements ProposalService {
           throw new AccessRefused(
               false, "VMID " + request.vmid() + " is taken. Nothing was proposed.");
         }
-        yield new ManifestChange.AddGuest(request.vmid(), known(request.fields(), true));
+        yield List.of(new ManifestChange.AddGuest(request.vmid(), known(request.fields(), true)));
       }
       case OBJECT, ADD_OBJECT, SET_OBJECT ->
-          EditChanges.of(List.of(DatacenterApi.edit(rights, request, service()))).getFirst();
-      case AS_IT_RUNS -> new ManifestChange.AsItRuns(one);
-      case IGNORE -> new ManifestChange.Ignore(one, differing(overview, request.vmid()));
-      case IMPORT -> new ManifestChange.AsItRuns(undeclared(overview, rights));
+          service().changes(List.of(DatacenterApi.edit(rights, request, service())));
+      case KEEP_OBJECT, IGNORE_OBJECT ->
+          service()
+              .changes(
+                  List.of(
+                      service()
+                          .complete(
+                              new ObjectApi(cache, rights)
+                                  .answer(
+                                      request.object(),
+                                      request.kind() == Kind.KEEP_OBJECT
+                                          ? Edit.Verb.UPDATE_GIT
+                                          : Edit.Verb.IGNORE))));
+      case AS_IT_RUNS -> List.of(new ManifestChange.AsItRuns(one));
+      case IGNORE -> List.of(new ManifestChange.Ignore(one, differing(overview, request.vmid())));
+      case IMPORT -> List.of(new ManifestChange.AsItRuns(undeclared(overview, rights)));
     };
   }
 
@@ -346,8 +359,14 @@ public final class ProposalApi implements ProposalService {
     return fields;
   }
 
-  private static String title(String name, EntryEditRequest request, ManifestChange change) {
-    return switch (change) {
+  private static String title(String name, EntryEditRequest request, List<ManifestChange> changes) {
+    if (request.kind() == Kind.KEEP_OBJECT || request.kind() == Kind.IGNORE_OBJECT) {
+      return name;
+    }
+    if (request.kind() == Kind.JOIN_JOB) {
+      return name + ": " + request.fields().getFirst();
+    }
+    return switch (changes.getFirst()) {
       case ManifestChange.SetFields(_, var fields, _) -> name + ": " + String.join(" ", fields);
       case ManifestChange.SetObject edit -> PreparedPlan.words(edit);
       case ManifestChange.AddGuest _ -> "Add " + name;

@@ -14,6 +14,7 @@ import pivm.server.service.DatacenterView.ObjectList;
 import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.DraftView;
 import pivm.server.service.EntryEditRequest;
+import pivm.server.service.ObjectView;
 
 /** The form that edits the entry of a storage, pool or other datacenter object. */
 public final class ObjectForm {
@@ -62,14 +63,15 @@ public final class ObjectForm {
               new ObjectField(
                   "state",
                   "choose absent to remove the object; removal needs approval",
-                  List.of("present", "absent")),
+                  List.of("present", "absent"),
+                  List.of()),
               object.state() == ObjectState.TO_REMOVE ? "absent" : "present",
               "",
               sent));
     }
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1><p>This form edits the object’s entry in <code>{}</code>. PIVM doesn’t compare empty fields with Proxmox. If you clear a declared field, its value is unset. <a href="{}">Back to the list</a></p></header>
+        <header class="lead"><h1>{}</h1><p>This form edits the object’s entry in <code>{}</code>. PIVM doesn’t compare empty fields with Proxmox. If you clear a declared field, its value is unset. <a href="{}">Back to the list</a>{}</p></header>
         <form class="halves" method="post" action="{}">{}<input type="hidden" name="what" value="object"><input type="hidden" name="kind" value="{}">
         <div class="form">{}{}
         <p class="wide-field"><label for="title">Reason</label><input id="title" name="title" value="{}" maxlength="100"><small>used as the title of the proposal</small></p>
@@ -81,6 +83,11 @@ public final class ObjectForm {
             : "Change " + row.subject(id),
         list.manifest(),
         DatacenterPage.address(row.family().word()),
+        Html.when(
+            object != null,
+            Html.of(
+                " · <a href=\"{}\">Who set its values?</a>",
+                ObjectView.address(list.word() + "/" + id))),
         DatacenterPage.EDIT,
         frame.field(),
         list.word(),
@@ -109,8 +116,7 @@ public final class ObjectForm {
         name,
         name,
         field.choices().isEmpty()
-            ? Html.of(
-                "<input id=\"f-{}\" name=\"{}{}\" value=\"{}\">", name, EditPage.NEW, name, value)
+            ? input(field, value)
             : Html.of(
                 "<select id=\"f-{}\" name=\"{}{}\">{}</select>",
                 name,
@@ -123,6 +129,27 @@ public final class ObjectForm {
         observed.isEmpty() || observed.equals(declared)
             ? field.description()
             : (field.description() + " (now " + observed + ")").strip());
+  }
+
+  private static Html input(ObjectField field, String value) {
+    String name = field.name();
+    boolean suggests = !field.suggestions().isEmpty();
+    return Html.of(
+        "<input id=\"f-{}\" name=\"{}{}\" value=\"{}\"{}>{}",
+        name,
+        EditPage.NEW,
+        name,
+        value,
+        Html.when(suggests, Html.of(" list=\"l-{}\"", name)),
+        Html.when(
+            suggests,
+            Html.of(
+                "<datalist id=\"l-{}\">{}</datalist>",
+                name,
+                Html.all(
+                    field.suggestions().stream()
+                        .map(one -> Html.of("<option value=\"{}\">", one))
+                        .toList()))));
   }
 
   private ObjectForm() {}

@@ -122,6 +122,11 @@ public interface ClusterService {
   /** Returns the objects of a collection or a family, such as {@code storages} or {@code sdn}. */
   DatacenterView datacenter(LoggedInUser visitor, String word);
 
+  /**
+   * @param name {@code storage/nas}
+   */
+  ObjectView object(LoggedInUser visitor, String name);
+
   /** Like {@link #datacenter}, with the networks and images. */
   DatacenterOverview datacenterOverview(LoggedInUser visitor);
 

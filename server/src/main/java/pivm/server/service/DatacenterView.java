@@ -33,8 +33,10 @@ public record DatacenterView(boolean followed, List<ObjectList> lists) {
    *
    * @param description empty for a rarely used field
    * @param choices the valid values; empty if any value is valid
+   * @param suggestions the objects that the field can name
    */
-  public record ObjectField(String name, String description, List<String> choices) {}
+  public record ObjectField(
+      String name, String description, List<String> choices, List<String> suggestions) {}
 
   /**
    * An object that exists or is declared.

@@ -25,6 +25,10 @@ public record EntryEditRequest(
     ADD_OBJECT,
     /** Like {@link #OBJECT}, but refused if the object isn't there. */
     SET_OBJECT,
+    /** Like {@link #AS_IT_RUNS}, for an object of any other kind. */
+    KEEP_OBJECT,
+    /** Like {@link #IGNORE}, for such an object. */
+    IGNORE_OBJECT,
     /** Adds several guests to the backup job in the field {@code backup_job}. */
     JOIN_JOB,
     /** Adds a new guest. */

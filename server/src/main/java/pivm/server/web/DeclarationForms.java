@@ -108,6 +108,10 @@ record DeclarationForms(ClusterService service) {
       case "place" ->
           new EntryEditRequest(Kind.PLACE, vmid, List.of("node=" + form.text("with")), title);
       case "as-it-runs" -> new EntryEditRequest(Kind.AS_IT_RUNS, vmid, List.of(), title);
+      case "keep-object" ->
+          new EntryEditRequest(Kind.KEEP_OBJECT, 0, List.of(), title, form.text("of"));
+      case "ignore-object" ->
+          new EntryEditRequest(Kind.IGNORE_OBJECT, 0, List.of(), title, form.text("of"));
       case "import" -> new EntryEditRequest(Kind.IMPORT, 0, List.of(), title);
       case "ignore" -> new EntryEditRequest(Kind.IGNORE, vmid, List.of(), title);
       default -> throw new AccessRefused(false, "There is no such change. Nothing was proposed.");

@@ -22,6 +22,7 @@ import pivm.server.page.ImagesPage;
 import pivm.server.page.MapPage;
 import pivm.server.page.NetworksPage;
 import pivm.server.page.NodePage;
+import pivm.server.page.ObjectPage;
 import pivm.server.page.OutagesPage;
 import pivm.server.page.PageFrame;
 import pivm.server.page.PageRequestForm;
@@ -41,6 +42,7 @@ import pivm.server.service.GuestSelection;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.NetworksView;
+import pivm.server.service.ObjectView;
 import pivm.server.service.Overview;
 import pivm.server.service.PageHeader.Unconfirmed;
 import pivm.server.service.PageRequest;
@@ -140,6 +142,13 @@ record PageViews(ClusterService service) {
               on ->
                   on.page(
                       "Datacenter", DatacenterPage.of(on.service.datacenterOverview(on.visitor)))),
+          route(
+              ObjectView.PATH,
+              on ->
+                  on.frame.page(
+                      DatacenterPage.PATH,
+                      "Datacenter",
+                      ObjectPage.of(on.service.object(on.visitor, on.query.text("of")), on.frame))),
           route(
               DatacenterPage.EDIT,
               on ->

@@ -5,12 +5,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.schema.NearestName;
+import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.WordList;
 import pivm.proxmox.json.Json;
 
 /**
@@ -137,6 +141,12 @@ public final class CollectionEditor {
     return edited.text();
   }
 
+  /** Finds where a field is declared; see {@link FieldSource#in}. */
+  public static @Nullable FieldSource source(
+      ClusterCollection row, String text, String id, String field) {
+    return new CollectionText(row, text).source(id, field);
+  }
+
   /** Takes entries out of the manifest, so that they declare nothing. */
   public static String without(ClusterCollection row, String text, List<String> ids) {
     var edited = new CollectionText(row, text);
@@ -164,6 +174,9 @@ public final class CollectionEditor {
    * null, unless the field accepts it as text.
    */
   private static Json value(ClusterCollection row, String name, String value) {
+    if (name.equals(SchemaFields.IGNORE)) {
+      return Json.array(WordList.split(value).stream().map(Json::of).toList());
+    }
     if (name.equals(STATE)) {
       if (row.isPermanent()) {
         throw new IllegalArgumentException(

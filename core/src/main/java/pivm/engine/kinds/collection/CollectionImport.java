@@ -176,7 +176,7 @@ public final class CollectionImport {
       DesiredObject object = Objects.requireNonNull(now.entry(row, entry.text("id", "")));
       SortedMap<String, String> values = row.values(entry);
       values.putAll(row.rules().implied(object.id(), values));
-      for (var setting : object.settings().entrySet()) {
+      for (var setting : object.without(row, object.ignored()).settings().entrySet()) {
         if (entry.members().get(setting.getKey()) instanceof Json.Null) {
           // Any declared value would overwrite the one that was left out.
           edited.unset(object.id(), setting.getKey());

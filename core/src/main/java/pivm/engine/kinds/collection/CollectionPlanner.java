@@ -146,6 +146,11 @@ public final class CollectionPlanner implements KindPlanner {
     declared.withoutGuests(row, guests).stream()
         .filter(entry -> !seen.containsKey(entry.id()) && !isHidden(entry.id()))
         .forEach(entry -> wanted.remove(entry.id()));
+    for (DesiredObject entry : declared.objects().values()) {
+      if (!entry.ignored().isEmpty() && seen.containsKey(entry.id())) {
+        wanted.computeIfPresent(entry.id(), (_, full) -> full.without(row, entry.ignored()));
+      }
+    }
     return wanted;
   }
 

@@ -193,7 +193,13 @@ public final class CollectionReader {
       }
       return;
     }
-    var object = new DesiredObject(found.source().place(entry.start()), id, absent, settings);
+    var object =
+        new DesiredObject(
+            found.source().place(entry.start()),
+            id,
+            absent,
+            settings,
+            reader.ignored(members.get(SchemaFields.IGNORE), row.fields().keySet()));
     // Earlier releases imported the source pool, and those manifests stay valid.
     if (row.rules().isOwn(id) && !id.equals(Cluster.SOURCE_POOL)) {
       found.error(entry.start(), "PIVM uses this name itself; choose another");

@@ -62,7 +62,7 @@ public final class CollectionSchema {
     for (CollectionField field : row.fields().values()) {
       fields.plain(field.name(), shape(field), isNullable(row, field), description(row, field));
     }
-    return fields;
+    return fields.ignoring();
   }
 
   static boolean isNullable(ClusterCollection row, CollectionField field) {

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
 import pivm.engine.text.TextEdit;
@@ -117,6 +118,17 @@ final class CollectionText {
     if (entry != null && member != null) {
       text = new TextEdit(text).remove(entry, entry.members().indexOf(member));
     }
+  }
+
+  @Nullable FieldSource source(String id, String field) {
+    String defaults = "defaults." + (row.family().isShared() ? row.list() + "." : "") + field;
+    FieldSource own = FieldSource.in(text, entry(id), field, FieldSource.ENTRY);
+    if (own == null && has(id)) {
+      own = FieldSource.in(text, top(), defaults, "defaults");
+    }
+    return own != null
+        ? own
+        : FieldSource.in(text, entry(row.forEveryNode(id)), field, FieldSource.EVERY_NODE);
   }
 
   private JsonTree.@Nullable Obj entry(String id) {

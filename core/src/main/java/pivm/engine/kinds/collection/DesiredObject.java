@@ -1,6 +1,7 @@
 package pivm.engine.kinds.collection;
 
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +13,35 @@ import pivm.engine.model.manifest.Setting;
  *
  * @param absent true if it must not exist
  * @param settings the declared fields, in their normal form
+ * @param ignored the fields that only count when it is created
  */
 public record DesiredObject(
-    Place place, String id, boolean absent, SortedMap<String, Setting> settings) {
+    Place place,
+    String id,
+    boolean absent,
+    SortedMap<String, Setting> settings,
+    Set<String> ignored) {
   public DesiredObject {
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
+  }
+
+  public DesiredObject(
+      Place place, String id, boolean absent, SortedMap<String, Setting> settings) {
+    this(place, id, absent, settings, Set.of());
+  }
+
+  /** Returns a copy that doesn't declare some fields, nor those that depend on them. */
+  DesiredObject without(ClusterCollection row, Set<String> fields) {
+    if (fields.isEmpty()) {
+      return this;
+    }
+    Set<String> together = row.rules().alternatives();
+    var rest = new TreeMap<>(settings);
+    rest.keySet()
+        .removeIf(name ->
+            fields.contains(SecretField.of(name))
+                || (together.contains(name) && !Collections.disjoint(together, fields)));
+    return new DesiredObject(place, id, absent, rest, ignored);
   }
 
   /** Returns a declared value; null if there is none. */
@@ -30,6 +55,6 @@ public record DesiredObject(
     }
     var more = new TreeMap<>(settings);
     more.put(field, setting);
-    return new DesiredObject(place, id, absent, more);
+    return new DesiredObject(place, id, absent, more, ignored);
   }
 }

@@ -57,7 +57,12 @@ public record DesiredObjects(
     DesiredObject nearest = own == null ? general : own;
     var settings = new TreeMap<>(general.settings());
     settings.putAll(nearest.settings());
-    return new DesiredObject(nearest.place(), id, nearest.absent(), settings);
+    return new DesiredObject(
+        nearest.place(),
+        id,
+        nearest.absent(),
+        settings,
+        nearest.ignored().isEmpty() ? general.ignored() : nearest.ignored());
   }
 
   /** Returns a copy in which each node has its own entries instead of those for every node. */

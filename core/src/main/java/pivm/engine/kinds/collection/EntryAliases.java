@@ -45,7 +45,9 @@ public final class EntryAliases {
     var all = new TreeMap<>(declared.objects());
     aliases.forEach((id, alias) -> {
       DesiredObject entry = Objects.requireNonNull(all.remove(alias));
-      all.put(id, new DesiredObject(entry.place(), id, entry.absent(), entry.settings()));
+      all.put(
+          id,
+          new DesiredObject(entry.place(), id, entry.absent(), entry.settings(), entry.ignored()));
     });
     return new DesiredObjects(all, declared.others(), declared.elsewhere());
   }

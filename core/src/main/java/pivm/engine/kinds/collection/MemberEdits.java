@@ -40,6 +40,18 @@ public final class MemberEdits {
     return this;
   }
 
+  /** Takes an object out of the entries of the guests that it no longer lists. */
+  public void leaveUnlisted(String id, Map<String, String> values) {
+    if (membership != null && membership.fewest(values) > 0) {
+      Set<String> listed = CollectionField.words(values.get(membership.field()));
+      for (DesiredGuest guest : membership.naming(id, guests)) {
+        if (!listed.contains(membership.member(guest))) {
+          leave(id, guest.vmid());
+        }
+      }
+    }
+  }
+
   /** Takes an object out of a guest's entry. */
   void leave(String id, int vmid) {
     List<String> ids = ids(vmid);

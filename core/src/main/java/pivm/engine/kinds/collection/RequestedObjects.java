@@ -69,6 +69,7 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
     var values = new HashMap<String, String>();
     values.put(ABSENT, Boolean.toString(entry.absent()));
     entry
+        .without(row, entry.ignored())
         .settings()
         .forEach((name, setting) -> {
           switch (setting) {

@@ -154,7 +154,7 @@ public final class GuestPlanner implements KindPlanner {
       return done(
           GuestPlan.offline(guest.asSubject(), "its node " + observed.node() + " is offline"));
     }
-    if (guest.ha() != null && !inventory.cluster().haSeen()) {
+    if (guest.ha() != null && !inventory.cluster().ha().isKnown()) {
       return done(GuestPlan.unknown(guest.asSubject(), "its HA state could not be read"));
     }
     if (!absent

@@ -44,7 +44,11 @@ final class InterfaceTarget {
       return new Outcome(now, wrongType(now, type));
     }
     NetworkInterface base = now == null ? newInterface(name, type) : now;
-    NetworkInterface target = base.with(changes(desired));
+    SortedMap<String, @Nullable String> changes = changes(desired);
+    if (now != null) {
+      changes.keySet().removeAll(desired.ignored());
+    }
+    NetworkInterface target = base.with(changes);
     return new Outcome(target, now == null ? null : lost(now, target));
   }
 

@@ -277,6 +277,14 @@ final class NetworkChecks {
         changed.add(entry.getKey());
       }
     }
+    if (!changed.isEmpty()) {
+      facts
+          .unread()
+          .forEach(part ->
+              notes.add(
+                  "%s can't be read (%s), so it isn't known whether %s stays in its cluster"
+                      .formatted(part.subject(), part.reason(), node)));
+    }
     for (String link : facts.links()) {
       NetworkInterface holder = holder(before, link);
       if (holder == null) {

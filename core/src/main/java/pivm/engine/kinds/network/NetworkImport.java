@@ -13,6 +13,7 @@ import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.NetworkEditor;
 import pivm.engine.model.manifest.read.NetworkReader;
+import pivm.engine.model.manifest.schema.NetworkFields;
 import pivm.engine.model.plan.FieldChange;
 
 /**
@@ -40,6 +41,25 @@ public record NetworkImport(String node, NodeNetwork network, Consumer<UnreadPar
         changes.add(
             new ManifestChange.SetNetwork(
                 node + "/" + (entry == null ? one.name() : entry.name()), fields));
+      }
+    }
+    return changes;
+  }
+
+  /** Returns the edits after which some entries agree with the network, also on what exists. */
+  public List<ManifestChange.SetNetwork> following(List<DesiredInterface> entries) {
+    List<ManifestChange.SetNetwork> changes = new ArrayList<>();
+    for (DesiredInterface entry : entries) {
+      NetworkInterface one = network.interfaces().get(network.resolve(entry.name()));
+      List<String> fields =
+          one == null
+              ? (entry.absent() ? List.of() : List.of("state=absent"))
+              : entry.absent()
+                  ? Stream.concat(Stream.of("state="), fields(one, NetworkKeys.ALL).stream())
+                      .toList()
+                  : updating(one, entry);
+      if (!fields.isEmpty()) {
+        changes.add(new ManifestChange.SetNetwork(node + "/" + entry.name(), fields));
       }
     }
     return changes;
@@ -102,6 +122,9 @@ public record NetworkImport(String node, NodeNetwork network, Consumer<UnreadPar
   private static String field(String key, @Nullable String value) {
     if (FLAGS.contains(key)) {
       return key + "=" + (value != null);
+    }
+    if (value == null && NetworkFields.INTERFACE_FIELDS.get(key).nullable()) {
+      return key + "=null";
     }
     return key
         + "="

@@ -87,7 +87,7 @@ public record NodeNetwork(
    * Returns the name under which an interface is configured, given either that name or one of its
    * alternative kernel names.
    */
-  String resolve(String name) {
+  public String resolve(String name) {
     if (interfaces.containsKey(name)) {
       return name;
     }

@@ -67,6 +67,7 @@ public record RequestedNetwork(RequestedFields fields, String scope) {
   private static Map<String, String> declared(DesiredInterface one) {
     var values = new HashMap<>(one.set());
     one.unset().forEach(name -> values.put(name, ""));
+    values.keySet().removeAll(one.ignored());
     values.put(EXISTENCE, one.absent() ? "" : String.valueOf(one.type()));
     return values;
   }
@@ -102,7 +103,8 @@ public record RequestedNetwork(RequestedFields fields, String scope) {
         set.keySet().removeIf(name -> !requested.has(name));
         unset.removeIf(name -> !requested.has(name));
         interfaces.add(
-            new DesiredInterface(one.place(), one.name(), one.type(), false, set, unset));
+            new DesiredInterface(
+                one.place(), one.name(), one.type(), false, set, unset, one.ignored()));
       }
     }
     FieldSelection names = of(NAMES);

@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.proxmox.ClusterStatus;
 
 /**
  * Cluster-wide facts.
@@ -17,25 +18,25 @@ import org.jspecify.annotations.Nullable;
  * @param quorate null if unknown
  * @param claims unused VMIDs that replication, HA or backup jobs still refer to, each with a
  *     description of the reference
- * @param haRules the HA rules, by name
+ * @param ha the HA rules by name; unread if they or the HA resources are
  * @param forbiddenTags true if datacenter settings prevent the user from setting arbitrary tags
- * @param haSeen true if the HA configuration could be read
+ * @param members the nodes with their addresses
  * @param inHa the VMIDs, used or not, that HA has. Those of visible guests are known even if the HA
  *     configuration can't be read
- * @param replication the replication jobs; null if they can't be read
+ * @param replication the replication jobs
  */
 public record Cluster(
     @Nullable String name,
     String version,
     @Nullable Boolean quorate,
     SortedMap<Integer, String> claims,
-    SortedMap<String, HaRule> haRules,
+    Reading<SortedMap<String, HaRule>> ha,
     SortedSet<String> pools,
     boolean forbiddenTags,
-    boolean haSeen,
+    Reading<List<ClusterStatus.Member>> members,
     BackupSetup backups,
     Set<Integer> inHa,
-    @Nullable List<ReplicationJob> replication) {
+    Reading<List<ReplicationJob>> replication) {
   /**
    * The name prefix of the resource pool that marks a node as out of service. PIVM reads the pools
    * whenever it observes the cluster, so every manager of the cluster sees that the node is out of
@@ -54,11 +55,11 @@ public record Cluster(
 
   public Cluster {
     claims = Collections.unmodifiableSortedMap(new TreeMap<>(claims));
-    haRules = Collections.unmodifiableSortedMap(new TreeMap<>(haRules));
+    ha = ha.map(rules -> Collections.unmodifiableSortedMap(new TreeMap<>(rules)));
     pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
 
     inHa = Set.copyOf(inHa);
-    replication = replication == null ? null : List.copyOf(replication);
+    replication = replication.map(List::copyOf);
   }
 
   public Cluster(
@@ -74,13 +75,18 @@ public record Cluster(
         version,
         quorate,
         claims,
-        haRules,
+        Reading.of(haRules),
         pools,
         forbiddenTags,
-        true,
+        Reading.of(List.of()),
         BackupSetup.of(List.of()),
         Set.of(),
-        List.of());
+        Reading.of(List.of()));
+  }
+
+  /** Returns the HA rules, as far as they are known. */
+  public SortedMap<String, HaRule> haRules() {
+    return ha.orElse(Collections.emptySortedMap());
   }
 
   public boolean isOutOfService(String node) {
@@ -104,25 +110,34 @@ public record Cluster(
         version,
         quorate,
         claims,
-        haRules,
+        ha,
         more,
         forbiddenTags,
-        haSeen,
+        members,
         backups,
         inHa,
         replication);
   }
 
-  public Cluster withReplication(@Nullable List<ReplicationJob> jobs) {
+  /** Jobs that are unread stay so. */
+  public Cluster withReplication(List<ReplicationJob> jobs) {
     return new Cluster(
-        name, version, quorate, claims, haRules, pools, forbiddenTags, haSeen, backups, inHa, jobs);
+        name,
+        version,
+        quorate,
+        claims,
+        ha,
+        pools,
+        forbiddenTags,
+        members,
+        backups,
+        inHa,
+        replication.map(_ -> jobs));
   }
 
   /** Returns a guest's replication jobs; empty if it has none, or if the jobs can't be read. */
   public List<ReplicationJob> replicationOf(int vmid) {
-    return replication == null
-        ? List.of()
-        : replication.stream().filter(job -> job.vmid() == vmid).toList();
+    return replication.orElse(List.of()).stream().filter(job -> job.vmid() == vmid).toList();
   }
 
   /** Returns the job that replicates a guest to a node; null if none is known. */
@@ -139,12 +154,12 @@ public record Cluster(
 
   /** True if PIVM has verified that neither HA nor replication refers to a visible guest. */
   public boolean withoutHaAndReplication(int vmid) {
-    return (haSeen || replication != null) && !hasHaOrReplication(vmid);
+    return (ha.isKnown() || replication.isKnown()) && !hasHaOrReplication(vmid);
   }
 
   /** True if HA has a guest, but its settings there can't be read. */
   public boolean hidesHaOf(int vmid) {
-    return !haSeen && inHa.contains(vmid);
+    return !ha.isKnown() && inHa.contains(vmid);
   }
 
   /** True if a backup job selects a guest by its VMID. */
@@ -158,10 +173,10 @@ public record Cluster(
         version,
         quorate,
         claims,
-        rules,
+        ha.map(_ -> rules),
         pools,
         forbiddenTags,
-        haSeen,
+        members,
         backups,
         inHa,
         replication);
@@ -173,10 +188,10 @@ public record Cluster(
         version,
         quorate,
         claims,
-        haRules,
+        ha,
         pools,
         forbiddenTags,
-        haSeen,
+        members,
         other,
         inHa,
         replication);
@@ -185,17 +200,18 @@ public record Cluster(
   /** Returns the names of the HA rules that apply to the given service ID. */
   public SortedSet<String> haRulesOf(String service) {
     var names = new TreeSet<String>();
-    haRules.forEach((rule, read) -> {
-      if (read.services().contains(service)) {
-        names.add(rule);
-      }
-    });
+    haRules()
+        .forEach((rule, read) -> {
+          if (read.services().contains(service)) {
+            names.add(rule);
+          }
+        });
     return names;
   }
 
   /** Adds a service to an HA rule, if that exists. */
   public Cluster withHaMember(String id, String service) {
-    var rules = new TreeMap<>(haRules);
+    var rules = new TreeMap<>(haRules());
     rules.computeIfPresent(
         id,
         (_, rule) -> {

@@ -82,7 +82,7 @@ public final class MissingRules {
                   + SettingKeys.CLIENT_ADDRESSES.path()
                   + " in variables.json to the address that the nodes see PIVM connect from"
               : "give " + peer.host().name() + " a static address");
-    } else if (drop.rule() == null && !drop.place().contains("policy ")) {
+    } else if (drop.rule() == null && !drop.policy()) {
       others.add("change what drops it ahead of all rules (" + drop.reason() + ")");
     } else {
       var place =

@@ -1,6 +1,7 @@
 package pivm.engine.model.manifest;
 
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param set settings by Proxmox's own names, with flags as {@code 0} and {@code 1} and lists
  *     separated by blanks
  * @param unset settings that must be absent
+ * @param ignored the settings that only count when it is created
  */
 public record DesiredInterface(
     Place place,
@@ -24,7 +26,8 @@ public record DesiredInterface(
     @Nullable String type,
     boolean absent,
     SortedMap<String, String> set,
-    SortedSet<String> unset) {
+    SortedSet<String> unset,
+    Set<String> ignored) {
   public DesiredInterface {
     set = Collections.unmodifiableSortedMap(new TreeMap<>(set));
     unset = Collections.unmodifiableSortedSet(new TreeSet<>(unset));
@@ -41,6 +44,7 @@ public record DesiredInterface(
     without.removeAll(set.keySet());
     all.putAll(set);
     without.addAll(unset);
-    return new DesiredInterface(place, name, type, false, all, without);
+    return new DesiredInterface(
+        place, name, type, false, all, without, ignored.isEmpty() ? defaults.ignored : ignored);
   }
 }

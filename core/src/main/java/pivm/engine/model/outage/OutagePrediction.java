@@ -138,7 +138,7 @@ final class OutagePrediction {
   }
 
   private GuestOutcome withoutHa(ObservedGuest guest) {
-    return inventory.cluster().haSeen()
+    return inventory.cluster().ha().isKnown()
         ? GuestOutcome.down(guest, Cause.NO_HA, "not managed by HA")
         : GuestOutcome.unknown(guest, "the HA resources could not be read");
   }
@@ -345,7 +345,7 @@ final class OutagePrediction {
     if (BooleanText.isOn(config.value("onboot"))) {
       return start(guest, guest.node(), BOOT_LOCKS);
     }
-    return inventory.cluster().haSeen()
+    return inventory.cluster().ha().isKnown()
         ? GuestOutcome.down(guest, Cause.NO_ONBOOT, "onboot is not set")
         : withoutHa(guest);
   }

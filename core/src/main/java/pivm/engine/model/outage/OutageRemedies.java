@@ -41,7 +41,7 @@ final class OutageRemedies {
     List<String> able = others.stream().filter(node -> starts(inventory, guest, node)).toList();
     String fields = guest.byHa() ? "" : " ha.state=started";
     if (able.isEmpty()
-        && inventory.cluster().replication() != null
+        && inventory.cluster().replication().isKnown()
         && inventory.cluster().replicationOf(guest.vmid()).isEmpty()) {
       able =
           others.stream()

@@ -209,7 +209,7 @@ final class StartAttempt {
     ReplicationJob job = inventory.cluster().replicationTo(of.vmid(), node);
     ReplicationJob.Status status = job == null ? null : job.status();
     dataFrom = status == null ? null : status.lastSync();
-    if (inventory.cluster().replication() == null || (job != null && status == null)) {
+    if (!inventory.cluster().replication().isKnown() || (job != null && status == null)) {
       findings.add(unread(item.key(), "its replication"));
     } else if (dataFrom == null) {
       fails(

@@ -61,4 +61,12 @@ public record ChangeSummary(Subject about, ChangeAction action, String values) {
   private static @Nullable String value(String recorded) {
     return recorded.equals("none") ? null : recorded;
   }
+
+  /** True if it has set a field; the empty name stands for any. */
+  public boolean mentions(String field) {
+    return action != ChangeAction.REPORT
+        && (field.isEmpty()
+            || action != ChangeAction.CHANGE
+            || values.matches("(?s)(.*[ .])?" + Pattern.quote(field) + "([ .,:].*)?"));
+  }
 }

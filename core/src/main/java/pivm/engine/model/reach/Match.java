@@ -11,9 +11,20 @@ import pivm.engine.model.firewall.NumberSet;
  * @param certain false if it isn't known whether it applies to these packets
  * @param place {@code group admin, rule 2}, {@code policy DROP}
  * @param rule null unless somebody wrote it
+ * @param policy true if it only takes what no rule matches
  */
 public record Match(
-    Packets packets, String action, boolean certain, String place, @Nullable FirewallRule rule) {
+    Packets packets,
+    String action,
+    boolean certain,
+    String place,
+    @Nullable FirewallRule rule,
+    boolean policy) {
+  Match(
+      Packets packets, String action, boolean certain, String place, @Nullable FirewallRule rule) {
+    this(packets, action, certain, place, rule, false);
+  }
+
   static Match accept(Packets packets, String reason) {
     return new Match(packets, FirewallRule.ACCEPT, true, reason, null);
   }
@@ -27,11 +38,11 @@ public record Match(
   }
 
   Match unless(boolean unsure) {
-    return unsure ? new Match(packets, action, false, place, rule) : this;
+    return unsure ? new Match(packets, action, false, place, rule, policy) : this;
   }
 
   Match withPeers(NumberSet only) {
-    return new Match(packets.withPeers(only), action, certain, place, rule);
+    return new Match(packets.withPeers(only), action, certain, place, rule, policy);
   }
 
   /**

@@ -212,7 +212,12 @@ public final class RuleLists {
 
   static Match policy(FirewallConfig config, FirewallRule.Type type, String owner) {
     return new Match(
-        Packets.ALL, config.policy(type), true, owner + "policy " + config.policy(type), null);
+        Packets.ALL,
+        config.policy(type),
+        true,
+        owner + "policy " + config.policy(type),
+        null,
+        true);
   }
 
   /**

@@ -5,8 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.Operation;
@@ -19,9 +24,10 @@ public final class GuestLinks {
   private static final Pattern VOLUME = Pattern.compile("(?:^|[=,])([A-Za-z][\\w.-]*):");
   private static final String POOL = "pool";
   private static final String STORAGE = "storage";
+  private static final String TEMPLATE = "template";
 
   /** The links of config keys, and of the parameters that create a guest. */
-  public static final List<Link> OF_SETTINGS =
+  private static final List<Link> OF_SETTINGS =
       List.of(
           Link.to("pools", POOL),
           Link.to("storages", STORAGE).by((_, values) -> storages(values)),
@@ -35,7 +41,39 @@ public final class GuestLinks {
               .by((_, values) -> List.of(CpuTypes.configured(values)))
               .each("custom-(.+)"));
 
+  /**
+   * The links of an entry's other fields. Its jobs and HA rules have theirs in their collections.
+   */
+  private static final List<Link> OF_ENTRY =
+      List.of(
+          Link.loose(Address.GUESTS, "needs"),
+          Link.loose(Address.GUESTS, TEMPLATE),
+          Link.loose(Address.IMAGES, TEMPLATE),
+          Link.loose("storages", TEMPLATE).each("([^:]+):.*"));
+
   private GuestLinks() {}
+
+  /** Returns what an entry names. */
+  public static Stream<Reference> in(DesiredGuest guest) {
+    Address from = Address.guest(guest.vmid());
+    var settings = new TreeMap<>(Setting.values(guest.settings()));
+    settings.put(POOL, Objects.toString(guest.pool(), ""));
+    String template =
+        switch (guest.origin()) {
+          case Origin.Clone clone -> Integer.toString(clone.source());
+          case Origin.ContainerTemplate(String volume) -> volume;
+          case Origin.DiskImage(String volume) -> volume;
+          case Origin.Iso(String volume) -> volume;
+          case Origin.Image _, Origin.Existing _, Origin.Blank _ -> "";
+        };
+    return Stream.concat(
+        Reference.in(from, guest.place(), OF_SETTINGS, settings),
+        Reference.in(
+            from,
+            guest.place(),
+            OF_ENTRY,
+            Map.of(TEMPLATE, template, "needs", String.join(",", guest.needs().names()))));
+  }
 
   /** Returns the objects of one kind that a step for a guest or an image begins to use. */
   public static Set<String> usedBy(Operation operation, String kind) {

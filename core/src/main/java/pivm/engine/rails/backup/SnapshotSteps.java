@@ -227,6 +227,6 @@ final class SnapshotSteps {
   private boolean forces(Snapshot snapshot) {
     Cluster cluster = request.inventory().cluster();
     return !snapshot.complete()
-        || (cluster.replication() != null && cluster.replicationOf(guest.vmid()).isEmpty());
+        || (cluster.replication().isKnown() && cluster.replicationOf(guest.vmid()).isEmpty());
   }
 }

@@ -48,10 +48,10 @@ final class AvailabilityEffects {
 
   /** A new job is due at once, so it counts as having run. */
   static Cluster jobWritten(Cluster cluster, ObjectOperation write, Instant now) {
-    if (cluster.replication() == null) {
+    if (!cluster.replication().isKnown()) {
       return cluster;
     }
-    List<ReplicationJob> jobs = new ArrayList<>(cluster.replication());
+    List<ReplicationJob> jobs = new ArrayList<>(cluster.replication().orElse(List.of()));
     ReplicationJob old =
         jobs.stream().filter(job -> job.id().equals(write.id())).findFirst().orElse(null);
     jobs.remove(old);

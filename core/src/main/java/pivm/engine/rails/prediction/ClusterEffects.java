@@ -3,7 +3,6 @@ package pivm.engine.rails.prediction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -49,7 +48,7 @@ final class ClusterEffects {
    */
   static Cluster purged(Cluster cluster, ObservedGuest guest) {
     List<BackupJob> backups = cluster.backups().jobs();
-    List<ReplicationJob> replication = cluster.replication();
+
     return withoutHa(cluster, guest)
         .withBackups(
             cluster
@@ -59,9 +58,9 @@ final class ClusterEffects {
                         ? null
                         : backups.stream().flatMap(job -> without(job, guest.vmid())).toList()))
         .withReplication(
-            replication == null
-                ? null
-                : replication.stream().filter(job -> job.vmid() != guest.vmid()).toList());
+            cluster.replication().orElse(List.of()).stream()
+                .filter(job -> job.vmid() != guest.vmid())
+                .toList());
   }
 
   private static Stream<BackupJob> without(BackupJob job, int vmid) {
@@ -106,8 +105,7 @@ final class ClusterEffects {
         yield cluster.withBackups(cluster.backups().with(BackupJob.of(id, fields)));
       }
       case REPLICATION_JOB -> {
-        List<ReplicationJob> jobs =
-            new ArrayList<>(Objects.requireNonNullElse(cluster.replication(), List.of()));
+        List<ReplicationJob> jobs = new ArrayList<>(cluster.replication().orElse(List.of()));
         jobs.removeIf(job -> job.id().equals(id));
         Map<String, String> fields =
             new AttachmentCalls(guest.type(), guest.vmid(), guest.node())
@@ -139,8 +137,8 @@ final class ClusterEffects {
 
   /** A job turns round when its guest moves to the job's target. */
   static Cluster moved(Cluster cluster, ObservedGuest guest, String target) {
-    List<ReplicationJob> jobs = cluster.replication();
-    if (jobs == null
+    List<ReplicationJob> jobs = cluster.replication().orElse(List.of());
+    if (!cluster.replication().isKnown()
         || guest.node().equals(target)
         || cluster.replicationOf(guest.vmid()).isEmpty()) {
       return cluster;

@@ -179,7 +179,7 @@ public final class Disaster {
     if (replica(guest) != null) {
       return Survival.SURVIVES;
     }
-    return inventory.cluster().replication() == null
+    return !inventory.cluster().replication().isKnown()
             || jobs(guest).anyMatch(job -> job.status() == null)
         ? Survival.UNKNOWN
         : Survival.LOST;

@@ -198,9 +198,7 @@ record ReplacementSteps(Disaster loss, String node, List<GuestForecast> guests) 
   }
 
   private Stream<ReplicationJob> jobs() {
-    return Objects.requireNonNullElse(
-            loss.inventory().cluster().replication(), List.<ReplicationJob>of())
-        .stream()
+    return loss.inventory().cluster().replication().orElse(List.of()).stream()
         .filter(this::involves);
   }
 

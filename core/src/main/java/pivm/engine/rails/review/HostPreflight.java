@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.MarkedNote.Mark;
-import pivm.engine.rails.Preflight;
 
 /**
  * The facts about a node that a user must see before the node is restarted or its network is
@@ -24,14 +24,14 @@ import pivm.engine.rails.Preflight;
 public record HostPreflight(
     String node,
     Instant at,
-    Preflight.Reading<Duration> uptime,
-    Preflight.Reading<List<String>> services,
+    Reading<Duration> uptime,
+    Reading<List<String>> services,
     List<String> guests,
     List<String> failover,
     String quorum,
     @Nullable Boolean keepsQuorum,
-    Preflight.Reading<List<String>> held,
-    Preflight.Reading<Boolean> pendingNetwork) {
+    Reading<List<String>> held,
+    Reading<Boolean> pendingNetwork) {
   public HostPreflight {
     guests = List.copyOf(guests);
     failover = List.copyOf(failover);
@@ -42,7 +42,7 @@ public record HostPreflight(
    * user's approval.
    */
   public boolean complete() {
-    return uptime instanceof Preflight.Reading.Known && services instanceof Preflight.Reading.Known;
+    return uptime instanceof Reading.Known && services instanceof Reading.Known;
   }
 
   /** Formats the facts for display, one per line. */
@@ -55,7 +55,7 @@ public record HostPreflight(
     String running = "services: " + describe(services, HostPreflight::list);
     return List.of(
         MarkedNote.of(
-            (uptime instanceof Preflight.Reading.Known ? "up for " : "uptime: ")
+            (uptime instanceof Reading.Known ? "up for " : "uptime: ")
                 + describe(uptime, HostPreflight::days),
             Mark.MOMENTARY),
         isNone(services)
@@ -69,8 +69,7 @@ public record HostPreflight(
         note(
             "pending network changes: "
                 + describe(pendingNetwork, pending -> pending ? "yes" : "none"),
-            pendingNetwork instanceof Preflight.Reading.Known<Boolean>(Boolean pending)
-                && !pending));
+            pendingNetwork instanceof Reading.Known<Boolean>(Boolean pending) && !pending));
   }
 
   /** Returns the facts that an approval depends on. Uptime and services change by themselves. */
@@ -91,18 +90,16 @@ public record HostPreflight(
     return keepsQuorum ? null : "the cluster would lose quorum";
   }
 
-  private static String known(Preflight.Reading<?> reading) {
-    return reading instanceof Preflight.Reading.Known<?> known
-        ? String.valueOf(known.value())
-        : "?";
+  private static String known(Reading<?> reading) {
+    return reading instanceof Reading.Known<?> known ? String.valueOf(known.value()) : "?";
   }
 
   private static MarkedNote note(String text, boolean empty) {
     return empty ? MarkedNote.of(text, Mark.EMPTY) : MarkedNote.of(text);
   }
 
-  private static boolean isNone(Preflight.Reading<List<String>> reading) {
-    return reading instanceof Preflight.Reading.Known<List<String>>(var items) && items.isEmpty();
+  private static boolean isNone(Reading<List<String>> reading) {
+    return reading instanceof Reading.Known<List<String>>(var items) && items.isEmpty();
   }
 
   private static String days(Duration time) {
@@ -116,10 +113,10 @@ public record HostPreflight(
   }
 
   private static <T> String describe(
-      Preflight.Reading<T> reading, java.util.function.Function<T, String> words) {
+      Reading<T> reading, java.util.function.Function<T, String> words) {
     return switch (reading) {
-      case Preflight.Reading.Known<T>(T value) -> words.apply(value);
-      case Preflight.Reading.Unreadable<T>(String reason, _) -> "not known: " + reason;
+      case Reading.Known<T>(T value) -> words.apply(value);
+      case Reading.Unreadable<T>(String reason, _) -> "not known: " + reason;
     };
   }
 }

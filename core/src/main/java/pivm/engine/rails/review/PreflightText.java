@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.WayBack;
@@ -42,7 +43,7 @@ public final class PreflightText {
     line(
         lines,
         "services",
-        check.services() instanceof Preflight.Reading.Known(var all) && !all.isEmpty()
+        check.services() instanceof Reading.Known(var all) && !all.isEmpty()
             ? String.join(", ", all.stream().map(names).toList())
             : words(check.services(), "none running"));
     line(lines, "ports", words(check.ports(), "none"));
@@ -105,17 +106,17 @@ public final class PreflightText {
         + ")";
   }
 
-  private static String words(Preflight.Reading<List<String>> reading, String none) {
+  private static String words(Reading<List<String>> reading, String none) {
     return switch (reading) {
-      case Preflight.Reading.Known(var all) -> all.isEmpty() ? none : String.join(", ", all);
-      case Preflight.Reading.Unreadable(var reason, _) -> reason;
+      case Reading.Known(var all) -> all.isEmpty() ? none : String.join(", ", all);
+      case Reading.Unreadable(var reason, _) -> reason;
     };
   }
 
   private static String backup(Preflight check, Instant now) {
     return switch (check.backup()) {
-      case Preflight.Reading.Unreadable(var reason, _) -> reason;
-      case Preflight.Reading.Known(var all) -> {
+      case Reading.Unreadable(var reason, _) -> reason;
+      case Reading.Known(var all) -> {
         Preflight.Backup last = youngest(all);
         yield last == null
             ? "none found"
@@ -194,15 +195,14 @@ public final class PreflightText {
         .build();
   }
 
-  private static Json strings(Preflight.Reading<List<String>> reading) {
+  private static Json strings(Reading<List<String>> reading) {
     return reading(reading, Json::of);
   }
 
-  private static <T> Json reading(Preflight.Reading<List<T>> reading, Function<T, Json> each) {
+  private static <T> Json reading(Reading<List<T>> reading, Function<T, Json> each) {
     return switch (reading) {
-      case Preflight.Reading.Known(var all) -> Json.array(all.stream().map(each).toList());
-      case Preflight.Reading.Unreadable(var reason, _) ->
-          Json.object().put("unreadable", reason).build();
+      case Reading.Known(var all) -> Json.array(all.stream().map(each).toList());
+      case Reading.Unreadable(var reason, _) -> Json.object().put("unreadable", reason).build();
     };
   }
 }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
@@ -214,7 +215,7 @@ public final class DestructiveRail implements RailRule {
     if (preflight == null) {
       return List.of("no pre-flight check was run, so this needs a person's approval");
     }
-    return preflight.services() instanceof Preflight.Reading.Unreadable(String reason, _)
+    return preflight.services() instanceof Reading.Unreadable(String reason, _)
             && !preflight.complete()
         ? List.of(allowed ? reason : reason + ", so this needs a person's approval")
         : List.of();
@@ -280,7 +281,7 @@ public final class DestructiveRail implements RailRule {
   private static @Nullable Duration backupAge(int vmid, ReviewRequest request) {
     Preflight preflight = request.preflights().get(vmid);
     Stream<Instant> read =
-        preflight != null && preflight.backup() instanceof Preflight.Reading.Known(var backups)
+        preflight != null && preflight.backup() instanceof Reading.Known(var backups)
             ? backups.stream().map(Preflight.Backup::taken)
             : Stream.of();
     Stream<Instant> seen =

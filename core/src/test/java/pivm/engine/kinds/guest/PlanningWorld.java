@@ -21,6 +21,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
@@ -279,13 +280,13 @@ public final class PlanningWorld {
             "9.2.11",
             true,
             new TreeMap<>(),
-            haRules,
+            haSeen ? Reading.of(haRules) : Reading.unreadable("no privilege"),
             pools,
             false,
-            haSeen,
+            Reading.of(List.of()),
             BackupSetup.of(List.of()),
             Set.of(),
-            List.of());
+            Reading.of(List.of()));
     return new Inventory(cluster, nodes, guests, storages, rights, unknown);
   }
 

@@ -42,6 +42,7 @@ class NodePlanTest {
           new TreeSet<>(List.of("10.20.0.11")),
           new TreeMap<>(Map.of("vmbr1", List.of("vm 101 web"))),
           new TreeMap<>(Map.of("vmbr1", List.of("vm 101 web"))),
+          List.of(),
           List.of());
 
   private static ObservedNetwork observed() {
@@ -233,7 +234,12 @@ class NodePlanTest {
     ObservedNetwork now = observed();
     var facts =
         new NodeFacts(
-            new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), List.of("vm 105"));
+            new TreeMap<>(),
+            new TreeSet<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            List.of("vm 105"),
+            List.of());
     var unseen = new ObservedNetwork(now.network(), null, null, null, null, facts);
     DesiredNetwork.OfNode desired =
         Objects.requireNonNull(

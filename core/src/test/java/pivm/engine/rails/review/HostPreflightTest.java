@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import pivm.engine.rails.Preflight.Reading;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.rails.World;
 
 /** The information shown before a node is restarted. */

@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Guests;
-import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.World;
@@ -55,8 +55,7 @@ class PlanQuestionsTest {
     World unread =
         answered(
             timer.andThen(world ->
-                world.preflights.put(
-                    210, world.preflightOf(210, Preflight.Reading.unreadable("no shell")))));
+                world.preflights.put(210, world.preflightOf(210, Reading.unreadable("no shell")))));
     assertThat(said(unread.review(), Rail.DESTRUCTIVE, "210/stop"))
         .startsWith("confirm: ")
         .endsWith("the timer pivm-dsc.timer can't approve on behalf of a person");

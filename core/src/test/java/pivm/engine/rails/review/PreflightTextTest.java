@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.rails.GuestRole;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.World;
@@ -20,7 +21,7 @@ class PreflightTextTest {
 
   private static Preflight check(
       Duration uptime, @Nullable Long used, @Nullable Long memory, Preflight.Disk... disks) {
-    Preflight.Reading<List<String>> none = Preflight.Reading.of(List.of());
+    Reading<List<String>> none = Reading.of(List.of());
     return new Preflight(
         GuestType.LXC,
         210,
@@ -37,7 +38,7 @@ class PreflightTextTest {
         none,
         List.of(disks),
         none,
-        Preflight.Reading.of(List.of()),
+        Reading.of(List.of()),
         "started",
         false,
         none,

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
@@ -128,7 +129,7 @@ class DestructiveAnswersTest {
   void servicesAndPassingPortsAreShownNotBound() {
     World world = destroy();
     Question asked = world.review().openConfirmations().getFirst();
-    Preflight other = world.preflightOf(210, Preflight.Reading.of(List.of("nginx", "cron")));
+    Preflight other = world.preflightOf(210, Reading.of(List.of("nginx", "cron")));
     world.preflights.put(210, Guests.with(other, List.of("tcp/443", "tcp/40000")));
     assertThat(answered(world, asked, Answer.When.NOW_BY_ID).openConfirmations()).isEmpty();
   }
@@ -163,7 +164,7 @@ class DestructiveAnswersTest {
   @Test
   void anApprovalWaitsAWeekWhateverMovesMeanwhile() {
     World world = approved(Answer.VALID);
-    Preflight other = world.preflightOf(210, Preflight.Reading.of(List.of("nginx", "cron")));
+    Preflight other = world.preflightOf(210, Reading.of(List.of("nginx", "cron")));
     world.preflights.put(210, Guests.with(other, List.of("tcp/8443")));
     world.up(210, 5).lxc(211, "other", "pve-01", true).configure(211, "cores=2");
     assertThat(world.review().openConfirmations()).isEmpty();

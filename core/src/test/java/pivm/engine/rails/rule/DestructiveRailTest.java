@@ -11,13 +11,13 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.World;
@@ -157,8 +157,7 @@ public class DestructiveRailTest {
     world.preflights.put(
         210,
         world.preflightOf(
-            210,
-            Preflight.Reading.unreadable("services of lxc 210 can't be read: no shell on pve-01")));
+            210, Reading.unreadable("services of lxc 210 can't be read: no shell on pve-01")));
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/it"))
         .isEqualTo(
             "allowed: restart lxc 210 web (services of lxc 210 can't be read: no shell on pve-01); its manifest says restart: allowed");

@@ -4,8 +4,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.Order;
@@ -96,23 +94,7 @@ public record UserRights(String user, AccessRights rights) {
    */
   public String declaring(Order order) {
     for (Edit edit : order.edits()) {
-      boolean may =
-          switch (edit.kind()) {
-            case Edit.GUEST ->
-                edit.guests().stream().allMatch(vmid -> mayDeclare("/vms/" + vmid, edit));
-            case "image" ->
-                rights.everything()
-                    || rights.byPath().values().stream()
-                        .anyMatch(all -> all.contains("Datastore.AllocateTemplate"));
-            case "container_updates" -> rights.has("/vms", "VM.Console");
-            default -> {
-              ClusterCollection row = ClusterCollections.ofEntry(edit.kind());
-              yield row == null
-                  ? rights.has("/nodes", "Sys.Modify")
-                  : row.toChange(edit.id()).holds(rights);
-            }
-          };
-      if (!may) {
+      if (!edit.object().contract().mayDeclare(rights, edit)) {
         return user
             + " isn't allowed to change the declaration of "
             + (edit.kindWords() + " " + edit.id()).strip()
@@ -120,14 +102,5 @@ public record UserRights(String user, AccessRights rights) {
       }
     }
     return "";
-  }
-
-  private boolean mayDeclare(String guest, Edit edit) {
-    return (edit.createsGuest() || edit.removesGuests())
-        ? rights.has(guest, "VM.Allocate")
-        : rights.everything()
-            // This action declares nothing.
-            || edit.verb() == Edit.Verb.RESET_TO_GIT
-            || rights.on(guest).stream().anyMatch(one -> one.startsWith("VM.Config."));
   }
 }

@@ -1,7 +1,6 @@
 package pivm.engine.manager.connection;
 
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -10,7 +9,7 @@ import pivm.engine.notice.NoticeSender;
 import pivm.engine.store.FileStore;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.files.ClusterFilesystem;
 import pivm.proxmox.json.Json;
@@ -63,13 +62,10 @@ public final class ClusterName {
           return name != null ? name : members.text("nodename");
         }
       }
-      List<Json.Obj> status = connection.proxmox().call(ApiCall.get("/cluster/status")).objects();
-      return status.stream()
-          .filter(one -> "cluster".equals(one.text("type")))
-          .findFirst()
-          .or(() -> status.stream().findFirst())
-          .map(one -> one.text("name"))
-          .orElse(null);
+      ClusterStatus status = ClusterStatus.read(connection.proxmox());
+      return status.name() != null || status.members().isEmpty()
+          ? status.name()
+          : status.members().getFirst().name();
     } catch (PivmException | ProxmoxException unreachable) {
       return null;
     }

@@ -124,7 +124,7 @@ public final class ImageFinder {
     var words = new TreeSet<String>(type == GuestType.LXC ? Set.of() : CloudImages.names());
     var files = new TreeSet<>(volumes);
     if (type == GuestType.LXC) {
-      files.addAll(templates(node));
+      files.addAll(templates(proxmox, node));
     }
     for (String file : files) {
       Matcher named = NAMED.matcher(file(file));
@@ -148,7 +148,7 @@ public final class ImageFinder {
   }
 
   private @Nullable FoundImage template(String word, String node) {
-    String name = newest(word, templates(node));
+    String name = newest(word, templates(proxmox, node));
     return name == null
         ? null
         : new FoundImage(
@@ -156,7 +156,8 @@ public final class ImageFinder {
             Json.object().put("os", word).put("url", "pveam:" + name).put("node", node).build());
   }
 
-  private SortedSet<String> templates(String node) {
+  /** Returns the file names in Proxmox's list of container templates. */
+  public static SortedSet<String> templates(Proxmox proxmox, String node) {
     var names = new TreeSet<String>();
     for (Json.Obj one : proxmox.call(ApiCall.get("/nodes/" + node + "/aplinfo")).objects()) {
       names.add(one.text("template", ""));

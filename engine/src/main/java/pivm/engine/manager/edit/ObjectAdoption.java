@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -20,6 +22,7 @@ import pivm.engine.kinds.datacenter.ha.AffinityMembers;
 import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.ObjectSecret;
@@ -27,6 +30,7 @@ import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.RequiredPrivileges;
+import pivm.engine.observe.ObservationRequest;
 import pivm.engine.secret.ClusterKey;
 import pivm.engine.secret.SealedSecret;
 import pivm.engine.workers.collection.CollectionReading;
@@ -48,18 +52,30 @@ public record ObjectAdoption(
   /**
    * Reads the objects that aren't declared in the manifests yet.
    *
-   * @param updated the collections whose declared objects are imported again too
    * @throws pivm.engine.PivmException if a manifest has errors
+   */
+  public static ObjectAdoption of(ClusterManager manager, Collection<ClusterCollection> rows) {
+    return of(
+        manager,
+        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>())),
+        rows,
+        List.of(),
+        _ -> true);
+  }
+
+  /**
+   * @param updated the collections whose declared objects are imported again too
    */
   public static ObjectAdoption of(
       ClusterManager manager,
+      Inventory inventory,
       Collection<ClusterCollection> rows,
-      Collection<ClusterCollection> updated) {
+      Collection<ClusterCollection> updated,
+      Predicate<String> ids) {
     List<ManifestChange.DeclareObjects> changes = new ArrayList<>();
     List<UnreadPart> unread = new ArrayList<>();
     List<UnreadPart> leftOut = new ArrayList<>();
-    var reading =
-        new CollectionReading(manager.connection().proxmox(), manager.connection().observer());
+    var reading = new CollectionReading(manager.connection().proxmox(), inventory);
     AccessRights rights = reading.inventory().rights();
     for (ClusterCollection row : rows) {
       if (!manager.connection().hasApi()) {
@@ -105,7 +121,7 @@ public record ObjectAdoption(
           new EntryAliases(
                   row, declared, manager.declared()::guests, reading.inventory().guests().values())
               .written(seen);
-      seen.keySet().removeIf(id -> declared.isElsewhere(row, id));
+      seen.keySet().removeIf(id -> declared.isElsewhere(row, id) || !ids.test(id));
       seen.keySet()
           .removeIf(id -> {
             DesiredObject entry = declared.entry(row, id);

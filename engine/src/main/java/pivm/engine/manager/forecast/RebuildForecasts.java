@@ -16,6 +16,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.query.BackupCoverage;
+import pivm.engine.model.inventory.ClusterVotes;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.TextDigest;
@@ -28,6 +29,7 @@ import pivm.engine.observe.SurroundingsReader;
 import pivm.engine.observe.preflight.GuestRoles;
 import pivm.engine.observe.preflight.ThisMachine;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
+import pivm.engine.rails.rebuild.BackupPlace;
 import pivm.engine.rails.rebuild.Disaster;
 import pivm.engine.rails.rebuild.GuestForecasts;
 import pivm.engine.rails.rebuild.RebuildForecast;
@@ -84,6 +86,7 @@ public record RebuildForecasts(ClusterManager manager, Depth depth) {
     PipelineContext context = manager.context();
     Inventory seen = completed(listed, node);
     List<UnreadPart> unread = new ArrayList<>();
+    List<BackupPlace> places = BackupCoverage.places(manager, seen, depth != Depth.FRESH);
     var kit = new KitReading(manager, seen);
     var repository = new RepositoryGaps(manager, seen);
     var returns =
@@ -95,7 +98,7 @@ public record RebuildForecasts(ClusterManager manager, Depth depth) {
                     seen,
                     Stream.concat(git(), node == null ? kit.services() : Stream.of()).toList(),
                     unread)),
-            BackupCoverage.places(manager, seen, depth != Depth.FRESH),
+            places,
             kit.facts(),
             new RehearsalRecords(context.store())
                 .of(seen.guests().keySet(), seen, context.observer(), context.proxmox()),
@@ -104,7 +107,28 @@ public record RebuildForecasts(ClusterManager manager, Depth depth) {
         new BackupConfigs(context, seen).read(returns.wanted(), depth, node == null, unread);
     // The remaining nodes keep everything that the repository would be needed for.
     List<Remark> undeclared = hasDetails() && node == null ? repository.read(unread) : List.of();
+    if (hasDetails()) {
+      unread.addAll(gaps(seen, places));
+    }
     return RebuildForecast.of(returns, saved, undeclared, unread, context.time().now());
+  }
+
+  /** Returns what the steps and the guests' notes depend on, but couldn't be read. */
+  private static List<UnreadPart> gaps(Inventory seen, List<BackupPlace> places) {
+    List<UnreadPart> gaps =
+        new ArrayList<>(seen.unknown().stream().filter(one -> !one.offline()).toList());
+    if (seen.nodes().size() > 1 && seen.hosting().votes().equals(ClusterVotes.UNKNOWN)) {
+      gaps.add(
+          new UnreadPart("whether there is a QDevice", "corosync's configuration can't be read"));
+    }
+    places.stream()
+        .filter(place -> place.backups() == null && seen.online(place.node()))
+        .forEach(place ->
+            gaps.add(
+                new UnreadPart(
+                    "the backups on " + place.storage(),
+                    "they can't be listed on " + place.node())));
+    return gaps;
   }
 
   private boolean hasDetails() {

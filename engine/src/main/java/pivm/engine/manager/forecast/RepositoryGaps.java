@@ -72,7 +72,7 @@ record RepositoryGaps(ClusterManager manager, Inventory seen) {
   }
 
   private void objects(List<Remark> gaps, List<UnreadPart> unread) {
-    ObjectAdoption found = ObjectAdoption.of(manager, ClusterCollections.ALL, List.of());
+    ObjectAdoption found = ObjectAdoption.of(manager, ClusterCollections.ALL);
     for (ManifestChange.DeclareObjects change : found.changes()) {
       add(
           gaps,

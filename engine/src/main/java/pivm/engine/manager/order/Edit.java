@@ -3,10 +3,15 @@ package pivm.engine.manager.order;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.manager.kind.ObjectName;
+import pivm.engine.model.manifest.schema.SchemaFields;
 
 /**
  * A change to the manifests as somebody has asked for it.
@@ -30,6 +35,11 @@ public record Edit(
     RESET_TO_GIT,
     UPDATE_GIT,
     IGNORE;
+
+    /** True for the three answers to a manual change. */
+    public boolean answersDifference() {
+      return this == RESET_TO_GIT || this == UPDATE_GIT || this == IGNORE;
+    }
 
     public String word() {
       return name().toLowerCase(Locale.ROOT);
@@ -59,6 +69,29 @@ public record Edit(
 
   Edit on(String other) {
     return new Edit(verb, kind, other, set, packages, port);
+  }
+
+  /**
+   * @throws pivm.engine.PivmException if there is no such kind
+   */
+  public ObjectName object() {
+    ResourceKind<?> known = ResourceKinds.ofEntry(kind);
+    if (known == null) {
+      throw Order.refused("There is no kind " + kind + ".");
+    }
+    return new ObjectName(known, id);
+  }
+
+  /** Returns the fields that it writes into an entry that can be absent. */
+  public List<String> written() {
+    return verb == Verb.REMOVE ? List.of("state=absent") : set;
+  }
+
+  /** Returns the field with which an entry ignores this edit's fields, besides some others. */
+  public String ignoring(Set<String> others) {
+    var all = new TreeSet<>(others);
+    all.addAll(set);
+    return SchemaFields.IGNORE + "=" + String.join(",", all);
   }
 
   public boolean isOfGuests() {

@@ -14,6 +14,7 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.kind.Differences;
 import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
@@ -38,18 +39,20 @@ public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
    *
    * @throws PivmException if it is refused
    */
-  public Edit of(Edit asked) {
+  public Edit of(Edit asked) throws InterruptedException {
     return of(asked, GuestType.LXC);
   }
 
   /**
    * @param imageFor decides which image is found if an edit only names its system
    */
-  public Edit of(Edit asked, GuestType imageFor) {
+  public Edit of(Edit asked, GuestType imageFor) throws InterruptedException {
     ResourceKind<?> kind = ResourceKinds.ofEntry(asked.kind());
-    if (kind == null
-        || !List.of(Edit.Verb.CREATE, Edit.Verb.CHANGE, Edit.Verb.REMOVE).contains(asked.verb())) {
+    if (kind == null) {
       return asked;
+    }
+    if (asked.verb().answersDifference()) {
+      return answer(asked);
     }
     ClusterCollection row = ClusterCollections.find(kind.word());
     boolean alwaysExists = row == null ? !kind.planned() : row.isPermanent();
@@ -65,6 +68,30 @@ public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
       return object(kind, row, row.isOnly() ? edit.on(ObjectKind.ONLY) : edit);
     }
     return kind.equals(ResourceKinds.IMAGES) ? image(edit, imageFor) : network(edit);
+  }
+
+  /** Without any fields, an object ignores those that differ. */
+  private Edit answer(Edit asked) throws InterruptedException {
+    ObjectListing listing = ObjectListing.read(manager, asked.object().kind());
+    if (asked.verb() != Edit.Verb.IGNORE) {
+      if (!asked.set().isEmpty()) {
+        throw Order.refused(asked.verb().word() + " applies to the whole object; leave out set.");
+      }
+      return asked.on(asked.object().in(listing, manager).id());
+    }
+    Edit edit = asked.on(asked.object().one(listing).in(listing, manager).id());
+    if (!listing.declared().containsKey(edit.id())) {
+      throw Order.refused("The " + edit.object().words() + " has no entry, so it isn't compared.");
+    }
+    List<String> fields =
+        edit.set().isEmpty() ? Differences.of(manager, edit.object()).fields() : edit.set();
+    if (fields.isEmpty()) {
+      throw Order.refused(
+          "The "
+              + edit.object().words()
+              + " has no field to ignore, since none is known to differ.");
+    }
+    return edit.with(fields);
   }
 
   private Edit object(ResourceKind<?> kind, ClusterCollection row, Edit edit) {

@@ -33,6 +33,7 @@ import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.store.RecordCodec;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.GuestConfig;
@@ -111,7 +112,7 @@ public final class FreeAddresses {
       return edits;
     }
     try {
-      var free = new FreeAddresses(manager, EditChanges.of(edits), ReservedVmids.MERGING);
+      var free = new FreeAddresses(manager, EditChanges.of(edits, manager), ReservedVmids.MERGING);
       return edits.stream()
           .flatMap(edit ->
               asks(edit)
@@ -269,10 +270,7 @@ public final class FreeAddresses {
             Stream.of("address", "address6", "gateway", "gateway6")
                 .forEach(name -> used.add(one.text(name, ""))));
     if (!seen.nodes().keySet().stream().allMatch(seen::online)) {
-      proxmox
-          .call(ApiCall.get("/cluster/status"))
-          .objects()
-          .forEach(node -> used.add(node.text("ip", "")));
+      ClusterStatus.read(proxmox).members().forEach(node -> used.add(node.address()));
     }
     return used;
   }

@@ -70,7 +70,9 @@ public final class OrderDraft implements AutoCloseable {
     List<String> notes = new ArrayList<>();
     if (copy != null) {
       notes.addAll(
-          copy.edit(EditChanges.of(order.edits()), new FirewallAdoption(manager)::observe));
+          copy.edit(
+              EditChanges.of(order.edits(), manager), new FirewallAdoption(manager)::observe));
+      manager.declared().forget();
       manager.declared().check();
       order.edits().forEach(edit -> notes.addAll(EditNotes.of(edit, manager.declared())));
     }

@@ -84,7 +84,7 @@ public final class PlanNotes {
   public static String onceApproved(Workspace workspace, PlanRecord plan) {
     return plan.order().start() == null
         ? "The assistant can apply the plan once within the next 7 days."
-        : ScheduledPlans.outlook(workspace, plan);
+        : ScheduleOutlook.outlook(workspace, plan);
   }
 
   /**

@@ -44,8 +44,12 @@ public final class RequestedChanges {
     RequestedFields all = edited;
     for (Edit edit : order.edits()) {
       ResourceKind<?> kind = Objects.requireNonNull(ResourceKinds.ofEntry(edit.kind()));
-      if (EditChanges.isReset(edit)) {
-        all = all.and(RequestedFields.allOf(edit.guests()));
+      if (edit.verb() == Edit.Verb.RESET_TO_GIT) {
+        all =
+            all.and(
+                edit.isOfGuests() ? RequestedFields.allOf(edit.guests()) : edit.object().fields());
+      } else if (edit.verb() == Edit.Verb.UPDATE_GIT || edit.verb() == Edit.Verb.IGNORE) {
+        continue;
       } else if (kind.equals(ResourceKinds.FIREWALL)) {
         FirewallScope owner = Objects.requireNonNull(FirewallScope.shared(edit.id()));
         all =
@@ -105,7 +109,7 @@ public final class RequestedChanges {
       List<String> words =
           edit.set().stream()
               .filter(word ->
-                  edit.isOfGuests()
+                  edit.isOfGuests() || edit.verb() == Edit.Verb.IGNORE
                       ? !isShown(Edit.field(word), edit, planned)
                       : edit.kind().equals(ResourceKinds.FIREWALL.entry())
                           ? word.matches("(others|lenient)=.*|[^=]*=")

@@ -19,7 +19,6 @@ import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.notice.Notice;
 import pivm.engine.report.PrintableText;
 import pivm.engine.store.Store;
-import pivm.engine.workspace.PageAddress;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
 
@@ -37,10 +36,6 @@ public record ScheduledPlans(Store store) {
   private static final Duration LATEST = Duration.ofHours(2);
 
   private static final Duration REPORTED = Duration.ofDays(3);
-
-  /** Explains a plan that has a start time, but isn't {@link LaterStart#automatic automatic}. */
-  public static final String NOT_AUTOMATIC =
-      "An earlier version of PIVM made this plan, so it only starts if you have set its timer with systemd-run. For an automatic start, ask the assistant to plan it again.";
 
   /** Returns the plans, the earliest first. */
   public List<PlanRecord> all() {
@@ -78,8 +73,8 @@ public record ScheduledPlans(Store store) {
                 + plan.words()
                 + ", approved by "
                 + PrintableText.line(plan.approver())
-                + (starter(workspace, plan.order()).isEmpty()
-                    ? ", but " + noStarter(workspace)
+                + (ScheduleOutlook.starter(workspace, plan.order()).isEmpty()
+                    ? ", but " + ScheduleOutlook.noStarter(workspace)
                     : "")
                 + "; to cancel: "
                 + approvalIds(plan).stream()
@@ -98,12 +93,9 @@ public record ScheduledPlans(Store store) {
             .skip(plan.progress().done())
             .filter(order -> !order.startOr(now).isAfter(now))
             .allMatch(order ->
-                pageRuns(manager.workspace(), order) && !plan.isElsewhere(manager.workspace()))
+                ScheduleOutlook.pageRuns(manager.workspace(), order)
+                    && !plan.isElsewhere(manager.workspace()))
         || missed(manager, plan, now) != null;
-  }
-
-  private static boolean pageRuns(Workspace workspace, Order order) {
-    return !order.is(Action.UPDATE) || !new InstalledTimers(workspace).isSetUp();
   }
 
   /** Says why it is too late for a plan; null if it isn't. */
@@ -124,74 +116,21 @@ public record ScheduledPlans(Store store) {
         : null;
   }
 
-  /** Returns the name of the timer or server that starts a request; empty if none is known. */
-  private static String starter(Workspace workspace, Order order) {
-    var timers = new InstalledTimers(workspace);
-    if (timers.isOn(UnitKeys.SCHEDULED) && ScheduleNotes.timersUse(workspace)) {
-      return PrintableText.line(timers.name(UnitKeys.SCHEDULED));
-    }
-    return PageAddress.of(workspace).isEmpty() || !pageRuns(workspace, order)
-        ? ""
-        : "the web page's server";
-  }
-
-  /** Describes what is known about a plan for which no starter was found. */
-  private static String noStarter(Workspace workspace) {
-    var timers = new InstalledTimers(workspace);
-    return timers.isUnknown(UnitKeys.SCHEDULED)
-        ? "PIVM can't tell whether "
-            + PrintableText.line(timers.name(UnitKeys.SCHEDULED))
-            + " will start it, because its unit files can't be read"
-        : "nothing on this machine will start it";
-  }
-
-  /** Returns the timer that a person can enable if nothing starts a plan yet; otherwise null. */
-  public static @Nullable String timerToEnable(Workspace workspace, PlanRecord plan) {
-    return starter(workspace, plan.orders().getLast()).isEmpty()
-            && ScheduleNotes.timersUse(workspace)
-        ? new InstalledTimers(workspace).name(UnitKeys.SCHEDULED)
-        : null;
-  }
-
-  /** Says whether an approved plan will start. */
-  public static String outlook(Workspace workspace, PlanRecord plan) {
-    if (!plan.order().isScheduled()) {
-      return NOT_AUTOMATIC;
-    }
-    String starter = starter(workspace, plan.order());
-    String when = Objects.requireNonNull(plan.order().start()).calendar();
-    return starter.isEmpty()
-        ? "It is due on "
-            + when
-            + ", but "
-            + noStarter(workspace)
-            + ". "
-            + remedy(workspace, plan.order(), plan.id())
-        : "It starts automatically on " + when + " (within 5 minutes), through " + starter + ".";
-  }
-
-  private static String remedy(Workspace workspace, Order order, String id) {
-    var timers = new InstalledTimers(workspace);
-    if (timers.isUnknown(UnitKeys.SCHEDULED)) {
-      return "To check it: systemctl status " + PrintableText.line(timers.name(UnitKeys.SCHEDULED));
-    }
-    return ScheduleNotes.timersUse(workspace)
-        ? "To enable its timer, run this on the node: pivm approve " + id
-        : (pageRuns(workspace, order) ? "Keep pivm serve running, or run" : "Run")
-            + " this at that time: "
-            + workspace.command("assistant run-scheduled");
-  }
-
   /** Tells the assistant and the approver what happens after the approval. */
   static List<String> notes(OrderDraft draft, LaterStart start) {
     if (!start.automatic()) {
-      return List.of(NOT_AUTOMATIC);
+      return List.of(ScheduleOutlook.NOT_AUTOMATIC);
     }
     Workspace workspace = draft.workspace();
     String how = "Once approved, it starts automatically on " + start.calendar();
-    String starter = starter(workspace, draft.order());
+    String starter = ScheduleOutlook.starter(workspace, draft.order());
     if (starter.isEmpty() && new InstalledTimers(workspace).isUnknown(UnitKeys.SCHEDULED)) {
-      how = "It is due on " + start.calendar() + ", but " + noStarter(workspace) + ".";
+      how =
+          "It is due on "
+              + start.calendar()
+              + ", but "
+              + ScheduleOutlook.noStarter(workspace)
+              + ".";
     } else if (starter.isEmpty()) {
       how =
           ScheduleNotes.timersUse(workspace)
@@ -199,7 +138,7 @@ public record ScheduledPlans(Store store) {
               : "Nothing on this machine will start it on "
                   + start.calendar()
                   + ". "
-                  + remedy(workspace, draft.order(), "");
+                  + ScheduleOutlook.remedy(workspace, draft.order(), "");
     } else {
       how += ", through " + starter + ".";
     }

@@ -88,6 +88,10 @@ public final class Pipeline {
     Addition NONE = draft -> draft;
 
     Draft to(Draft draft);
+
+    default Addition and(Addition next) {
+      return draft -> next.to(to(draft));
+    }
   }
 
   /** Variant for plans that change neither connections nor access. */

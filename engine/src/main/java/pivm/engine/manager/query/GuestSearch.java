@@ -3,10 +3,7 @@ package pivm.engine.manager.query;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -15,8 +12,6 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.GuestFinder;
 import pivm.engine.observe.LoadReader;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.Observer;
 import pivm.engine.report.DateText;
 import pivm.engine.report.GuestAspect;
 import pivm.proxmox.Proxmox;
@@ -70,42 +65,5 @@ public record GuestSearch(ClusterManager manager) {
     return new GuestAspect.Snapshots(
         manager.connection().observer().details(listed, PlanningNeeds.snapshotsOf(vmids)),
         new DateText(ZoneId.systemDefault(), manager.context().time().now(), false));
-  }
-
-  /**
-   * Replaces a {@link NetworkQuery} with the VMIDs of the guests that it matches; returns other
-   * search terms unchanged.
-   *
-   * @throws PivmException if it matches no guest
-   */
-  public Stream<String> resolved(String word) {
-    if (NetworkQuery.of(word) == null) {
-      return Stream.of(word);
-    }
-    Observer observer = manager.connection().observer();
-    GuestFinder.Result result =
-        new GuestFinder(manager.connection().proxmox(), observer)
-            .find(observer.observe(ObservationRequest.of(new TreeSet<>())), List.of(word), false);
-    result
-        .unread()
-        .forEach(part ->
-            manager
-                .workspace()
-                .remark(
-                    "warning: incomplete search for "
-                        + word
-                        + ": "
-                        + part.subject()
-                        + ", "
-                        + part.reason()));
-    if (result.guests().isEmpty()) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          List.of(
-              "There is no guest " + word + ". Nothing was changed.",
-              "To list all guests: pivm guest list --show network"),
-          null);
-    }
-    return result.guests().stream().map(guest -> String.valueOf(guest.vmid()));
   }
 }

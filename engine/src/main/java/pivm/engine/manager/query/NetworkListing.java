@@ -5,17 +5,14 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.network.NetworkImport;
 import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredInterface;
 import pivm.engine.model.manifest.DesiredNetwork;
-import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
@@ -66,15 +63,5 @@ public record NetworkListing(
       }
       unread.add(new UnreadPart(node, String.valueOf(failed.getMessage())));
     }
-  }
-
-  /** Returns the edits that declare the active networks; see {@link NetworkImport}. */
-  public List<ManifestChange.SetNetwork> imported(Consumer<UnreadPart> leftOut) {
-    return nodes.entrySet().stream()
-        .filter(one -> one.getValue().pending() == null)
-        .flatMap(one ->
-            new NetworkImport(one.getKey(), one.getValue(), leftOut)
-                .changes(declared.getOrDefault(one.getKey(), List.of())).stream())
-        .toList();
   }
 }

@@ -2,7 +2,6 @@ package pivm.engine.manager.query;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -13,11 +12,9 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.kinds.datacenter.pool.PoolRows;
-import pivm.engine.kinds.network.NetworkInterface;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.kind.KindContract;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.observe.ObservationRequest;
@@ -25,8 +22,7 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.report.SameReasons;
 
 /**
- * The storages, pools, jobs or network interfaces in Proxmox, and what the manifests say about
- * them.
+ * The objects of one kind in Proxmox, and what the manifests say about them.
  *
  * @param existing the fields of each object by its id, without secrets
  * @param declared the ids that have an entry, with false for an entry that removes its object
@@ -36,52 +32,15 @@ public record ObjectListing(
     SortedMap<String, SortedMap<String, String>> existing,
     SortedMap<String, Boolean> declared,
     List<UnreadPart> unread) {
-  /**
-   * @param kind the nodes' networks, or a collection
-   */
+  public static ObjectListing empty() {
+    return new ObjectListing(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
+  }
+
   public static ObjectListing read(ClusterManager manager, ResourceKind<?> kind) {
-    var listing = new ObjectListing(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
-    Inventory seen =
-        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
-    if (kind.equals(ResourceKinds.NETWORK)) {
-      listing.addInterfaces(NetworkListing.read(manager, seen));
-    } else {
-      listing.addObjects(manager, seen, ClusterCollections.get(kind.word()));
-    }
-    return listing;
-  }
-
-  private void addObjects(ClusterManager manager, Inventory seen, ClusterCollection row) {
-    CollectionListing listing = CollectionListing.read(manager, seen, row);
-    listing.declared().objects().forEach((id, entry) -> declared.put(id, !entry.absent()));
-    existing.putAll(listing.found().values(row));
-    unread.addAll(listing.found().unread().values());
-    if (!row.toSee().holds(seen.rights())) {
-      unread.add(row.hidden());
-    }
-    if (row.equals(PoolRows.POOLS)) {
-      for (ObservedGuest guest : seen.guests().values()) {
-        SortedMap<String, String> pool = existing.get(Objects.requireNonNullElse(guest.pool(), ""));
-        if (pool != null) {
-          pool.merge("guests", guest.asSubject().shortName(), (some, more) -> some + ", " + more);
-        }
-      }
-    }
-  }
-
-  private void addInterfaces(NetworkListing networks) {
-    networks
-        .declared()
-        .forEach((node, entries) ->
-            entries.forEach(one -> declared.put(node + "/" + one.name(), !one.absent())));
-    for (var node : networks.nodes().entrySet()) {
-      for (NetworkInterface one : node.getValue().interfaces().values()) {
-        var values = new TreeMap<>(one.settings());
-        values.put("type", one.type());
-        existing.put(node.getKey() + "/" + one.name(), values);
-      }
-    }
-    unread.addAll(networks.unread());
+    return KindContract.of(kind)
+        .list(
+            manager,
+            manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>())));
   }
 
   /** Returns the ids of the objects that exist or are to be created. */
@@ -136,7 +95,10 @@ public record ObjectListing(
     List<String> lines = new ArrayList<>();
     lines.add(PrintableText.ended("No " + kind.noun() + " " + id + " was found" + hint));
     lines.addAll(SameReasons.unread(unread));
-    lines.add("All: pivm " + kind.command() + " list");
+    lines.add(
+        "All: pivm "
+            + (kind.equals(ResourceKinds.IMAGES) ? kind.word() : kind.command())
+            + " list");
     throw new PivmException(ExitCode.FAILED, lines, null);
   }
 }

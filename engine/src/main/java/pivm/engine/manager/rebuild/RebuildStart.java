@@ -26,7 +26,7 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.BackupName;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 
 /** Checks that a rebuild may begin or continue, before anything is changed. */
 public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
@@ -98,8 +98,8 @@ public record RebuildStart(ClusterManager manager, @Nullable Kit kit) {
       return List.of();
     }
     List<String> own =
-        manager.context().proxmox().call(ApiCall.get("/cluster/status")).objects().stream()
-            .map(row -> row.text("ip", ""))
+        ClusterStatus.read(manager.context().proxmox()).members().stream()
+            .map(ClusterStatus.Member::address)
             .toList();
     return kit.summary().nodes().stream()
         .filter(one ->

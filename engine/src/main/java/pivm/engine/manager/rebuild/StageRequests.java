@@ -14,7 +14,6 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.access.AccessRows;
-import pivm.engine.kinds.datacenter.access.PermissionId;
 import pivm.engine.kinds.datacenter.access.PermissionRows;
 import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.kinds.datacenter.ha.HaRows;
@@ -23,6 +22,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.Request;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredNetwork;
@@ -174,16 +174,15 @@ record StageRequests(ClusterManager manager) {
         manager.connection().observer().listed().stream()
             .filter(one -> vmids.contains(one.vmid()))
             .collect(Collectors.toMap(ObservedGuest::vmid, ObservedGuest::name));
+    Set<String> words = manager.declared().guests().wordsFor(names);
+    ClusterCollection row = PermissionRows.PERMISSIONS;
     Map<String, FieldSelection> permissions =
-        PermissionId.onGuests(
-                manager
-                    .declared()
-                    .of(ResourceKinds.of(PermissionRows.PERMISSIONS))
-                    .objects()
-                    .keySet(),
-                names,
-                manager.declared().guests())
-            .stream()
+        manager.declared().of(ResourceKinds.of(row)).objects().keySet().stream()
+            .filter(id ->
+                row.links().stream()
+                    .filter(link -> link.kind().equals(Address.GUESTS))
+                    .flatMap(link -> link.names().in(id, Map.of()).stream())
+                    .anyMatch(words::contains))
             .collect(Collectors.toMap(id -> id, _ -> FieldSelection.ALL));
     return of(List.of(PermissionRows.PERMISSIONS, BackupRows.BACKUP_JOBS))
         .only(

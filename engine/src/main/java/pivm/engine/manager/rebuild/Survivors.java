@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -13,9 +14,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
@@ -146,15 +150,27 @@ final class Survivors {
             "/nodes/" + node + "/storage/" + id + "/content/" + volume, this::exists);
   }
 
+  /**
+   * A disk that is taken for lost is restored from an older backup, so a failed read must not pass
+   * for that. Each type of storage words a missing volume differently.
+   */
   private boolean exists(String path) {
-    try {
-      return manager.context().proxmox().call(ApiCall.get(path)).asObject().has("size");
-    } catch (ProxmoxException missing) {
-      if (missing.concernsAllCalls()) {
-        throw missing;
-      }
-      return false;
-    }
+    return switch (Reading.lookUp(
+        () -> manager.context().proxmox().call(ApiCall.get(path)).asObject().has("size"),
+        refused ->
+            !(refused instanceof ProxmoxException.Forbidden)
+                && !(refused instanceof ProxmoxException.NodeUnreachable)
+                && !String.valueOf(refused.getMessage()).matches("(?is).*time(d )?out.*"))) {
+      case Reading.Known<Optional<Boolean>>(var found) -> found.orElse(false);
+      case Reading.Unreadable<Optional<Boolean>>(String reason, _) ->
+          throw new PivmException(
+              ExitCode.FAILED,
+              "It isn't known whether a disk has survived, because "
+                  + path
+                  + " can't be read: "
+                  + reason
+                  + ". To try again: pivm rebuild");
+    };
   }
 
   /** Returns the other nodes that have a volume which the guest's own node lacks. */

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.run.lock.WorkThreads;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
@@ -139,10 +140,7 @@ public record CephCluster(Proxmox proxmox, NodeShell shell) {
     var answers = new ConcurrentSkipListMap<String, Json.Obj>();
     var failures = new ConcurrentSkipListMap<String, ProxmoxException>();
     List<Thread> calls =
-        proxmox.call(ApiCall.get("/cluster/status")).objects().stream()
-            .filter(
-                one -> "node".equals(one.text("type")) && one.flag("online") && !one.flag("local"))
-            .map(one -> one.text("name", ""))
+        ClusterStatus.read(proxmox).othersOnline().stream()
             .map(node -> WorkThreads.start(node, () -> ask(node, answers, failures)))
             .toList();
     for (Thread call : calls) {

@@ -9,10 +9,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.VoteReader;
-import pivm.engine.rails.Preflight;
 import pivm.engine.rails.review.HostPreflight;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.Wait;
@@ -79,7 +79,7 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
    */
   public static List<String> obstacles(HostPreflight node, String otherwise) {
     List<String> reasons = new ArrayList<>();
-    if (node.pendingNetwork().equals(Preflight.Reading.of(true))) {
+    if (node.pendingNetwork().equals(Reading.of(true))) {
       reasons.add(PENDING_NETWORK);
     }
     if (node.quorumRisk() != null) {
@@ -124,7 +124,7 @@ public record NodeRestart(NodeSession node, List<String> healthChecks, int minut
     }
     // Somebody may have edited the network during the drain.
     if (facts == null
-        ? HostReader.pendingNetwork(proxmox, node.name()).equals(Preflight.Reading.of(true))
+        ? HostReader.pendingNetwork(proxmox, node.name()).equals(Reading.of(true))
         : facts.pendingNetwork()) {
       return WorkEnd.refused(node.name() + " was not restarted: " + PENDING_NETWORK);
     }

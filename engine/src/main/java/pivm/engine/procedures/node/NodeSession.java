@@ -16,6 +16,7 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.workers.script.GuestScript;
 import pivm.engine.workers.script.ScriptAnswer;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
@@ -158,16 +159,8 @@ public final class NodeSession {
   /** True if the node is a member of the corosync cluster and the cluster has quorum. */
   boolean inQuorum() {
     try {
-      boolean here = false;
-      boolean quorate = true;
-      for (Json.Obj one : context.proxmox().call(ApiCall.get("/cluster/status")).objects()) {
-        if ("cluster".equals(one.text("type"))) {
-          quorate = one.flag("quorate");
-        } else if (node.equals(one.text("name"))) {
-          here = one.flag("online");
-        }
-      }
-      return here && quorate;
+      ClusterStatus status = ClusterStatus.read(context.proxmox());
+      return status.quorate() && status.online().stream().anyMatch(one -> one.name().equals(node));
     } catch (ProxmoxException away) {
       return false;
     }

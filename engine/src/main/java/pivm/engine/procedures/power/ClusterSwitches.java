@@ -3,6 +3,7 @@ package pivm.engine.procedures.power;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
@@ -54,17 +55,14 @@ record ClusterSwitches(Proxmox proxmox) {
 
   /** Returns the online nodes, except the one that PIVM sends its API calls to. */
   List<String> otherNodesOnline() {
-    return proxmox.call(ApiCall.get("/cluster/status")).objects().stream()
-        .filter(one -> "node".equals(one.text("type")) && one.flag("online") && !one.flag("local"))
-        .map(one -> one.text("name", ""))
-        .toList();
+    return ClusterStatus.read(proxmox).othersOnline();
   }
 
   /** Returns the node that PIVM sends its API calls to; null if unknown. */
   @Nullable String entryNode() {
-    return proxmox.call(ApiCall.get("/cluster/status")).objects().stream()
-        .filter(one -> one.flag("local"))
-        .map(one -> one.text("name", ""))
+    return ClusterStatus.read(proxmox).members().stream()
+        .filter(ClusterStatus.Member::local)
+        .map(ClusterStatus.Member::name)
         .findFirst()
         .orElse(null);
   }

@@ -178,7 +178,7 @@ record VolumeCheck(VolumeSurvey survey, Found found) {
     if (found.storage().shared() || guest.node().equals(found.node())) {
       return null;
     }
-    if (seen().cluster().replication() == null) {
+    if (!seen().cluster().replication().isKnown()) {
       return "it may be a replica of "
           + guest.subject()
           + ", and the replication jobs can't be read";

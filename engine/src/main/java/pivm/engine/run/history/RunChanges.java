@@ -2,6 +2,7 @@ package pivm.engine.run.history;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -19,6 +20,7 @@ import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.HealthOperation;
+import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
@@ -170,10 +172,25 @@ public record RunChanges(
     return all;
   }
 
+  /** Returns what was written to the networks that were then activated. */
+  public List<NetworkOperation.Stage> networks() {
+    var staged = new HashMap<String, NetworkOperation.Stage>();
+    var applied = new TreeMap<String, NetworkOperation.Stage>();
+    for (Work work : works) {
+      if (work instanceof NetworkOperation.Stage stage) {
+        staged.put(stage.node(), stage);
+      } else if (work instanceof NetworkOperation.Apply apply) {
+        applied.computeIfAbsent(apply.node(), staged::get);
+      }
+    }
+    return List.copyOf(applied.values());
+  }
+
   /** True if an undo would restore anything. */
   public boolean canBeUndone() {
     return !objects.isEmpty()
         || !firewalls().isEmpty()
+        || !networks().isEmpty()
         || guests.values().stream().anyMatch(GuestRunChanges::canBeUndone);
   }
 

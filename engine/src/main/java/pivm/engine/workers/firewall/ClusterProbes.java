@@ -18,9 +18,8 @@ import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.workers.health.HealthCheck;
 import pivm.engine.workers.network.ReachabilityCheck;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.command.NodeShell;
-import pivm.proxmox.json.Json;
 
 /**
  * The connections to a cluster's nodes and to the health ports of its guests.
@@ -64,11 +63,11 @@ public record ClusterProbes(
 
   private List<Probe> ofNodes(WorkContext context, PlannedClosings plan) {
     List<Probe> all = new ArrayList<>();
-    for (Json.Obj row : members(context)) {
-      String node = row.text("name", "");
-      String address = row.text("ip");
+    for (ClusterStatus.Member member : members(context)) {
+      String node = member.name();
+      String address = member.address();
       all.add(Probe.vital(node, () -> reach.problem(node) == null));
-      if (address != null && direct.getAsBoolean()) {
+      if (!address.isEmpty() && direct.getAsBoolean()) {
         all.add(Probe.vital("port " + API + " of " + node, () -> connects(address, API)));
         all.add(
             new Probe(
@@ -88,10 +87,8 @@ public record ClusterProbes(
   }
 
   /** Returns the nodes that are online. */
-  static List<Json.Obj> members(WorkContext context) {
-    return context.proxmox().call(ApiCall.get("/cluster/status")).objects().stream()
-        .filter(row -> row.text("type", "").equals("node") && row.flag("online"))
-        .toList();
+  static List<ClusterStatus.Member> members(WorkContext context) {
+    return ClusterStatus.read(context.proxmox()).online();
   }
 
   private Probe ofHealth(

@@ -15,7 +15,7 @@ import pivm.engine.kinds.network.NetworkRollback;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.workers.network.NodeRollback;
-import pivm.proxmox.json.Json;
+import pivm.proxmox.ClusterStatus;
 
 /**
  * The timers that restore a firewall's file, one on each node. The nodes share a mark, so the first
@@ -52,11 +52,11 @@ final class NodeTimers {
   void arm(FirewallScope scope) throws EditSender.Stopped, InterruptedException {
     id = Long.toString(context.now().toEpochMilli());
     renewed = context.now();
-    for (Json.Obj member :
+    for (ClusterStatus.Member member :
         ClusterProbes.members(context).stream()
-            .sorted(Comparator.comparing(row -> !row.flag("local")))
+            .sorted(Comparator.comparing(one -> !one.local()))
             .toList()) {
-      String node = member.text("name", "");
+      String node = member.name();
       context.mark(ARMED + id + " " + node);
       try {
         back.arm(node, SECONDS, id, scope.file());

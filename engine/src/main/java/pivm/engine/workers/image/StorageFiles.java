@@ -14,15 +14,15 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /** Lists the images on storages. */
-final class StorageFiles {
+public final class StorageFiles {
   /** Time limit for listing a storage, so that a storage that hangs doesn't block the others. */
   static final Duration LIMIT = Duration.ofSeconds(15);
 
-  private static final List<String> CONTENT = List.of("iso", "vztmpl", "import");
+  public static final List<String> CONTENT = List.of("iso", "vztmpl", "import");
 
   private final Proxmox proxmox;
 
-  StorageFiles(Proxmox proxmox) {
+  public StorageFiles(Proxmox proxmox) {
     this.proxmox = proxmox;
   }
 
@@ -31,7 +31,7 @@ final class StorageFiles {
    *
    * @param storage null if its supported content types are not known
    */
-  ImageObservation.StorageContent list(ImagePlace place, @Nullable Storage storage) {
+  public ImageObservation.StorageContent list(ImagePlace place, @Nullable Storage storage) {
     SortedMap<String, Storage.Volume> volumes = new TreeMap<>();
     try {
       for (String content : CONTENT) {

@@ -1,6 +1,7 @@
 package pivm.engine.workers.network;
 
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -21,11 +22,14 @@ import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.kinds.network.ObservedNetwork;
 import pivm.engine.kinds.network.TouchedBridges;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Reading;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.observe.KindObserver;
+import pivm.engine.observe.Observer;
 import pivm.engine.rails.review.HostPreflight;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -81,7 +85,7 @@ public final class NetworkKind implements KindObserver {
     SortedMap<String, DesiredNetwork.OfNode> declared = NetworkPlanner.declared(desired, inventory);
     SortedMap<String, NodeObservation> observations = new TreeMap<>();
     if (!declared.isEmpty()) {
-      var cluster = Addresses.read(networks.proxmox(), endpoints);
+      var cluster = Addresses.read(networks.proxmox(), inventory, endpoints);
       observations.putAll(observeNodes(declared, inventory, cluster));
     }
     return new NetworkPlanner(desired, observations, options);
@@ -164,7 +168,7 @@ public final class NetworkKind implements KindObserver {
   ObservedNetwork observeForReplacement(String node, Inventory inventory)
       throws InterruptedException {
     NodeNetwork now = networks.read(node);
-    var cluster = Addresses.read(networks.proxmox(), endpoints);
+    var cluster = Addresses.read(networks.proxmox(), inventory, endpoints);
     GuestBridges bridges = GuestBridges.of(node, inventory, networks.proxmox());
     NodeFacts facts = facts(node, cluster, bridges);
     return new ObservedNetwork(now, now.pending(), null, null, null, facts)
@@ -177,7 +181,8 @@ public final class NetworkKind implements KindObserver {
         cluster.links(node),
         bridges.guests(),
         bridges.tagged(),
-        bridges.unseen());
+        bridges.unseen(),
+        cluster.unread());
   }
 
   private static HostsFile hosts(Proxmox proxmox, String node) {
@@ -188,16 +193,21 @@ public final class NetworkKind implements KindObserver {
   private record Addresses(
       SortedMap<String, SortedMap<String, String>> byNode,
       SortedMap<String, SortedSet<String>> corosync,
-      SortedSet<String> endpoints) {
-
-    static Addresses read(Proxmox proxmox, SortedSet<String> endpoints) {
-      var found = new Addresses(new TreeMap<>(), new TreeMap<>(), endpoints);
-      for (Json.Obj one : list(proxmox, "/cluster/status")) {
-        if (one.text("type", "").equals("node")) {
-          found.put(one.text("name"), one.text("ip"), "the cluster's address of the node");
-        }
-      }
-      for (Json.Obj one : list(proxmox, "/cluster/config/nodes")) {
+      SortedSet<String> endpoints,
+      List<UnreadPart> unread) {
+    static Addresses read(Proxmox proxmox, Inventory inventory, SortedSet<String> endpoints) {
+      var found = new Addresses(new TreeMap<>(), new TreeMap<>(), endpoints, new ArrayList<>());
+      Observer.members(proxmox, inventory)
+          .orReport("the cluster's address of the node", found.unread::add, List.of())
+          .forEach(
+              one -> found.put(one.name(), one.address(), "the cluster's address of the node"));
+      // A standalone node has no links.
+      for (Json.Obj one :
+          Reading.attempt(() -> proxmox.call(ApiCall.get("/cluster/config/nodes")).objects())
+              .orReport(
+                  "corosync's links",
+                  inventory.nodes().size() > 1 ? found.unread::add : _ -> {},
+                  List.of())) {
         for (String key : one.members().keySet()) {
           String node = one.text("name", one.text("node", ""));
           String address = one.text(key, "");
@@ -208,18 +218,6 @@ public final class NetworkKind implements KindObserver {
         }
       }
       return found;
-    }
-
-    /**
-     * Returns an empty list if the cluster's configuration can't be read: the node may be
-     * standalone, or the user may lack permissions.
-     */
-    private static Iterable<Json.Obj> list(Proxmox proxmox, String path) {
-      try {
-        return proxmox.call(ApiCall.get(path)).objects();
-      } catch (ProxmoxException cannotBeSeen) {
-        return List.of();
-      }
     }
 
     private void put(@Nullable String node, @Nullable String address, String use) {

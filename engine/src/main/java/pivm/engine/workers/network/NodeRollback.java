@@ -86,7 +86,7 @@ public final class NodeRollback {
    * @throws CommandFailedException if no earlier interfaces are stored, changes are pending, or the
    *     earlier interfaces are already active
    */
-  NodeNetwork earlier(String node) throws CommandFailedException, InterruptedException {
+  public NodeNetwork earlier(String node) throws CommandFailedException, InterruptedException {
     String listed = run(node, script.command("earlier"), SHORT);
     try {
       return NodeNetwork.of(JsonText.read(listed), null);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.rails.Preflight;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.proxmox.ApiCall;
@@ -71,7 +71,7 @@ class SharedVolumeTest {
 
   private static List<String> neededBy(PlanningResult planned) {
     return Objects.requireNonNull(planned.preflights().get(210)).dependents()
-            instanceof Preflight.Reading.Known(var all)
+            instanceof Reading.Known(var all)
         ? all
         : List.of();
   }

@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
@@ -209,7 +210,7 @@ class PreflightReaderTest {
 
     assertThat(check.backup())
         .isEqualTo(
-            Preflight.Reading.of(
+            Reading.of(
                 List.of(
                     new Preflight.Backup("local:backup/odd", Instant.ofEpochSecond(2), false),
                     new Preflight.Backup("local:backup/ct", Instant.ofEpochSecond(1), false))));
@@ -227,11 +228,11 @@ class PreflightReaderTest {
 
   private static List<String> backups(FakeProxmox proxmox, GuestType type) throws Exception {
     return switch (read(proxmox, (_, _, _) -> LISTING, type).backup()) {
-      case Preflight.Reading.Known(var all) -> {
+      case Reading.Known(var all) -> {
         assertThat(all).allMatch(Preflight.Backup::certain);
         yield all.stream().map(Preflight.Backup::volume).toList();
       }
-      case Preflight.Reading.Unreadable(var reason, _) -> List.of(reason);
+      case Reading.Unreadable(var reason, _) -> List.of(reason);
     };
   }
 
@@ -250,7 +251,7 @@ class PreflightReaderTest {
 
     assertThat(read(restored, (_, _, _) -> LISTING, GuestType.LXC).backup())
         .isEqualTo(
-            Preflight.Reading.of(
+            Reading.of(
                 List.of(
                     new Preflight.Backup(
                         "local:backup/new", Instant.ofEpochSecond(1768640400), false),
@@ -293,8 +294,8 @@ class PreflightReaderTest {
                 "/nodes/pve-01/qemu/210/agent/exec-status?pid=77",
                 "{\"exited\":1,\"out-data\":" + quoted(LISTING) + "}");
     Preflight check = read(proxmox, ContainerShell.none(), GuestType.QEMU);
-    assertThat(check.services()).isEqualTo(Preflight.Reading.of(List.of("cron", "nginx")));
-    assertThat(check.addresses()).isEqualTo(Preflight.Reading.of(List.of("10.0.0.9")));
+    assertThat(check.services()).isEqualTo(Reading.of(List.of("cron", "nginx")));
+    assertThat(check.addresses()).isEqualTo(Reading.of(List.of("10.0.0.9")));
   }
 
   private static String quoted(String text) {

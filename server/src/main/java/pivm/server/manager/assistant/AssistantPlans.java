@@ -25,7 +25,7 @@ import pivm.engine.manager.order.PlanNotes;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.order.PlanRecords;
-import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.manager.order.ScheduleOutlook;
 import pivm.engine.manager.order.Task;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.Visibility;
@@ -178,7 +178,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
                   ? "The assistant can now apply the plan, but only once."
                   : stored.order().isScheduled()
                       ? "The plan starts automatically at that time."
-                      : ScheduledPlans.NOT_AUTOMATIC);
+                      : ScheduleOutlook.NOT_AUTOMATIC);
       case RUNNING -> "It is being applied.";
       case DONE -> "It is applied.";
       case FAILED ->

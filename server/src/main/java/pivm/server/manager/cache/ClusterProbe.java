@@ -15,10 +15,9 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.DateText;
-import pivm.proxmox.ApiCall;
+import pivm.proxmox.ClusterStatus;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
-import pivm.proxmox.json.Json;
 import pivm.server.manager.ManagerFactory;
 import pivm.server.service.ServiceUnavailable;
 
@@ -117,14 +116,10 @@ final class ClusterProbe {
   /** The nodes that are online. */
   private SortedSet<String> nodes() throws InterruptedException {
     try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
-      var nodes = new TreeSet<String>();
-      for (Json.Obj one :
-          manager.connection().proxmox().call(ApiCall.get("/cluster/status")).objects()) {
-        if (one.text("type", "").equals("node") && one.flag("online")) {
-          nodes.add(one.text("name", ""));
-        }
-      }
-      return nodes;
+      return new TreeSet<>(
+          ClusterStatus.read(manager.connection().proxmox()).online().stream()
+              .map(ClusterStatus.Member::name)
+              .toList());
     } catch (PivmException settings) {
       // Invalid settings don't mean that the cluster is down.
       throw new IllegalStateException(settings);

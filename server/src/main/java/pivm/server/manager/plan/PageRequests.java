@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.manager.request.ActionRequests;
 import pivm.engine.manager.request.Request;
@@ -44,6 +45,10 @@ public final class PageRequests {
   public static Request request(PageRequest request) {
     Action action = request.action();
     if (action == Action.APPLY) {
+      ObjectName object = ObjectName.parse(request.object());
+      if (object != null && object.kind().planned()) {
+        return Request.Reconcile.of(object.kind()).only(object.fields());
+      }
       return request.isAll() ? ClusterCache.ALL : guests(request.vmids());
     }
     SortedSet<Integer> guests = action == Action.UNDO ? new TreeSet<>() : request.vmids();

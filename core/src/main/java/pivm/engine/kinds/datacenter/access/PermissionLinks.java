@@ -5,13 +5,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import pivm.engine.model.access.AccessPromise;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.reference.Link;
+import pivm.engine.model.reference.Reference;
 
 /** The objects in a permission's id: its holder, and what its path covers. */
 public final class PermissionLinks {
   /** The paths of objects, with the name as the first group, by kind. */
-  public static final Map<String, String> PATHS =
+  private static final Map<String, String> PATHS =
       Map.ofEntries(
           Map.entry(Address.GUESTS, "(?:/vms/)?([^/]+)"),
           Map.entry(Address.NODES, "/nodes/(.+)"),
@@ -60,5 +64,28 @@ public final class PermissionLinks {
     return Link.loose(kind, "path")
         .by((id, _) -> List.of(PermissionId.of(id).target()))
         .each(pattern);
+  }
+
+  /** Returns what a promise about access names. */
+  public static Stream<Reference> in(AccessPromise promise) {
+    String file = PermissionRows.FAMILY.manifest();
+    String target = promise.question().target();
+    return Stream.concat(
+        promise.named().stream()
+            .map(holder ->
+                new Reference(
+                    Address.NONE,
+                    file,
+                    Link.loose(holder.type().word() + "s", Promises.LIST),
+                    holder.id())),
+        target.startsWith("/")
+            ? Reference.in(
+                Address.NONE,
+                file,
+                PATHS.entrySet().stream()
+                    .map(one -> Link.loose(one.getKey(), Promises.LIST).each(one.getValue()))
+                    .toList(),
+                Map.of(Promises.LIST, target))
+            : Reference.selecting(Address.NONE, file, Promises.LIST, Stream.of(target)));
   }
 }

@@ -124,7 +124,9 @@ final class PermissionRules implements CollectionRules {
     return all;
   }
 
-  /** The entries of a guest that is declared absent aren't created again once it is gone. */
+  /**
+   * The entries of a guest that is declared absent are never created, since they would outlive it.
+   */
   private static void dropDestroyed(
       SortedMap<String, DesiredObject> all,
       DesiredState guests,
@@ -132,9 +134,7 @@ final class PermissionRules implements CollectionRules {
       ObjectFacts facts) {
     var gone = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     for (DesiredGuest guest : guests.guests()) {
-      if (guest.power() == DesiredGuest.Power.ABSENT
-          && facts.inventory().wouldShow(guest.vmid())
-          && facts.inventory().guest(guest.vmid()) == null) {
+      if (guest.power() == DesiredGuest.Power.ABSENT && facts.inventory().wouldShow(guest.vmid())) {
         gone.add(AccessPaths.guest(guest.vmid()));
         Stream.ofNullable(guest.hostname())
             .filter(name -> !names.contains(name))

@@ -67,7 +67,7 @@ final class ReplicatedGuests extends Ownership {
       DesiredState guests,
       RequestedObjects requested,
       Inventory inventory) {
-    List<ReplicationJob> present = inventory.cluster().replication();
+    List<ReplicationJob> present = inventory.cluster().replication().orElse(List.of());
     List<ReplicationJob> coming =
         declared.objects().values().stream()
             .filter(job ->
@@ -76,7 +76,7 @@ final class ReplicatedGuests extends Ownership {
                     && inventory.guest(ReplicationJob.guestOf(job.id())) == null)
             .map(job -> ReplicationJob.of(job.id(), job::value))
             .toList();
-    return present == null || coming.isEmpty()
+    return !inventory.cluster().replication().isKnown() || coming.isEmpty()
         ? inventory
         : inventory.withCluster(
             inventory

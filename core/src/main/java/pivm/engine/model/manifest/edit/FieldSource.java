@@ -13,7 +13,7 @@ import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
 
 /**
- * The part of a manifest that declares a guest's field.
+ * The part of a manifest that declares a field.
  *
  * @param part {@code its entry}, {@code its row}, {@code profile web} or {@code defaults}
  * @param line first line of the field, counted from 1
@@ -22,8 +22,39 @@ import pivm.engine.text.JsonTreeReader;
  */
 public record FieldSource(String part, int line, int end, String value) {
 
+  public static final String ENTRY = "its entry";
+  public static final String EVERY_NODE = "the entry for every node";
+
   /**
-   * Finds the source of a field; null if the field is not declared.
+   * Finds a field in one object of a manifest; null if either is missing.
+   *
+   * @param field a path with dots; empty for the whole object
+   */
+  public static @Nullable FieldSource in(
+      String manifest, @Nullable JsonTree object, String field, String part) {
+    JsonTree value = object;
+    for (String name : field.isEmpty() ? new String[0] : field.split("\\.", -1)) {
+      value =
+          value instanceof JsonTree.Obj parent
+              ? parent.members().stream()
+                  .filter(one -> one.name().equalsIgnoreCase(name))
+                  .map(JsonTree.Member::value)
+                  .findFirst()
+                  .orElse(null)
+              : null;
+    }
+    var text = new SourceText("", manifest);
+    return value == null
+        ? null
+        : new FieldSource(
+            part,
+            text.place(value.start()).line(),
+            text.place(value.end() - 1).line(),
+            field.isEmpty() ? "" : plain(value));
+  }
+
+  /**
+   * Finds the source of a guest's field; null if the field is not declared.
    *
    * @param path {@code [memory]} or {@code [options, onboot]}; empty for the whole entry
    * @throws IllegalArgumentException if the text isn't a manifest
@@ -39,7 +70,7 @@ public record FieldSource(String part, int line, int end, String value) {
         tree instanceof JsonTree.Obj object
             ? SharedFields.read(object, ignoredFindings)
             : SharedFields.NONE;
-    ignoredFindings.setSubject(guest.vmids().isRow() ? "its row" : "its entry");
+    ignoredFindings.setSubject(guest.vmids().isRow() ? "its row" : ENTRY);
     if (path.isEmpty()) {
       return of(guest.entry().start(), guest.entry().end(), "", ignoredFindings);
     }

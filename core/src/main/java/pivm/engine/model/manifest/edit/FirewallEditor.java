@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallScope.Level;
 import pivm.engine.model.manifest.DeclaredFirewall;
@@ -42,7 +43,7 @@ public final class FirewallEditor {
     if (owner.level() == Level.CLUSTER) {
       edited = FirewallAssignment.apply(text, Level.CLUSTER, fields);
     } else {
-      List<String> path = List.of(owner.level() == Level.NODE ? "nodes" : "vnets", owner.id());
+      List<String> path = path(owner);
       JsonTree.Obj top = FirewallAssignment.object(text);
       edited =
           put(
@@ -93,6 +94,28 @@ public final class FirewallEditor {
       }
     }
     return edited;
+  }
+
+  private static List<String> path(FirewallScope owner) {
+    return owner.level() == Level.CLUSTER
+        ? List.of()
+        : List.of(owner.level() == Level.NODE ? "nodes" : "vnets", owner.id());
+  }
+
+  /** Finds where a part is declared; see {@link FieldSource#in}. */
+  public static @Nullable FieldSource source(String text, FirewallScope owner, String part) {
+    JsonTree own = FirewallAssignment.find(JsonTreeReader.parse(text), path(owner));
+    return FieldSource.in(
+        text,
+        own instanceof JsonTree.Arr rules
+            ? new JsonTree.Obj(
+                rules.start(),
+                rules.end(),
+                List.of(
+                    new JsonTree.Member(rules.start(), rules.start(), FirewallParts.RULES, rules)))
+            : own,
+        part,
+        FieldSource.ENTRY);
   }
 
   private static String source(String text, @Nullable JsonTree value) {

@@ -46,6 +46,11 @@ public final class ImageEditor {
         : text;
   }
 
+  /** Finds where a field is declared; see {@link FieldSource#in}. */
+  public static @Nullable FieldSource source(String text, String os, String field) {
+    return FieldSource.in(text, entry(JsonTreeReader.parse(text), os), field, FieldSource.ENTRY);
+  }
+
   private static JsonTree declared(String text, String os) {
     JsonTree entry = entry(JsonTreeReader.parse(text), os);
     if (entry == null) {

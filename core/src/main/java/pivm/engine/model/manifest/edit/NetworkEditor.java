@@ -2,6 +2,7 @@ package pivm.engine.model.manifest.edit;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.schema.NetworkFields;
 import pivm.engine.text.JsonTree;
@@ -19,6 +20,13 @@ public final class NetworkEditor {
   private static final String DNS = "dns";
   private static final ObjectFields INTERFACE = new ObjectFields(NetworkFields.INTERFACE_FIELDS);
   private static final ObjectFields SERVERS = new ObjectFields(NetworkFields.DNS);
+
+  /** An entry that removes its interface can't have settings. */
+  private static final List<String> REMOVAL =
+      NetworkFields.INTERFACE_FIELDS.names().stream()
+          .filter(name -> !List.of(NAME, "type").contains(name))
+          .map(name -> name + (name.equals("state") ? "=absent" : "="))
+          .toList();
 
   /**
    * Sets fields of an interface, or the name servers of a node. An interface that the manifest
@@ -44,7 +52,9 @@ public final class NetworkEditor {
   private static String setInterface(String text, String node, String name, List<String> fields) {
     if (ObjectFields.entry(interfaces(JsonTreeReader.parse(text), node), NAME, name) != null) {
       return INTERFACE.set(
-          text, root -> ObjectFields.entry(interfaces(root, node), NAME, name), fields);
+          text,
+          root -> ObjectFields.entry(interfaces(root, node), NAME, name),
+          fields.contains("state=absent") ? REMOVAL : fields);
     }
     var all = new ArrayList<>(List.of(NAME + "=" + name));
     all.addAll(fields);
@@ -64,10 +74,25 @@ public final class NetworkEditor {
   }
 
   private static @Nullable JsonTree interfaces(JsonTree root, String node) {
-    JsonTree nodeEntry = node(root, node);
+    JsonTree nodeEntry = root instanceof JsonTree.Arr ? root : node(root, node);
     return nodeEntry instanceof JsonTree.Obj
         ? ObjectFields.member(nodeEntry, "interfaces")
         : nodeEntry;
+  }
+
+  /** Finds where a field is declared; see {@link FieldSource#in}. */
+  public static @Nullable FieldSource source(String text, String id, String field) {
+    JsonTree root = JsonTreeReader.parse(text);
+    String[] parts = id.split("/", 2);
+    Function<String, @Nullable JsonTree> entry =
+        node ->
+            parts.length == 1
+                ? node(root, node)
+                : ObjectFields.entry(interfaces(root, node), NAME, parts[1]);
+    FieldSource own = FieldSource.in(text, entry.apply(parts[0]), field, FieldSource.ENTRY);
+    return own != null
+        ? own
+        : FieldSource.in(text, entry.apply("*"), field, FieldSource.EVERY_NODE);
   }
 
   private static String setServers(String text, String node, List<String> words) {

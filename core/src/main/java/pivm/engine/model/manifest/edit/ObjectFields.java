@@ -81,6 +81,9 @@ record ObjectFields(SchemaFields fields) {
       throw new IllegalArgumentException(
           name + " is not a field here" + NearestName.hint(name, fields.names()));
     }
+    if (field.nullable() && value.equals("null")) {
+      return Json.Null.NULL;
+    }
     return switch (field.shape()) {
       case FieldShape.Names _ -> {
         var names = new ArrayList<Json>();

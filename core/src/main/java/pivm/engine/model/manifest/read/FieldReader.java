@@ -1,7 +1,10 @@
 package pivm.engine.model.manifest.read;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.NearestName;
@@ -9,6 +12,7 @@ import pivm.engine.model.manifest.schema.SchemaField;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.JsonTree;
 import pivm.proxmox.config.CachedPatterns;
+import pivm.proxmox.config.WordList;
 
 /** Reads fields that are not config keys. Each method returns null after reporting an error. */
 public final class FieldReader {
@@ -129,6 +133,24 @@ public final class FieldReader {
             value.start(), prefix + member.name() + " has " + value.describe() + "; write names");
       }
     }
+    return names;
+  }
+
+  /** Reads the fields that an entry of a collection or a network ignores. */
+  public Set<String> ignored(JsonTree.@Nullable Member member, Collection<String> known) {
+    if (member == null) {
+      return Set.of();
+    }
+    var names = new TreeSet<>(WordList.split(String.join(",", names(member))));
+    names.stream()
+        .filter(name -> !known.contains(name))
+        .forEach(name ->
+            findings.error(
+                member.value().start(),
+                "ignore has "
+                    + name
+                    + ", which isn't a field that can be ignored"
+                    + NearestName.hint(name, known)));
     return names;
   }
 }

@@ -23,6 +23,8 @@ final class InterfaceReader {
   private static final Pattern NUMBERED_VLAN = Pattern.compile("(\\S+)\\.(\\d+)");
   private static final Pattern PLAIN_VLAN = Pattern.compile("vlan(\\d+)");
   private static final int LONGEST = 15;
+  private static final Set<String> NO_SETTINGS =
+      Set.of("iface", "type", "state", SchemaFields.IGNORE);
 
   /**
    * Additional fields that Proxmox returns when it lists interfaces. They are accepted because an
@@ -117,6 +119,12 @@ final class InterfaceReader {
     address("", "cidr");
     address("6", "cidr6");
     leftAsItIs();
+    Set<String> ignored =
+        reader.ignored(
+            members.get(SchemaFields.IGNORE),
+            NetworkFields.INTERFACE_FIELDS.names().stream()
+                .filter(one -> !NO_SETTINGS.contains(one))
+                .toList());
     if (absent) {
       rejectFieldsIfAbsent();
     } else if (name != null && type != null) {
@@ -125,7 +133,7 @@ final class InterfaceReader {
     return findings.errors() > before || name == null
         ? null
         : new DesiredInterface(
-            findings.source().place(entry.start()), name, type, absent, set, unset);
+            findings.source().place(entry.start()), name, type, absent, set, unset, ignored);
   }
 
   private JsonTree.@Nullable Member required(String name, String hint) {
@@ -195,7 +203,7 @@ final class InterfaceReader {
   private void field(JsonTree.Member member, @Nullable String type) {
     String name = member.name();
     SchemaField field = NetworkFields.INTERFACE_FIELDS.find(name);
-    if (field == null || Set.of("iface", "type", "state").contains(name)) {
+    if (field == null || NO_SETTINGS.contains(name)) {
       return;
     }
     Set<String> types = NetworkFields.TYPES.get(name);

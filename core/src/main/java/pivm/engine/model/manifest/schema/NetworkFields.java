@@ -69,7 +69,8 @@ public final class NetworkFields {
           .plain("vlan-raw-device", INTERFACE, false, "Parent interface of the VLAN")
           .plain("mtu", new FieldShape.Whole(1280, 65_520), true, "MTU, in bytes")
           .plain("autostart", new FieldShape.Flag(), false, "true: start the interface at boot")
-          .plain("comments", new FieldShape.Pattern("[\\s\\S]*", "any text"), true, "A comment");
+          .plain("comments", new FieldShape.Pattern("[\\s\\S]*", "any text"), true, "A comment")
+          .ignoring();
 
   public static final SchemaFields DNS =
       new SchemaFields()

@@ -15,6 +15,7 @@ import pivm.proxmox.schema.KeyNumber;
  * published JSON Schema.
  */
 public final class SchemaFields {
+  public static final String IGNORE = "ignore";
   private static final Set<GuestType> BOTH = EnumSet.allOf(GuestType.class);
   private static final Set<GuestType> VM = EnumSet.of(GuestType.QEMU);
   private static final Set<GuestType> CONTAINER = EnumSet.of(GuestType.LXC);
@@ -348,5 +349,14 @@ public final class SchemaFields {
     return name.startsWith(pattern.substring(0, base))
         && name.length() > base
         && name.chars().skip(base).allMatch(Character::isDigit);
+  }
+
+  /** Adds the field that exempts others from the comparison. */
+  public SchemaFields ignoring() {
+    return plain(
+        IGNORE,
+        new FieldShape.Names(),
+        false,
+        "Fields that are only set at creation, and never compared");
   }
 }

@@ -1,0 +1,275 @@
+package pivm.cli.laws;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import pivm.cli.GitFolder;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.manager.kind.ObjectName;
+import pivm.engine.model.inventory.Cluster;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.proxmox.json.Json;
+import pivm.server.service.EntryEditRequest;
+import pivm.simulator.api.call.SimRequest;
+
+/**
+ * Every kind can be imported, explained and undone. A manual change shows everywhere, and each
+ * front end can reset, keep or ignore it.
+ */
+@Tag("long")
+class OneContractTest {
+  private static final String APPLY = "pivm apply --yes";
+
+  /**
+   * An object, and a change to it.
+   *
+   * @param first the lines that create it
+   * @param second the lines that change it
+   */
+  record Sample(ObjectName name, List<String> first, List<String> second) {
+    @Override
+    public String toString() {
+      return name.kind().word();
+    }
+  }
+
+  @TempDir Path folder;
+  private SimulatedTestbed testbed;
+  private Scene scene;
+
+  private void begin(@Nullable String shape) throws IOException {
+    testbed = new SimulatedTestbed(shape, folder);
+    scene = new Scene(testbed, folder);
+    new Walk(List.of(), List.of()).prepare(scene, new Tally());
+    Files.writeString(folder.resolve("variables.json"), "{}");
+    scene.prepare("export PIVM_GITOPS_SECRETS=env:SAMPLE_SECRET");
+  }
+
+  @AfterEach
+  void end() {
+    testbed.close();
+  }
+
+  /** The laws' search does this for guests, and the other kinds have their tests below. */
+  static Stream<Sample> samples() {
+    return ResourceKinds.planned().stream()
+        .filter(kind -> !List.of("guests", "images", "acme-accounts").contains(kind.word()))
+        .map(OneContractTest::sample);
+  }
+
+  private static Sample sample(ResourceKind<?> kind) {
+    String network = "pivm network apply --yes --confirm-when-reachable";
+    return switch (kind.word()) {
+      case "network" ->
+          new Sample(
+              new ObjectName(kind, "pve-1/vmbr8"),
+              List.of("pivm network add pve-1/vmbr8 type=bridge mtu=1400", network),
+              List.of("pivm network set pve-1/vmbr8 mtu=1300", network));
+      case "firewall" ->
+          new Sample(
+              new ObjectName(kind, "cluster"),
+              List.of("pivm firewall set cluster aliases.office=192.0.2.1", APPLY),
+              List.of("pivm firewall set cluster aliases.office=192.0.2.2", APPLY));
+      default -> {
+        ClusterCollection row = ClusterCollections.get(kind.word());
+        List<String> life =
+            Tables.life(row).lines().stream()
+                .map(line ->
+                    line.replace("run apply", APPLY)
+                        .replaceFirst(
+                            ".*/ha/resources.*", "pivm guest set {guest} ha.state=started"))
+                .filter(line -> line.matches("(maybe )?p.*"))
+                .toList();
+        int made = life.indexOf(APPLY) + 1;
+        yield new Sample(
+            new ObjectName(kind, Tables.sample(row).text("id", ObjectKind.ONLY)),
+            life.subList(0, made),
+            life.subList(made, made + 2));
+      }
+    };
+  }
+
+  @ParameterizedTest
+  @MethodSource("samples")
+  void forEveryKind(Sample sample) throws Exception {
+    begin(Map.of("ceph-pools", "ceph", "replication-jobs", "zfs").get(sample.toString()));
+    if (sample.toString().equals("replication-jobs")) {
+      scene.prepare("pivm replication-job remove 101-0", APPLY);
+    }
+    var name = new ObjectName(sample.name().kind(), scene.fill(sample.name().id()));
+    sample.first().forEach(scene::prepare);
+    imported(name.kind());
+    Dump before = scene.dump();
+    List<SimRequest> writes = writesOf(sample.second());
+    assertThat(scene.pivm(List.of("why", name.toString())).out())
+        .as(scene.transcript(1))
+        .contains("Last set by run", "Declared in " + name.kind().path());
+    scene.prepare("pivm undo --yes");
+    assertThat(before.until(scene.dump()))
+        .as(scene.transcript(1))
+        .filteredOn(one -> !scene.lastOutput().contains(one.field()))
+        .isEmpty();
+    inSync();
+    writes.forEach(testbed.cluster()::handle);
+    scene.prepare("alter wait 1");
+    assertThat(OtherFrontEnds.change(scene, "reset_to_git", name.kind(), name.id(), List.of()))
+        .containsPattern("Plan \\w+ needs: person");
+    scene.prepare(sample.second().getLast(), "follow");
+    writes.forEach(testbed.cluster()::handle);
+    shownEverywhere(name);
+    String field =
+        Words.all(
+                "\"field\":\\s*\"([^\"]+)",
+                scene.pivm(List.of("why", name.toString(), "--json")).out())
+            .stream()
+            .collect(Collectors.joining(" "));
+    answered(name, "ignore " + name + " " + field, "ignore", EntryEditRequest.Kind.IGNORE_OBJECT);
+    keptOrReset(name);
+  }
+
+  @Test
+  void forAnImage() throws Exception {
+    begin(null);
+    var name = new ObjectName(ResourceKinds.IMAGES, "alpine");
+    scene.prepare("pivm images add alpine", APPLY);
+    imported(name.kind());
+    scene.prepare("follow");
+    scene.prepare(
+        "alter remove local:vztmpl/"
+            + Words.all(
+                    "pveam:([^\"]+)", Files.readString(scene.manifests.resolve(name.kind().path())))
+                .getFirst());
+    shownEverywhere(name);
+    assertThat(scene.pivm(Words.split("gitops ignore image/alpine url")).err())
+        .contains("no field to ignore");
+    keptOrReset(name);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"why", "import", "gitops reset", "gitops update"})
+  void settingsSayThatTheyHaveNoObjects(String command) throws IOException {
+    begin(null);
+    scene.prepare("follow");
+    ResourceKinds.ALL.stream()
+        .filter(kind -> !kind.planned())
+        .forEach(kind ->
+            assertThat(scene.pivm(Words.split(command + " " + kind.command())).err())
+                .contains("only exist in their manifest"));
+  }
+
+  private void imported(ResourceKind<?> kind) throws IOException {
+    SavedFiles declared = scene.save();
+    Files.delete(scene.manifests.resolve(kind.path()));
+    scene.prepare("pivm import " + kind.word());
+    assertThat(scene.manifests.resolve(kind.path())).as(scene.transcript(1)).exists();
+    inSync();
+    declared.restore();
+  }
+
+  /** Returns the calls with which somebody else could make the same change. */
+  private List<SimRequest> writesOf(List<String> lines) {
+    List<SimRequest> writes = new CopyOnWriteArrayList<>();
+    testbed
+        .cluster()
+        .intercept((request, answer) -> {
+          var parameters = new HashMap<>(request.parameters());
+          parameters.keySet().removeAll(Set.of("digest", "lock-token", "release-lock"));
+          if (request.isWrite()
+              && !request.path().endsWith("/lock")
+              && !(request.path() + parameters).contains(Cluster.LOCK_POOLS)) {
+            writes.add(SimRequest.of(request.method(), request.path()).with(parameters).root());
+          }
+          return answer.apply(request);
+        });
+    lines.forEach(scene::prepare);
+    testbed.cluster().intercept((request, answer) -> answer.apply(request));
+    if (writes.getLast().path().contains("/network/")) {
+      writes.add(SimRequest.of("PUT", "/nodes/pve-1/network").root());
+    }
+    return writes;
+  }
+
+  private void shownEverywhere(ObjectName name) {
+    scene.prepare("alter wait 1", "push");
+    assertThat(scene.pivm(List.of("drift", "--detailed-exitcode")).exit())
+        .as(scene.transcript(2))
+        .isEqualTo(ExitCode.DIFFERENCES);
+    assertThat(scene.pivm(List.of("gitops", "status")).out())
+        .contains("pivm gitops reset " + name.kind().word() + "/");
+    assertThat(
+            OtherFrontEnds.tool(
+                scene,
+                "list_changes",
+                Json.object()
+                    .put("find", name.toString())
+                    .put("field", name.kind().format().fields().names().getFirst())
+                    .build()))
+        .contains("differs from its entry");
+    assertThat(
+            OtherFrontEnds.<String>followed(
+                scene,
+                (page, root) ->
+                    page.object(root, name.toString()).differences().isEmpty()
+                        ? ""
+                        : page.overview(root).facts().toString()))
+        .contains(name.words(), "differs from its entry");
+  }
+
+  private void keptOrReset(ObjectName name) throws Exception {
+    answered(name, "update " + name, "update_git", EntryEditRequest.Kind.KEEP_OBJECT);
+    assertThat(OtherFrontEnds.change(scene, "reset_to_git", name.kind(), name.id(), List.of()))
+        .contains("pivm gitops reset ", name.id());
+    List<String> reset = new ArrayList<>(List.of("gitops", "reset", name.toString(), "--yes"));
+    Words.all("--confirm (\\w+)", scene.pivm(reset).err())
+        .forEach(id -> reset.add("--confirm=" + id));
+    scene.pivm(reset);
+    inSync();
+  }
+
+  /** All front ends propose the same, and nothing differs once that is merged. */
+  private void answered(ObjectName name, String command, String action, EntryEditRequest.Kind form)
+      throws Exception {
+    String expected = scene.proposed(scene.pivm(Words.split("gitops " + command)).err());
+    assertThat(expected).startsWith("diff");
+    assertThat(
+            scene.proposed(OtherFrontEnds.change(scene, action, name.kind(), name.id(), List.of())))
+        .isEqualTo(expected);
+    assertThat(
+            scene.proposed(
+                OtherFrontEnds.propose(
+                    scene, new EntryEditRequest(form, 0, List.of(), "", name.toString()))))
+        .isEqualTo(expected);
+    var git = new GitFolder(scene.manifests);
+    git.run("checkout", "-q", "proposed");
+    inSync();
+    git.run("checkout", "-q", "-");
+  }
+
+  private void inSync() {
+    assertThat(scene.atDesk(List.of("plan", "--detailed-exitcode")).exit())
+        .as(scene.transcript(2))
+        .isEqualTo(ExitCode.DONE);
+  }
+}

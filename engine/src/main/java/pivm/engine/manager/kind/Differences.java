@@ -1,0 +1,67 @@
+package pivm.engine.manager.kind;
+
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.request.Request;
+import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Plan;
+
+/**
+ * How the objects of one kind differ from their entries.
+ *
+ * @param changes what an apply would do
+ * @param unread the objects that couldn't be compared
+ */
+public record Differences(List<Change> changes, List<UnreadPart> unread) {
+  static Differences planned(ClusterManager manager, ResourceKind<?> kind)
+      throws InterruptedException {
+    if (!declares(manager, kind)) {
+      return new Differences(List.of(), List.of());
+    }
+    Plan plan = manager.plan(Request.Reconcile.of(kind)).planned().plan();
+    return new Differences(
+        plan.changes().stream().filter(one -> one.action() != ChangeAction.REPORT).toList(),
+        Stream.concat(
+                plan.coverage().unseen().stream(),
+                plan.obstacles().stream().map(one -> new UnreadPart(one.about(), one.message())))
+            .toList());
+  }
+
+  private static <T> boolean declares(ClusterManager manager, ResourceKind<T> kind) {
+    return !kind.format().isEmpty().test(manager.declared().of(kind));
+  }
+
+  /** Compares one object. */
+  public static Differences of(ClusterManager manager, ObjectName name)
+      throws InterruptedException {
+    Differences all = name.contract().differences(manager);
+    Function<Subject, String> id =
+        one ->
+            one.address().kind().equals(name.kind().word())
+                ? name.contract().id(one.address(), manager.declared())
+                : "";
+    return new Differences(
+        all.changes.stream().filter(one -> id.apply(one.about()).equals(name.id())).toList(),
+        all.unread.stream()
+            .filter(one ->
+                id.apply(one.about()).isEmpty()
+                    || (name.id() + "/").startsWith(id.apply(one.about()) + "/"))
+            .toList());
+  }
+
+  /** Returns the fields that differ, as entries name them. */
+  public List<String> fields() {
+    return changes.stream()
+        .filter(one -> one.action() == ChangeAction.CHANGE)
+        .flatMap(one -> one.fields().stream())
+        .map(field -> field.path().replaceFirst("^firewall\\.", ""))
+        .distinct()
+        .toList();
+  }
+}
