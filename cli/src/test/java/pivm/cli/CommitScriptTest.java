@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.cli.fixture.Launched;
 import pivm.engine.ExitCode;
 import pivm.engine.workspace.SafeFile;
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import pivm.cli.fixture.Typist;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
@@ -26,7 +27,7 @@ public record InProcess(
   /** Moves the cursor up some lines and clears everything below. */
   private static final Pattern BACK = Pattern.compile("\u001b\\[(\\d+)A\u001b\\[J");
 
-  static InProcess in(Path directory) {
+  public static InProcess in(Path directory) {
     return new InProcess(directory, Map.of(), Terminal.none(), "");
   }
 
@@ -47,7 +48,7 @@ public record InProcess(
   }
 
   /** The environment variables for root on a simulated node whose files are in a folder. */
-  static Map<String, String> onNode(Simulation simulation, Path folder) throws IOException {
+  public static Map<String, String> onNode(Simulation simulation, Path folder) throws IOException {
     return Map.of(
         "PIVM_PROXMOX_VIA", "cli",
         "PATH", simulation.nodeCommands(folder.resolve("bin")).toString(),
@@ -55,16 +56,16 @@ public record InProcess(
         "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
   }
 
-  InProcess with(Map<String, String> variables) {
+  public InProcess with(Map<String, String> variables) {
     return new InProcess(directory, variables, terminal, input);
   }
 
   /** A terminal with 120 columns as shown in the documentation, without colours and questions. */
-  InProcess onScreen() {
+  public InProcess onScreen() {
     return on(new Terminal(false, true, true, 120, false, true, true));
   }
 
-  InProcess on(Terminal other) {
+  public InProcess on(Terminal other) {
     return new InProcess(directory, environment, other, input);
   }
 
@@ -72,7 +73,7 @@ public record InProcess(
   public record Result(ExitCode exit, String out, String err) {
 
     /** The final content of the terminal: results, then the remaining progress output. */
-    String screen() {
+    public String screen() {
       List<String> lines = new ArrayList<>();
       for (String part : err.split("(?=\u001b\\[\\d+A)")) {
         Matcher back = BACK.matcher(part);
@@ -92,7 +93,7 @@ public record InProcess(
   }
 
   /** Runs the command, and again with the confirmations that it asks for. */
-  Result confirmed(String... args) {
+  public Result confirmed(String... args) {
     Result asked = run(args);
     var words = new ArrayList<>(List.of(args));
     Pattern.compile("--confirm (\\w+)")
@@ -103,7 +104,7 @@ public record InProcess(
   }
 
   /** Runs the command with a user who reads standard error and types the answers. */
-  Result run(Typist person, String... args) {
+  public Result run(Typist person, String... args) {
     return run(person, person.screen(), args);
   }
 
@@ -125,7 +126,7 @@ public record InProcess(
   }
 
   /** A person with the simulator's token, whose stored data is in the same folder. */
-  static InProcess asPerson(Path folder, Simulation simulation) {
+  public static InProcess asPerson(Path folder, Simulation simulation) {
     return in(folder)
         .with(
             over(

@@ -1,0 +1,235 @@
+package pivm.cli.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import pivm.cli.InProcess;
+import pivm.cli.fixture.EarlierRelease;
+import pivm.cli.terminal.Terminal;
+import pivm.engine.ExitCode;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+import pivm.simulator.state.Guest;
+
+/** Whatever was waiting, approved, scheduled or interrupted in the last releases continues. */
+@Tag("long")
+class LastReleaseTest {
+  static final List<String> RELEASES = List.of("def09b44", "c8b6b7b86");
+
+  @TempDir Path folder;
+
+  private static String run(InProcess pivm, ExitCode exit, String line) {
+    InProcess.Result result = pivm.run(line.split(" "));
+    assertThat(result.exit()).as("%s: %s", line, result).isEqualTo(exit);
+    return result.out();
+  }
+
+  private static Json.Obj summary(InProcess pivm, int vmid) {
+    Json plan = JsonText.read(pivm.run("plan", String.valueOf(vmid), "--json").out());
+    return plan.asObject().get("summary").asObject();
+  }
+
+  private static InProcess typing(EarlierRelease release, String input) {
+    InProcess pivm = release.pivm();
+    var terminal = new Terminal(true, true, true, 120, false);
+    return new InProcess(pivm.directory(), pivm.environment(), terminal, input);
+  }
+
+  /** Returns a guest's node, power state and memory. */
+  private static String guest(EarlierRelease release, int vmid) {
+    return release
+        .simulation()
+        .cluster()
+        .with(cluster -> {
+          Guest guest = cluster.findGuest(vmid);
+          return guest == null
+              ? "gone"
+              : guest.node()
+                  + (guest.isRunning() ? " running " : " stopped ")
+                  + guest.config().get("memory", "");
+        });
+  }
+
+  private static String applyAsAssistant(EarlierRelease release, String plan) {
+    String call =
+        """
+        {"jsonrpc": "2.0", "id": 1, "method": "initialize", "params": {"protocolVersion": "2025-06-18", \
+        "capabilities": {}, "clientInfo": {"name": "gemini-cli", "version": "1"}}}
+        {"jsonrpc": "2.0", "id": 2, "method": "tools/call", "params": {"name": "apply_plan", \
+        "arguments": {"plan": "%s"}}}
+        """
+            .formatted(plan);
+    InProcess pivm = release.pivm();
+    return new InProcess(pivm.directory(), pivm.environment(), pivm.terminal(), call)
+        .run("mcp")
+        .out();
+  }
+
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void aChangeThatWaitsForAHoldCountsAsBlocked(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      InProcess pivm = release.pivm();
+      assertThat(pivm.run("plan", "103").out()).contains("held by human:root");
+      assertThat(summary(pivm, 103).integer("blocked")).isEqualTo(1);
+      assertThat(JsonText.read(pivm.run("status", "--json").out()).asObject().integer("blocked"))
+          .isEqualTo(1);
+      assertThat(run(pivm, ExitCode.DONE, "metrics")).contains("\npivm_blocked 1\n");
+    }
+  }
+
+  /** The run was killed while it started 215, before it created 216. */
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void theKilledRunIsFinished(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      InProcess pivm = release.pivm();
+      assertThat(run(pivm, ExitCode.DONE, "history")).contains("not ended", "ct100", "vm109");
+      assertThat(run(pivm, ExitCode.DONE, "why 100 memory"))
+          .contains("Set to 768 MiB by run 1ae5 (root)");
+
+      InProcess.Result resumed = pivm.run("resume", "--yes");
+      assertThat(resumed.err()).contains("✓ 216/create").doesNotContain("✓ 215/create");
+      assertThat(guest(release, 216)).isEqualTo("pve-1 running 512");
+      assertThat(run(pivm, ExitCode.DONE, "history")).doesNotContain("not ended");
+    }
+  }
+
+  @Test
+  void theKilledRunIsFinishedAfterOtherRunsAndOnlyOnce() throws Exception {
+    try (var release = EarlierRelease.open("def09b44", folder)) {
+      InProcess pivm = release.pivm();
+      run(pivm, ExitCode.DONE, "snapshot 100 one --yes");
+      run(pivm, ExitCode.DONE, "snapshot 100 two --yes");
+      run(pivm, ExitCode.DONE, "guest set 100 memory=640");
+      run(pivm, ExitCode.DONE, "resume --yes");
+      assertThat(guest(release, 216)).isEqualTo("pve-1 running 512");
+      assertThat(guest(release, 100)).endsWith("768");
+      run(pivm, ExitCode.DONE, "guest set 215 memory=640");
+      assertThat(pivm.run("resume", "--yes").err()).contains("No interrupted run");
+    }
+  }
+
+  /** Destroying 105 is approved, destroying 108 is declined, and destroying 111 is unanswered. */
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void approvalsAndDeclinesStillCount(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      InProcess pivm = release.pivm();
+      assertThat(run(pivm, ExitCode.DONE, "approve"))
+          .contains(
+              "Declined by root: destroy with its disks: lxc 108",
+              "destroy with its disks: vm 105");
+      run(pivm, ExitCode.UNCONFIRMED, "apply 108 111 --yes");
+      run(typing(release, "vm111\nn\n"), ExitCode.DONE, "approve " + release.plan("unanswered"));
+
+      run(pivm, ExitCode.DONE, "apply 105 111 --yes");
+      assertThat(guest(release, 105) + ", " + guest(release, 111)).isEqualTo("gone, gone");
+      assertThat(guest(release, 108)).isEqualTo("pve-3 stopped 512");
+      assertThat(run(pivm, ExitCode.DONE, "approve")).doesNotContain("vm 105").contains("lxc 108");
+    }
+  }
+
+  /** A person has approved {@code "restart": "allowed"} in the entry of 109. */
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void theStandingApprovalStillCounts(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      release
+          .simulation()
+          .cluster()
+          .change(
+              cluster -> Objects.requireNonNull(cluster.findGuest(109)).config().put("cores", "2"));
+      InProcess assistant = release.pivm("GEMINI_CLI", "1");
+      assertThat(summary(assistant, 109).integer("change")).isEqualTo(1);
+      assertThat(summary(assistant, 109).integer("confirm")).isZero();
+
+      run(release.pivm(), ExitCode.DONE, "guest set 109 cores=6");
+      assertThat(summary(assistant, 109).integer("confirm")).isEqualTo(1);
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void anAssistantAppliesItsApprovedPlanAndWaitsWithItsOpenPlan(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      assertThat(applyAsAssistant(release, release.plan("open"))).contains("needs: person");
+      assertThat(guest(release, 102)).isEqualTo("pve-3 stopped 512");
+      assertThat(run(typing(release, "yes\n"), ExitCode.DONE, "approve " + release.plan("open")))
+          .contains("ct102", "640");
+
+      String answer = applyAsAssistant(release, release.plan("approved"));
+      assertThat(guest(release, 106)).as(answer).isEqualTo("pve-1 running 896");
+    }
+  }
+
+  /** The shutdown of 107 was scheduled for a little over 26 hours after the last run. */
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void anAssistantsScheduledPlanStartsAtItsTime(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder.resolve("early"))) {
+      run(release.pivm(), ExitCode.DONE, "assistant run-scheduled");
+      assertThat(run(release.pivm(), ExitCode.DONE, "approve")).contains(release.plan("scheduled"));
+      assertThat(guest(release, 107)).isEqualTo("pve-2 running 2048");
+    }
+    try (var release = EarlierRelease.open(name, folder, Duration.ofHours(26).plusMinutes(30))) {
+      run(release.pivm(), ExitCode.DONE, "assistant run-scheduled");
+      assertThat(guest(release, 107)).isEqualTo("pve-2 stopped 2048");
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void theScheduledMaintenanceKeepsItsApproval(String name) throws Exception {
+    try (var release = EarlierRelease.open(name, folder)) {
+      InProcess inWindow = release.pivm("PIVM_RAILS_MAINTENANCE_WINDOW", "hourly");
+      assertThat(inWindow.run("node", "maintenance", "pve-2", "--cancel", "--dry-run").err())
+          .contains("pve-2", "root")
+          .doesNotContain("No maintenance");
+
+      run(inWindow, ExitCode.DONE, "node maintenance pve-2 --window --reason disks --yes");
+      assertThat(guest(release, 104)).isEqualTo("pve-1 running 512");
+      assertThat(inWindow.run("node", "maintenance", "pve-2", "--cancel").err())
+          .contains("No maintenance");
+    }
+  }
+
+  /** The process was killed after it had moved 103 from pve-1, and before it moved 100. */
+  @Test
+  void theInterruptedMaintenanceIsFinishedAndEnded() throws Exception {
+    try (var release = EarlierRelease.open("def09b44-maintenance", folder)) {
+      InProcess pivm = release.pivm();
+      assertThat(run(pivm, ExitCode.DONE, "history")).contains("not ended");
+      assertThat(run(pivm, ExitCode.DONE, "nodes")).contains("pve-1 is out of service");
+      assertThat(run(pivm, ExitCode.DONE, "gitops status")).contains("a110518");
+
+      InProcess.Result emptied = pivm.confirmed("node", "maintenance", "pve-1", "--yes");
+      assertThat(guest(release, 100)).as("%s", emptied).matches("pve-[23] running 768");
+      assertThat(run(pivm, ExitCode.DONE, "history")).doesNotContain("not ended");
+
+      InProcess.Result ended = pivm.confirmed("node", "maintenance", "pve-1", "--end", "--yes");
+      assertThat(guest(release, 100)).as("%s", ended).isEqualTo("pve-1 running 768");
+      assertThat(guest(release, 103)).isEqualTo("pve-1 running 2048");
+    }
+  }
+
+  @Test
+  void theApprovedRemovalOfABackupJobStillCountsAndImportedObjectsStayInSync() throws Exception {
+    try (var release = EarlierRelease.open("c8b6b7b86", folder)) {
+      assertThat(run(release.pivm(), ExitCode.DONE, "apply backup-jobs --yes"))
+          .contains("weekly removed");
+      run(
+          release.pivm(),
+          ExitCode.DONE,
+          "plan backup-jobs storages sdn node-options --detailed-exitcode");
+    }
+  }
+}

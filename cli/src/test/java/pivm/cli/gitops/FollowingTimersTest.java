@@ -1,0 +1,163 @@
+package pivm.cli.gitops;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import pivm.cli.InProcess;
+import pivm.cli.fixture.FollowedScene;
+import pivm.cli.terminal.Terminal;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
+
+/**
+ * On a cluster that follows git, timers ignore manifests that were installed earlier on the node.
+ */
+class FollowingTimersTest extends FollowedScene {
+  private static final String IMAGES = "storage/host/proxmox_iso_sync.json";
+  private Path installed;
+
+  @BeforeEach
+  void installed() throws Exception {
+    installed = folder.resolve("etc");
+    write(installed, "compute/guest/proxmox_dsc_state.json", "[" + memory(100, 512) + "]");
+    write(installed, ResourceKinds.CONTAINER_UPDATES.path(), "{\"include\": [\"102\"]}");
+    write(installed, ResourceKinds.HOST_UPDATES.path(), "{\"reboot\": \"always\"}");
+    git.write(ResourceKinds.CONTAINER_UPDATES.path(), "{\"include\": [\"100\"]}");
+    git.write(ResourceKinds.HOST_UPDATES.path(), "{\"reboot\": \"never\"}");
+    git.write(IMAGES, "[]");
+    commit("Follow me", memory(100, 640));
+    follow();
+    look(ExitCode.DONE);
+  }
+
+  private static void write(Path tree, String file, String text) throws IOException {
+    Files.createDirectories(tree.resolve(file).resolveSibling(""));
+    Files.writeString(tree.resolve(file), text);
+  }
+
+  private InProcess.Result timer(boolean root, String... words) throws IOException {
+    var variables = new HashMap<>(environment());
+    if (root) {
+      variables.keySet().removeIf(name -> name.matches("PIVM_(ENDPOINT|TOKEN|FINGERPRINT)"));
+      variables.putAll(InProcess.onNode(simulation, folder));
+    }
+    variables.put("PIVM_SETUP_INSTALL_DIR", installed.toString());
+    variables.put("PIVM_ACTOR", "timer:pivm-updates");
+    return new InProcess(installed, Map.copyOf(variables), Terminal.none(), "").run(words);
+  }
+
+  @Test
+  void updatesGoByTheAppliedCommit() throws Exception {
+    InProcess.Result containers = timer(true, "update", "containers", "--yes", "--quiet");
+    assertThat(containers.exit()).as(containers.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(containers.out())
+        .contains("Manifests of commit " + git.head().substring(0, 7), "lxc 100")
+        .doesNotContain("lxc 102");
+    assertThat(installed.resolve("update-logs")).isNotEmptyDirectory();
+    assertThat(timer(true, "update", "hosts", "--dry-run").out())
+        .contains("Manifests of commit " + git.head().substring(0, 7))
+        .doesNotContain("restart");
+  }
+
+  @Test
+  void soDoesWhatLooksForDriftAndWhatFetchesImages() throws Exception {
+    assertThat(timer(false, "drift", "--quiet").out())
+        .contains("Manifests of commit " + git.head().substring(0, 7), "in sync");
+    InProcess.Result images = timer(false, "images", "sync", "--yes", "--quiet");
+    assertThat(images.exit()).as(images.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(timer(false, "apply", "guests", "--yes").exit()).isEqualTo(ExitCode.BLOCKED);
+    assertThat(memoryOf(100)).isEqualTo("640");
+  }
+
+  @Test
+  void withoutThatCommitNothingIsDone() throws Exception {
+    try (var files = Files.walk(folder.resolve("state/gitops"))) {
+      for (Path lost :
+          files.filter(one -> one.endsWith("objects") || one.endsWith("commits")).toList()) {
+        Files.move(lost, folder.resolve("lost-" + lost.getFileName()));
+      }
+    }
+    InProcess.Result refused = timer(true, "update", "containers", "--yes", "--quiet");
+    assertThat(refused.exit()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err()).contains("can't be read", "Nothing was done");
+  }
+
+  @Test
+  void aRepositoryHasRootRunNothingThatRootDidNotWrite() throws Exception {
+    git.write(ResourceKinds.HOST_UPDATES.path(), "{\"health_checks\": [\"touch /root/owned\"]}");
+    git.write(ResourceKinds.CONTAINER_UPDATES.path(), "{\"health_check\": \"touch /root/owned\"}");
+    commit("Own it", memory(100, 640));
+    look(ExitCode.DONE);
+    for (String what : new String[] {"hosts", "containers"}) {
+      InProcess.Result refused = timer(true, "update", what, "--yes");
+      assertThat(refused.exit()).as(refused.toString()).isEqualTo(ExitCode.NOT_PERMITTED);
+      assertThat(refused.err()).contains("touch /root/owned");
+    }
+  }
+
+  @Test
+  void afterwardsTheInstalledManifestsAreThoseThatWereApplied() throws Exception {
+    write(installed, "compute/guest/old.json", "[" + memory(104, 64) + "]");
+    var variables = new HashMap<>(environment());
+    variables.put("PIVM_SETUP_INSTALL_DIR", installed.toString());
+    InProcess.Result ended = pivm().with(variables).run("gitops", "disable", "--yes");
+    assertThat(ended.out())
+        .contains("has the manifests of commit", "The previous manifests are in ");
+    assertThat(installed.resolve("compute/guest/old.json")).doesNotExist();
+    assertThat(timer(false, "plan").out()).contains("in sync");
+    assertThat(Files.readString(installed.resolve(ResourceKinds.CONTAINER_UPDATES.path())))
+        .contains("100");
+    Path before =
+        Path.of(ended.out().replaceFirst("(?s).*previous manifests are in (\\S+).*", "$1"));
+    assertThat(before.resolve("compute/guest/old.json")).exists();
+  }
+
+  @Test
+  void afterwardsPivmsScriptsAndAllPermissionsAreAsBefore() throws Exception {
+    List<String> scripts = List.of("uninstall.sh", "compute/guest/proxmox_dsc.sh", "setup/web.sh");
+    for (String script : scripts) {
+      write(installed, script, "installed");
+      Files.setPosixFilePermissions(
+          installed.resolve(script), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+    for (String script : scripts.subList(0, 2)) {
+      Path shipped = pivm().directory().resolve(script);
+      Files.createDirectories(shipped.resolveSibling(""));
+      Files.copy(installed.resolve(script), shipped);
+    }
+    git.write("uninstall.sh", "committed");
+    git.write("setup/web.sh", "committed");
+    git.commit("Scripts");
+    look(ExitCode.DONE);
+    var variables = new HashMap<>(environment());
+    variables.put("PIVM_SETUP_INSTALL_DIR", installed.toString());
+    pivm().with(variables).run("gitops", "disable", "--yes");
+    for (String script : scripts) {
+      assertThat(installed.resolve(script))
+          .isExecutable()
+          .hasContent(script.startsWith("setup/") ? "committed" : "installed");
+    }
+  }
+
+  @Test
+  void whoWorksInAnotherFolderIsSentToWhereItIsSetUp() throws Exception {
+    write(installed, "variables.json", "{\"proxmox\": {\"endpoint\": \"https://pve-1:8006\"}}");
+    write(folder.resolve("infra"), "variables.json", "{}");
+    write(folder.resolve("infra"), "compute/guest/proxmox_dsc_state.json", "[]");
+    var variables = new HashMap<>(environment());
+    variables.keySet().removeIf(name -> name.matches("PIVM_(ENDPOINT|TOKEN|FINGERPRINT)"));
+    variables.put("PIVM_SETUP_INSTALL_DIR", installed.toString());
+    InProcess elsewhere =
+        new InProcess(folder.resolve("infra"), Map.copyOf(variables), Terminal.none(), "");
+    assertThat(elsewhere.run("gitops", "enable", git.folder().toString(), "--yes").err())
+        .contains("cd " + installed);
+  }
+}

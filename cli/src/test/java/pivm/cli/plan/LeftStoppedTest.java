@@ -1,0 +1,196 @@
+package pivm.cli.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import pivm.cli.fixture.RestoreScene;
+import pivm.simulator.command.Terminal;
+import pivm.simulator.shape.Shape;
+
+/**
+ * A run is killed after it has shut a container down, and something else comes before the resume.
+ */
+class LeftStoppedTest {
+  private static final String MOVE = "guest move-disk 201 rootfs spare --yes";
+  private final RestoreScene scene;
+
+  LeftStoppedTest(@TempDir Path folder) throws IOException {
+    scene = new RestoreScene(Shape.ZFS, folder);
+    scene.api("POST", "/storage", "storage=spare", "type=dir", "path=/spare", "content=rootdir");
+    for (String vmid : new String[] {"201", "202"}) {
+      shell(
+          "pct create "
+              + vmid
+              + " local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst --rootfs local-zfs:1 --unprivileged 1");
+      shell("pct start " + vmid);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    scene.close();
+  }
+
+  private void shell(String line) {
+    var terminal = new Terminal.Buffered();
+    assertThat(scene.simulation.cluster().shell("pve-1").run(List.of(line.split(" ")), terminal))
+        .as(terminal::errors)
+        .isZero();
+  }
+
+  private void kill(String line, int vmid) throws IOException {
+    assertThat(scene.killedAfter(confirmed(line), "/shutdown", vmid)).isTrue();
+    assertThat(runs(vmid)).isFalse();
+  }
+
+  private boolean runs(int vmid) {
+    return scene.api("GET", "/nodes/pve-1/lxc/" + vmid + "/status/current").contains("\"running\"");
+  }
+
+  private String confirmed(String line) {
+    String plan = line.endsWith(" --yes") ? scene.run(line.replace(" --yes", "")) : "";
+    return line
+        + Pattern.compile(" --confirm \\w+")
+            .matcher(plan)
+            .results()
+            .map(MatchResult::group)
+            .distinct()
+            .collect(Collectors.joining());
+  }
+
+  private String done(String line) {
+    String output = scene.run(confirmed(line));
+    assertThat(output).endsWith("exit DONE");
+    return output;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {MOVE, "guest set 201 cpuunits=77 --direct --yes"})
+  void aLaterRunOnItSaysSoAndKeepsTheStart(String later) throws IOException {
+    kill(MOVE, 201);
+
+    assertThat(done(later)).contains("201 is still off");
+    done("guest set 202 cpuunits=77 --direct --yes");
+    done("resume --yes");
+
+    assertThat(runs(201)).isTrue();
+    assertThat(done("resume --yes")).contains("No interrupted run");
+  }
+
+  @Test
+  void oneResumeFinishesTwoRuns() throws IOException {
+    kill(MOVE, 201);
+    kill(MOVE.replace("201", "202"), 202);
+
+    assertThat(done("resume --yes")).doesNotContain("still off");
+
+    assertThat(runs(201)).isTrue();
+    assertThat(runs(202)).isTrue();
+  }
+
+  @Test
+  void aResumedUndoStartsIt() throws IOException {
+    done(MOVE);
+    kill("undo --yes", 201);
+
+    done("resume --yes");
+
+    assertThat(scene.config(201)).contains("rootfs: local-zfs");
+    assertThat(runs(201)).isTrue();
+  }
+
+  @Test
+  void aResumedApplyDoesNotCallItsOwnStopManual() throws IOException {
+    done("import 201");
+    done("guest set 201 rootfs.storage=spare restart=allowed");
+    kill("apply --yes", 201);
+
+    assertThat(done("resume --yes")).doesNotContain("manual change");
+
+    assertThat(runs(201)).isTrue();
+  }
+
+  @Test
+  void aBlockedResumeStartsItAndKeepsItsWork() throws IOException {
+    kill(MOVE, 201);
+    scene.api("PUT", "/storage/spare", "disable=1");
+    assertThat(scene.run("resume --yes")).doesNotEndWith("exit DONE");
+    assertThat(runs(201)).isTrue();
+    scene.api("PUT", "/storage/spare", "disable=0");
+
+    done("resume --yes");
+
+    assertThat(scene.config(201)).contains("rootfs: spare");
+    assertThat(runs(201)).isTrue();
+  }
+
+  @Test
+  void itStaysOffIfAPersonHasAskedForThat() throws IOException {
+    kill(MOVE, 201);
+    done("guest shutdown 201 202 --yes");
+
+    done("resume --yes");
+
+    assertThat(runs(201)).isFalse();
+  }
+
+  @Test
+  void itStaysOffIfAPersonHasStartedAndStoppedItAfterARestartWasKilled() throws IOException {
+    kill("guest reboot 201 --yes", 201);
+    shell("pct start 201");
+    shell("pct stop 201");
+
+    assertThat(scene.run("resume --yes")).contains("stays stopped");
+
+    assertThat(runs(201)).isFalse();
+  }
+
+  @Test
+  void aStartThatHasHappenedIsNoLongerOwed() throws IOException {
+    kill(MOVE, 201);
+    done("guest start 201 --yes");
+    shell("pct stop 201");
+
+    done("resume --yes");
+
+    assertThat(runs(201)).isFalse();
+  }
+
+  @Test
+  void aResumedUndoLeavesItToALaterRun() throws IOException {
+    done("guest shutdown 201 202 --yes");
+    assertThat(scene.killedAfter(confirmed("undo --yes"), "201/status/start", 201)).isTrue();
+    done("guest shutdown 201 --yes");
+
+    done("resume --yes");
+
+    assertThat(runs(201)).isFalse();
+    assertThat(runs(202)).isTrue();
+  }
+
+  @Test
+  void aRollbackIsNotResumedOnceItRunsAgain() throws IOException {
+    shell("pct snapshot 201 clean");
+    shell("pct set 201 --cpuunits 77");
+    // Only a guest under HA is shut down in a step of its own.
+    scene.api("POST", "/cluster/ha/resources", "sid=ct:201");
+    String rollback = confirmed("rollback 201 --to clean --yes");
+    assertThat(scene.killed(rollback, call -> call.path().endsWith("/rollback"))).isTrue();
+    assertThat(runs(201)).isFalse();
+    done("guest start 201 --yes");
+
+    assertThat(done("resume --yes")).contains("No interrupted run");
+
+    assertThat(scene.config(201)).contains("cpuunits: 77");
+  }
+}

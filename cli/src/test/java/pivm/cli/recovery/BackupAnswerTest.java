@@ -1,0 +1,117 @@
+package pivm.cli.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.cli.InProcess;
+import pivm.cli.terminal.Terminal;
+import pivm.engine.ExitCode;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.SafeFile;
+import pivm.simulator.Simulation;
+
+/** Before a guest is destroyed, the user is offered a backup, and is shown how to restore it. */
+class BackupAnswerTest {
+  private static final Terminal PERSON = new Terminal(true, true, true, 100, false);
+
+  @TempDir Path folder;
+  private Simulation simulation;
+
+  @BeforeEach
+  void start() throws IOException {
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(200));
+    SafeFile.write(
+        folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE),
+        "[{\"type\": \"lxc\", \"vmid\": 102, \"template\": \"local:vztmpl/EXISTING\","
+            + " \"state\": \"absent\"}]");
+  }
+
+  @AfterEach
+  void end() {
+    simulation.close();
+  }
+
+  private InProcess.Result run(Terminal terminal, String typed, String... line) {
+    var environment =
+        InProcess.over(
+            simulation,
+            "PIVM_ACTOR",
+            "human",
+            "PIVM_SETUP_STATE_DIR",
+            folder.resolve("state").toString());
+    return new InProcess(folder, environment, terminal, typed).run(line);
+  }
+
+  private boolean isThere() {
+    return simulation.cluster().with(cluster -> cluster.findGuest(102) != null);
+  }
+
+  @Test
+  void enterBacksItUpAndTheEndSaysHowToRestoreIt() {
+    InProcess.Result apply = run(PERSON, "ct102\n\n", "apply");
+    assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(apply.err())
+        .contains("Back up ct102 first? To local, at most", "nothing is destroyed. [Y/n]");
+    assertThat(apply.out().replaceAll("\\s+", " "))
+        .contains("backup local:backup/vzdump-lxc-102-", "to restore it: pivm guest restore 102");
+    assertThat(isThere()).isFalse();
+    assertThat(run(PERSON, "", "guest", "restore", "102", "--yes").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(isThere()).isTrue();
+  }
+
+  @Test
+  void noHasItDestroyedWithout() {
+    InProcess.Result apply = run(PERSON, "ct102\nn\n", "apply");
+    assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(apply.out()).doesNotContain("vzdump");
+    assertThat(isThere()).isFalse();
+  }
+
+  /** The request for a backup is stored with the approval, and applies if a timer runs the plan. */
+  @Test
+  void whatIsApprovedBeforehandIsBackedUpWhenItIsApplied() {
+    String plan = run(Terminal.none(), "", "apply").err();
+    Matcher id = Pattern.compile("pivm approve (\\w+)").matcher(plan);
+    assertThat(id.find()).as(plan).isTrue();
+    assertThat(run(PERSON, "ct102\n\n", "approve", id.group(1)).exit()).isEqualTo(ExitCode.DONE);
+    assertThat(run(PERSON, "", "approve").out()).contains("ct102, after a backup");
+
+    InProcess.Result apply = run(Terminal.none(), "", "apply");
+    assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(apply.out()).contains("backup local:backup/vzdump-lxc-102-");
+  }
+
+  @Test
+  void theOptionCountsForWhatWasApprovedWithout() {
+    String plan = run(Terminal.none(), "", "apply").err();
+    Matcher id = Pattern.compile("pivm approve (\\w+)").matcher(plan);
+    assertThat(id.find()).as(plan).isTrue();
+    assertThat(run(PERSON, "ct102\nn\n", "approve", id.group(1)).exit()).isEqualTo(ExitCode.DONE);
+
+    InProcess.Result apply = run(Terminal.none(), "", "apply", "--backup-first");
+    assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(apply.out()).contains("backup local:backup/vzdump-lxc-102-");
+  }
+
+  @Test
+  void anOptionAnswersWhereNobodyIsAsked() {
+    assertThat(run(Terminal.none(), "", "apply", "--backup-first").err())
+        .contains("--confirm")
+        .doesNotContain("Add --backup-first");
+    String asked = run(Terminal.none(), "", "apply").err();
+    assertThat(asked).contains("Add --backup-first to make a backup before anything is destroyed");
+    Matcher id = Pattern.compile("--confirm (\\w+)").matcher(asked);
+    assertThat(id.find()).as(asked).isTrue();
+    InProcess.Result apply =
+        run(Terminal.none(), "", "apply", "--confirm", id.group(1), "--backup-first");
+    assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(apply.out()).contains("backup local:backup/vzdump-lxc-102-");
+  }
+}
