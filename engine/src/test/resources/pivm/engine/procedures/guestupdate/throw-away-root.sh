@@ -24,8 +24,12 @@ calls_itself() {
 # with a configuration file; publish all packages made; install one without asking the source.
 
 apt_prepare() {
+  # Its own empty database and locks, since the machine may be installing something meanwhile.
+  rm -rf "$root/var/lib/dpkg" "$root/var/lib/apt" "$root/var/cache/apt" "$root/etc/dpkg/dpkg.cfg.d"
+  mkdir -p "$root/var/lib/dpkg/updates" "$root/var/lib/dpkg/info" "$root/var/cache/apt/archives/partial"
+  : >"$root/var/lib/dpkg/status"
   rm -rf "$root/etc/apt/sources.list" "$root/etc/apt/sources.list.d" "$root/etc/apt/apt.conf.d" \
-    "$root/etc/apt/preferences.d" "$root/etc/apt/apt.conf" "$root/var/lib/apt/lists"
+    "$root/etc/apt/preferences.d" "$root/etc/apt/apt.conf"
   mkdir -p "$root/etc/apt/sources.list.d" "$root/etc/apt/apt.conf.d" "$root/var/lib/apt/lists/partial"
   printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
   chmod 755 "$root/usr/sbin/policy-rc.d"
