@@ -22,6 +22,8 @@
 # unless you give a number, then every trait with every request. --real-laws takes 300 steps on the
 # Proxmox VE of --e2e, which needs PIVM_E2E_NODE_SHELL and PIVM_E2E_IMPORT.
 #
+# --kind runs the proofs for one kind, such as backup-jobs, and writes its schema and reference pages.
+#
 # --user runs only what depends on who runs it: files, rights, the launcher. It is meant for an ordinary
 # user beside root, and fails when a test class that has the tag "user" didn't run.
 #
@@ -103,6 +105,9 @@ case ${1-} in
     "-Dpivm.laws.steps=${2:-20000}" -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --real-laws) goals=(test -pl cli -am -Dquick '-Dtest=LawsTest#onRealProxmox' "-Dpivm.laws.real=${2:-300}"
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
+  --kind) goals=(test -pl cli -am -Dquick -DexcludedGroups= -Dpivm.docs.write=true
+    "-Dpivm.collections=${2:?name a kind, such as backup-jobs}" -Dsurefire.failIfNoSpecifiedTests=false
+    '-Dtest=CollectionFilesTest,FieldPagesTest,ReferencePagesTest,SimulatedCollectionTest,LinksTest,pivm.cli.laws.One*Test') ;;
   --user) goals=(verify -Dquick -Dgroups=user) ;;
   --random) goals=(verify -Dquick -DexcludedGroups= -Dgroups=random "-Dpivm.cases=${2:-100}") ;;
   --clients) goals=(verify -pl assistant -am -Dquick '-Dtest=GeminiCliTest,ClaudeCodeTest,ConformanceTest'
@@ -114,7 +119,7 @@ case ${1-} in
   --mutants) goals=(test -pl engine -am -Dquick -Dtest=None -Pmutants
     "-Dmutants.most=${2:-10}" -Dsurefire.failIfNoSpecifiedTests=false) ;;
   *)
-    printf 'Usage: ./test.sh [--quick | --e2e | --compare [CALLS] | --long | --laws [STEPS] | --real-laws [STEPS] | --user | --random [CASES] | --clients | --editors | --faults | --mutants [PLACES]]\n' >&2
+    printf 'Usage: ./test.sh [--quick | --e2e | --compare [CALLS] | --long | --laws [STEPS] | --real-laws [STEPS] | --kind WORD | --user | --random [CASES] | --clients | --editors | --faults | --mutants [PLACES]]\n' >&2
     exit 64
     ;;
 esac

@@ -10,6 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import pivm.cli.laws.Dump.Item;
+import pivm.engine.kinds.collection.KeyedShape;
+import pivm.engine.kinds.collection.ObjectScope;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.proxmox.json.Json;
 
 /** Reads a {@link Dump} from the API. */
@@ -22,33 +25,35 @@ final class DumpReader {
     }
   }
 
-  /** The lists of the whole cluster. Their kinds have the names that PIVM's manifests use. */
-  static final List<Listing> LISTINGS =
+  /**
+   * The irregular lists of the whole cluster. Their kinds have the names that PIVM's manifests use.
+   */
+  private static final List<Listing> LISTINGS =
       List.of(
-          new Listing("backup-jobs", "/cluster/backup", "id"),
           new Listing("ha-rules", "/cluster/ha/rules", "rule"),
           new Listing("replication-jobs", "/cluster/replication", "id"),
-          new Listing("storages", "/storage", "storage"),
           new Listing("pools", "/pools", "poolid"),
-          new Listing("metric-servers", "/cluster/metrics/server", "id"),
-          new Listing("pci-mappings", "/cluster/mapping/pci", "id"),
-          new Listing("usb-mappings", "/cluster/mapping/usb", "id"),
-          new Listing("directory-mappings", "/cluster/mapping/dir", "id"),
           new Listing("cpu-models", "/cluster/qemu/custom-cpu-models", "cputype"),
           new Listing("acme-accounts", "/cluster/acme/account", "name"),
           new Listing("acme-plugins", "/cluster/acme/plugins", "plugin"),
           new Listing("notification-targets", "/cluster/notifications/targets", "name"),
           new Listing("notification-matchers", "/cluster/notifications/matchers", "name"),
-          new Listing("sdn-ipams", "/cluster/sdn/ipams", "ipam"),
-          new Listing("sdn-dns-servers", "/cluster/sdn/dns", "dns"),
-          new Listing("sdn-fabrics", "/cluster/sdn/fabrics/fabric", "id"),
           new Listing("sdn-fabric-nodes", "/cluster/sdn/fabrics/node", "fabric_id", "node_id"),
-          new Listing("sdn-controllers", "/cluster/sdn/controllers", "controller"),
-          new Listing("sdn-zones", "/cluster/sdn/zones", "zone"),
-          new Listing("sdn-vnets", "/cluster/sdn/vnets", "vnet"),
           new Listing("realms", "/access/domains", "realm"),
           new Listing("groups", "/access/groups", "groupid"),
           new Listing("permissions", "/access/acl", "ugid", "path", "roleid"));
+
+  /** These come from their rows, so that the laws cover a new kind at once. */
+  private static final List<Listing> REGULAR =
+      ClusterCollections.ALL.stream()
+          .filter(row ->
+              row.shape().getClass() == KeyedShape.class
+                  && row.scope() instanceof ObjectScope.WholeCluster
+                  && !row.word().equals("roles")
+                  && LISTINGS.stream().noneMatch(one -> one.kind().equals(row.word())))
+          .map(row ->
+              new Listing(row.word(), row.path(""), ((KeyedShape) row.shape()).keyParameter()))
+          .toList();
 
   /** Proxmox's own bookkeeping, and figures that change by themselves. */
   private static final Set<String> NOISE =
@@ -81,6 +86,7 @@ final class DumpReader {
 
   private void readCluster() {
     LISTINGS.forEach(this::list);
+    REGULAR.forEach(this::list);
     // PIVM keeps its locks and marks in pools of its own.
     items
         .keySet()

@@ -82,6 +82,7 @@ class OneContractTest {
   static Stream<Sample> samples() {
     return ResourceKinds.planned().stream()
         .filter(kind -> !List.of("guests", "images", "acme-accounts").contains(kind.word()))
+        .filter(kind -> Tables.isSelected(kind.word()))
         .map(OneContractTest::sample);
   }
 

@@ -45,7 +45,7 @@ class OneEditTest {
   }
 
   static List<ClusterCollection> collections() {
-    return ClusterCollections.ALL;
+    return ClusterCollections.ALL.stream().filter(row -> Tables.isSelected(row.word())).toList();
   }
 
   @ParameterizedTest

@@ -213,4 +213,9 @@ record Tables(List<Block> traits, List<Block> requests) {
         .findAny()
         .orElseThrow(() -> new IllegalArgumentException("not in the tables: " + name));
   }
+
+  /** {@code -Dpivm.collections=PATTERN} limits the proofs to some kinds. */
+  static boolean isSelected(String kind) {
+    return kind.matches(System.getProperty("pivm.collections", ".*"));
+  }
 }

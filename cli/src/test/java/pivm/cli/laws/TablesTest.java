@@ -40,14 +40,12 @@ class TablesTest {
   }
 
   @Test
-  void eachExceptionHasItsWordsAndItsReasonOrWaits() {
+  void eachExceptionHasItsWordsAndItsReason() {
     assertThat(Exceptions.ALL)
         .allSatisfy(one -> {
           assertThat(one.all("breach")).as(one.name()).isNotEmpty();
-          if (one.all("waits").isEmpty()) {
-            assertThat(one.all("says")).as(one.name()).isNotEmpty();
-            assertThat(one.all("because")).as(one.name()).hasSize(1);
-          }
+          assertThat(one.all("says")).as(one.name()).isNotEmpty();
+          assertThat(one.all("because")).as(one.name()).hasSize(1);
         });
   }
 

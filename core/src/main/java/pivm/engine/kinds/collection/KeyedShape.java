@@ -51,6 +51,10 @@ public class KeyedShape extends ObjectShape {
     return objects;
   }
 
+  public String keyParameter() {
+    return keyParameter;
+  }
+
   protected String key(Json.Obj listed) {
     return listed.text(keyParameter, "");
   }
