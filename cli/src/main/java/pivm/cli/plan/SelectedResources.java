@@ -85,7 +85,8 @@ public final class SelectedResources {
     if (word.equals(ClusterCollections.EVERY)) {
       kinds.add(new ObjectName(ResourceKinds.FIREWALL, ""));
     }
-    return kinds.isEmpty() ? Stream.ofNullable(object(manager, word)).toList() : kinds;
+    ObjectName one = kinds.isEmpty() ? object(manager, word) : null;
+    return one == null ? kinds : List.of(one);
   }
 
   /**

@@ -57,7 +57,12 @@ class OneContractTest {
   }
 
   @TempDir Path folder;
+
+  // Each test begins with its own shape of cluster.
+  @SuppressWarnings("NullAway.Init")
   private SimulatedTestbed testbed;
+
+  @SuppressWarnings("NullAway.Init")
   private Scene scene;
 
   private void begin(@Nullable String shape) throws IOException {

@@ -323,9 +323,28 @@ final class AvailabilityTest extends CollectionsFixture {
     declare("ha-rules", rules.formatted(false, "pve-2"));
     applied(here().confirmed("apply", "--yes"));
 
+    // Only an edit of Proxmox's file can bring the conflict back.
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          SimResponse response = answer.apply(request);
+          if (request.path().equals("/cluster/ha/rules")
+              && response.data() instanceof List<?> all) {
+            all.stream()
+                .map(Doc.class::cast)
+                .filter(rule -> rule.has("nodes"))
+                .forEach(rule -> rule.put("nodes", "pve-1"));
+          }
+          return response;
+        });
+    declare("ha-rules", rules.formatted(false, "").replaceFirst(",\\{'id': 'two.*", ""));
+    assertThat(pivm("plan")).contains("HA ignores it");
+    simulation.cluster().intercept((request, answer) -> answer.apply(request));
+    declare("ha-rules", rules.formatted(false, "pve-2"));
+
     pivm("guest", "set", "301", "state=absent");
     here().confirmed("apply", "--yes");
-    assertThat(pivm("plan")).contains("HA ignores it", "at least two guests");
+    assertThat(pivm("plan")).contains("in sync", "pivm ha-rule remove two");
   }
 
   @Test

@@ -64,7 +64,7 @@ class CertificatesTest extends CollectionsFixture {
         "'plugins': [{'id': 'cf', 'state': 'absent'}], ",
         "{'id': 'default', 'state': 'absent'}");
     assertThat(root.run("plan").out().replaceAll("\\s+", " "))
-        .contains("default", "cf", "pve-2 renews its certificate with it")
+        .contains("default", "cf", "certificate pve-2 uses it")
         .doesNotContain("for good");
   }
 

@@ -109,7 +109,7 @@ class CollectionValuesTest extends CollectionsFixture {
     applied(here().confirmed("apply", "--yes"));
 
     declare("storages", "{'id': 'san', 'state': 'absent'}");
-    assertThat(pivm("plan")).contains("it is the base of the storage big");
+    assertThat(pivm("plan")).contains("storage big uses it");
     declare("storages", "{'id': 'san', 'state': 'absent'}, {'id': 'big', 'state': 'absent'}");
     applied(here().confirmed("apply", "--yes"));
   }

@@ -76,7 +76,7 @@ class CollectionsTest extends CollectionsFixture {
     declare("storages", "{'id': 'nas', 'state': 'absent'}");
     declare("pools", "'others': 'remove', ", "");
     assertThat(pivm("plan"))
-        .contains("backup job shop uses it", "it contains guest 101", "it contains pool shop/web");
+        .contains("backup job shop uses it", "it contains guest 101", "pool shop/web uses it");
 
     declare("backup-jobs", "{'id': 'shop', 'state': 'absent'}");
     guests(existing(101, "'pool': null"));
@@ -273,7 +273,7 @@ class CollectionsTest extends CollectionsFixture {
           storages    | {'id': 'local', 'password': 'hunter2'}                | password must not be stored in a manifest
           storages    | {'id': '../access/users'}                             | id is '../access/users'
           pools       | {'id': 'pivm-lock-1', 'state': 'absent'}              | PIVM uses this name itself
-          pools       | {'id': 'a/b'}                                         | the parent pool a doesn't exist
+          pools       | {'id': 'a/b'}                                         | there is no pool a
           pools       | {'id': 'a'}, {'id': 'a'}                              | declared twice
           backup-jobs | {'id': 'j1', 'all': true, 'vmid': 101}                | selects guests in more than one way
           backup-jobs | {'id': 'j1', 'vmid': ['web']}                         | 'web', which is not a VMID

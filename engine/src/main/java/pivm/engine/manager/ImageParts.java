@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.ImageOperation;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.store.Store;
@@ -58,8 +59,13 @@ final class ImageParts {
    */
   @Nullable KindObserver observer(Request.Reconcile request, DeclaredResources declared) {
     DesiredImages all = declared.of(ResourceKinds.IMAGES);
-    boolean edited = request.fields() != null && request.fields().has(ImageOperation.KIND);
-    DesiredImages images = edited ? all : all.neededBy(declared.guests(), request.guests());
+    RequestedFields fields = request.fields();
+    DesiredImages images =
+        fields == null || !fields.has(ImageOperation.KIND)
+            ? all.neededBy(declared.guests(), request.guests())
+            : fields.hasAll(ImageOperation.KIND)
+                ? all
+                : all.only(image -> fields.objects(ImageOperation.KIND).containsKey(image.os()));
     return images.images().isEmpty() ? null : kind(images);
   }
 

@@ -7,15 +7,19 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkImport;
+import pivm.engine.kinds.network.NetworkInterface;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.kinds.network.NetworkPlanner;
 import pivm.engine.kinds.network.NodeNetwork;
+import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredInterface;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.NetworkOperation;
@@ -45,6 +49,10 @@ record NetworkUndo(
     Consumer<UndoRemainder> remains,
     Consumer<ManifestChange> edits)
     implements Pipeline.Addition {
+  /** The settings that a new interface only has if its call had them. */
+  private static final List<String> NEVER_FILLED_IN =
+      List.of("cidr", "cidr6", "gateway", "gateway6", "bridge_ports", "slaves", "mtu", "comments");
+
   @Override
   public Pipeline.Draft to(Pipeline.Draft draft) {
     Plan plan = draft.plan();
@@ -68,7 +76,7 @@ record NetworkUndo(
     NetworkParts networks = parts.networks();
     NodeNetwork now = networks.networks().read(node);
     if (now.pending() == null && now.fingerprint().equals(done.basis())) {
-      follow(done, now, inventory);
+      follow(done, now, null, inventory);
       return plan;
     }
     NodeNetwork earlier = networks.back().earlier(node);
@@ -79,7 +87,7 @@ record NetworkUndo(
             .returning()
             .plan(node, networks.kind(DesiredNetwork.NONE, options), inventory, options);
     if (!earlier.fingerprint().equals(done.basis())
-        || !back.changes().stream().allMatch(change -> isOwn(change, done))) {
+        || !back.changes().stream().allMatch(change -> isOwn(change, done, now))) {
       remain(done, "it has been changed since the run");
       return plan;
     }
@@ -87,7 +95,7 @@ record NetworkUndo(
       remain(done, back.obstacles().getFirst().message());
       return plan;
     }
-    follow(done, earlier, inventory);
+    follow(done, earlier, now, inventory);
     // It may cut the connection, so it comes last, and one node after the other.
     List<Step> steps = new ArrayList<>(plan.steps());
     for (Step step : back.steps()) {
@@ -101,17 +109,22 @@ record NetworkUndo(
    * True if a change only takes back what the run has written. Proxmox itself starts and stops the
    * ports of a bridge or bond.
    */
-  private static boolean isOwn(Change change, NetworkOperation.Stage done) {
-    List<ApiCall> calls =
-        done.calls().stream()
-            .filter(call -> name(call).equals(change.about().address().id()))
-            .toList();
+  private static boolean isOwn(Change change, NetworkOperation.Stage done, NodeNetwork now) {
+    List<ApiCall> calls = calls(done, change.about().address().id());
+    NetworkInterface present = now.interfaces().get(change.about().address().id());
+    if (present == null) {
+      return change.action() == ChangeAction.CHANGE || !calls.isEmpty();
+    }
     if (change.action() != ChangeAction.CHANGE) {
-      return !calls.isEmpty();
+      return !calls.isEmpty()
+          && NEVER_FILLED_IN.stream()
+              .allMatch(key ->
+                  words(present.setting(key)).equals(words(calls.getLast().parameters().get(key))));
     }
     return change.fields().stream()
         .allMatch(field ->
-            field.path().equals("autostart")
+            (field.path().equals("autostart")
+                    && !(calls.isEmpty() && present.type().equals("bridge")))
                 || calls.stream()
                     .anyMatch(call ->
                         field.from() == null
@@ -119,23 +132,71 @@ record NetworkUndo(
                             : field.from().equals(call.parameters().get(field.path()))));
   }
 
+  private static Set<String> words(@Nullable String value) {
+    return Set.copyOf(WordList.split(value));
+  }
+
+  private static List<ApiCall> calls(NetworkOperation.Stage done, String name) {
+    return done.calls().stream().filter(call -> name(call).equals(name)).toList();
+  }
+
   private static String name(ApiCall call) {
     return call.parameters()
         .getOrDefault("iface", call.path().substring(call.path().lastIndexOf('/') + 1));
   }
 
-  private void follow(NetworkOperation.Stage done, NodeNetwork former, Inventory inventory) {
+  /**
+   * Reverts the entries, apart from what has been edited since the run.
+   *
+   * @param applied the network that the run left; null if it has been reverted already
+   */
+  private void follow(
+      NetworkOperation.Stage done,
+      NodeNetwork former,
+      @Nullable NodeNetwork applied,
+      Inventory inventory) {
     DesiredNetwork.OfNode entries =
         NetworkPlanner.declared(declared.of(ResourceKinds.NETWORK), inventory).get(done.node());
-    Set<String> written = done.calls().stream().map(NetworkUndo::name).collect(Collectors.toSet());
-    if (entries != null) {
-      new NetworkImport(done.node(), former, _ -> {})
-          .following(
-              entries.interfaces().stream()
-                  .filter(one -> written.contains(former.resolve(one.name())))
-                  .toList())
-          .forEach(edits);
+    if (entries == null) {
+      return;
     }
+    for (DesiredInterface entry : entries.interfaces()) {
+      List<ApiCall> calls = calls(done, former.resolve(entry.name()));
+      if (calls.isEmpty()) {
+        continue;
+      }
+      Set<String> edited =
+          applied == null
+              ? NEVER_FILLED_IN.stream()
+                  .filter(key ->
+                      entry.set().containsKey(key)
+                          && !words(entry.set().get(key))
+                              .equals(words(calls.getLast().parameters().get(key))))
+                  .collect(Collectors.toSet())
+              : following(done, applied, entry)
+                  .map(Edit::field)
+                  .filter(key -> !key.equals("type"))
+                  .collect(Collectors.toSet());
+      List<String> fields =
+          following(done, former, entry)
+              .filter(field -> !edited.contains(Edit.field(field)))
+              .toList();
+      if (!edited.isEmpty() && (edited.contains("state") || fields.contains("state=absent"))) {
+        remains.accept(
+            new UndoRemainder(
+                done.subject(),
+                "the entry of " + entry.name() + " stays, since it has been edited",
+                "revert it by hand"));
+      } else if (!fields.isEmpty()) {
+        edits.accept(new ManifestChange.SetNetwork(done.node() + "/" + entry.name(), fields));
+      }
+    }
+  }
+
+  private static Stream<String> following(
+      NetworkOperation.Stage done, NodeNetwork network, DesiredInterface entry) {
+    return new NetworkImport(done.node(), network, _ -> {})
+        .following(List.of(entry)).stream().flatMap(change -> change.fields().stream());
   }
 
   private void remain(NetworkOperation.Stage done, String reason) {

@@ -131,7 +131,11 @@ final class DeclaredReason {
         unknown.add("the commit: " + unreadable.reason());
       }
     }
-    String value = path.isEmpty() ? "" : RedactedValue.of(field, source.value());
+    String value =
+        path.isEmpty()
+            ? ""
+            : RedactedValue.of(field, source.value())
+                .replaceAll("(?<=secret: )age:[^}]+", "(encrypted)");
     return new Declared(name, source.line(), source.part(), value, history, commit);
   }
 

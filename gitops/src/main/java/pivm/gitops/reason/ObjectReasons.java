@@ -103,7 +103,7 @@ public record ObjectReasons(
     }
     return new ObjectReasons(
         name.toString(),
-        exists || listing.unread().isEmpty() ? exists : null,
+        (exists || listing.unread().isEmpty()) ? exists : null,
         differences.changes().stream().map(Change::sentence).toList(),
         fields,
         List.copyOf(unknown));

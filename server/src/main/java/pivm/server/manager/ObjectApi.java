@@ -3,8 +3,8 @@ package pivm.server.manager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
@@ -127,7 +127,7 @@ record ObjectApi(ClusterCache cache, AccessRights rights) {
   private static List<Overview.Fact> facts(List<Change> changes, ClusterManager manager) {
     return changes.stream()
         .flatMap(change ->
-            Stream.ofNullable(ResourceKinds.planned(change.kind().word()))
+            Optional.ofNullable(ResourceKinds.planned(change.kind().word())).stream()
                 .map(kind ->
                     new ObjectName(
                         kind,

@@ -166,6 +166,20 @@ public final class CollectionImport {
     var edited = new CollectionText(row, text);
     edited.add(
         added.stream().map(row.rules()::imported).map(CollectionImport::declarable).toList());
+    for (Json.Obj entry : update ? entries : List.<Json.Obj>of()) {
+      DesiredObject own = declared.objects().get(entry.text("id", ""));
+      if (own != null && own.absent()) {
+        edited.unset(own.id(), "state");
+        declarable(row.rules().imported(entry))
+            .without("id")
+            .members()
+            .forEach((field, value) -> {
+              if (!own.settings().containsKey(field)) {
+                edited.set(own.id(), field, value);
+              }
+            });
+      }
+    }
     if (!added.isEmpty() && declared.isEmpty()) {
       edited.reportOthers();
     }

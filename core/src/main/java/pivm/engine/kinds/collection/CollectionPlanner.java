@@ -85,7 +85,7 @@ public final class CollectionPlanner implements KindPlanner {
     this.row = row;
     var aliases =
         new EntryAliases(row, declared, () -> guests, reader.inventory().guests().values());
-    this.declared = aliases.resolved().onNodes(row, reader.inventory().nodes().keySet());
+
     this.guests = guests;
     this.reader = reader;
 
@@ -102,6 +102,11 @@ public final class CollectionPlanner implements KindPlanner {
               return entry != null && !Collections.disjoint(row.details, entry.settings().keySet());
             });
     this.seen = row.details.isEmpty() ? reader.values(row) : found.values(row);
+    this.declared =
+        aliases
+            .resolved()
+            .onNodes(row, reader.inventory().nodes().keySet())
+            .withoutIgnored(row, seen.keySet());
     ObjectFacts facts = new ObjectFacts(row, reader, reader.inventory(), List.of()).having(seen);
     for (DesiredObject object : wanted(facts).values()) {
       if (difference(object, facts) == null) {
@@ -146,11 +151,6 @@ public final class CollectionPlanner implements KindPlanner {
     declared.withoutGuests(row, guests).stream()
         .filter(entry -> !seen.containsKey(entry.id()) && !isHidden(entry.id()))
         .forEach(entry -> wanted.remove(entry.id()));
-    for (DesiredObject entry : declared.objects().values()) {
-      if (!entry.ignored().isEmpty() && seen.containsKey(entry.id())) {
-        wanted.computeIfPresent(entry.id(), (_, full) -> full.without(row, entry.ignored()));
-      }
-    }
     return wanted;
   }
 

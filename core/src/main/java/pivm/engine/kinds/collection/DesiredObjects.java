@@ -77,6 +77,14 @@ public record DesiredObjects(
     return new DesiredObjects(all, others, elsewhere);
   }
 
+  /** Returns a copy in which the entries of existing objects lack the fields that they ignore. */
+  DesiredObjects withoutIgnored(ClusterCollection row, Set<String> existing) {
+    var all = new TreeMap<>(objects);
+    all.replaceAll(
+        (id, entry) -> existing.contains(id) ? entry.without(row, entry.ignored()) : entry);
+    return new DesiredObjects(all, others, elsewhere);
+  }
+
   /** Returns the entries that are {@linkplain Membership#isEmpty without members}. */
   List<DesiredObject> withoutGuests(ClusterCollection row, DesiredState guests) {
     return row.guestEnd() instanceof Membership members

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -69,7 +70,7 @@ public final class MemberEdits {
   List<String> move(
       String id, @Nullable DesiredObject entry, Set<String> leaving, Set<String> joining) {
     Set<String> declared = listed(entry);
-    SortedSet<String> listed = listed(entry);
+    var listed = new TreeSet<>(listed(entry));
     listed.removeAll(leaving);
     joining.stream()
         .filter(member ->
@@ -87,7 +88,7 @@ public final class MemberEdits {
       return changes;
     }
     for (DesiredObject entry : declared.objects().values()) {
-      SortedSet<String> listed = listed(entry);
+      var listed = new TreeSet<>(listed(entry));
       membership.naming(entry.id(), guests).stream().map(membership::member).forEach(listed::add);
       listing(entry, listed)
           .forEach(field ->

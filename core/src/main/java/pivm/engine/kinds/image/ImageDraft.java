@@ -66,7 +66,9 @@ final class ImageDraft {
 
   KindPlanner.Fragment fragment() {
     declared.images().forEach(this::image);
-    files.forEach(this::obsolete);
+    if (!declared.partial()) {
+      files.forEach(this::obsolete);
+    }
     return new KindPlanner.Fragment(
         changes,
         steps,

@@ -3,6 +3,7 @@ package pivm.engine.model.manifest;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,17 +13,33 @@ import org.jspecify.annotations.Nullable;
  * @param schedule a systemd calendar expression; null for the default
  * @param deletesObsolete true if the manifest allows deleting obsolete images
  * @param strict true if files that PIVM didn't download can be obsolete too
+ * @param partial true if the manifest has further entries, so that no file counts as obsolete
  */
 public record DesiredImages(
     List<DesiredImage> images,
     @Nullable String storage,
     @Nullable String schedule,
     boolean deletesObsolete,
-    boolean strict) {
+    boolean strict,
+    boolean partial) {
   public static final DesiredImages NONE = new DesiredImages(List.of(), null, null, false, false);
 
   public DesiredImages {
     images = List.copyOf(images);
+  }
+
+  public DesiredImages(
+      List<DesiredImage> images,
+      @Nullable String storage,
+      @Nullable String schedule,
+      boolean deletesObsolete,
+      boolean strict) {
+    this(images, storage, schedule, deletesObsolete, strict, false);
+  }
+
+  public DesiredImages only(Predicate<DesiredImage> wanted) {
+    return new DesiredImages(
+        images.stream().filter(wanted).toList(), storage, schedule, false, strict, true);
   }
 
   /** Returns the images needed to create the given guests; all images if no guests are given. */
@@ -39,12 +56,7 @@ public record DesiredImages(
         case Origin.Clone _, Origin.Image _, Origin.Existing _, Origin.Blank _ -> {}
       }
     }
-    List<DesiredImage> needed =
-        images.stream()
-            .filter(
-                image -> volumes.stream().anyMatch(volume -> volume.endsWith("/" + image.file())))
-            .toList();
-    return new DesiredImages(needed, storage, schedule, false, strict);
+    return only(image -> volumes.stream().anyMatch(volume -> volume.endsWith("/" + image.file())));
   }
 
   /** True if both declare the same, wherever in their files they do. */

@@ -60,18 +60,21 @@ public record ObjectAdoption(
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>())),
         rows,
         List.of(),
-        _ -> true);
+        _ -> true,
+        false);
   }
 
   /**
    * @param updated the collections whose declared objects are imported again too
+   * @param withAbsent true to import the objects too whose entries remove them
    */
   public static ObjectAdoption of(
       ClusterManager manager,
       Inventory inventory,
       Collection<ClusterCollection> rows,
       Collection<ClusterCollection> updated,
-      Predicate<String> ids) {
+      Predicate<String> ids,
+      boolean withAbsent) {
     List<ManifestChange.DeclareObjects> changes = new ArrayList<>();
     List<UnreadPart> unread = new ArrayList<>();
     List<UnreadPart> leftOut = new ArrayList<>();
@@ -125,7 +128,7 @@ public record ObjectAdoption(
       seen.keySet()
           .removeIf(id -> {
             DesiredObject entry = declared.entry(row, id);
-            return entry != null && (entry.absent() || !updated.contains(row));
+            return entry != null && ((entry.absent() && !withAbsent) || !updated.contains(row));
           });
       List<Json.Obj> entries =
           CollectionImport.entries(

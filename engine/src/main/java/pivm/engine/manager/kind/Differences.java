@@ -21,9 +21,11 @@ import pivm.engine.model.plan.Plan;
 public record Differences(List<Change> changes, List<UnreadPart> unread) {
   static Differences planned(ClusterManager manager, ResourceKind<?> kind)
       throws InterruptedException {
-    if (!declares(manager, kind)) {
-      return new Differences(List.of(), List.of());
-    }
+    return declares(manager, kind) ? byPlan(manager, kind) : new Differences(List.of(), List.of());
+  }
+
+  static Differences byPlan(ClusterManager manager, ResourceKind<?> kind)
+      throws InterruptedException {
     Plan plan = manager.plan(Request.Reconcile.of(kind)).planned().plan();
     return new Differences(
         plan.changes().stream().filter(one -> one.action() != ChangeAction.REPORT).toList(),

@@ -18,6 +18,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.CloudImages;
 import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageVersions;
+import pivm.engine.kinds.image.WebAddresses;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.ImageFinder;
@@ -48,7 +49,11 @@ final class ImagesContract implements KindContract {
 
   @Override
   public @Nullable FieldSource source(String manifest, String id, String field) {
-    return ImageEditor.source(manifest, id, field);
+    FieldSource found = ImageEditor.source(manifest, id, field);
+    return found == null || !found.value().contains("://")
+        ? found
+        : new FieldSource(
+            found.part(), found.line(), found.end(), WebAddresses.label(found.value()));
   }
 
   @Override
@@ -218,6 +223,13 @@ final class ImagesContract implements KindContract {
       SortedMap<ImagePlace, List<String>> found =
           scope.has(image.os()) ? files.of(image) : new TreeMap<>();
       if (found.values().removeIf(List::isEmpty)) {
+        if (files.declared.only(one -> one.os().equals(image.os())).images().size() > 1) {
+          throw Order.refused(
+              "Several entries are called "
+                  + image.os()
+                  + ". Edit the one whose file is missing: "
+                  + image.place());
+        }
         changes.put(
             image.os(),
             found.isEmpty()

@@ -3,6 +3,7 @@ package pivm.engine.manager.kind;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -16,6 +17,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.EditCompletion;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.query.NetworkListing;
 import pivm.engine.manager.query.ObjectListing;
@@ -106,7 +108,7 @@ final class NetworkContract implements KindContract {
     }
     String node = edit.id().split("/", 2)[0];
     DesiredInterface entry =
-        Stream.ofNullable(declared.of(KIND).of(node, new TreeSet<>(List.of(node))))
+        Optional.ofNullable(declared.of(KIND).of(node, new TreeSet<>(List.of(node)))).stream()
             .flatMap(own -> own.interfaces().stream())
             .filter(one -> !one.absent() && edit.id().equals(node + "/" + one.name()))
             .findFirst()
@@ -117,6 +119,7 @@ final class NetworkContract implements KindContract {
 
   @Override
   public Adoption adopt(ClusterManager manager, Adoption.Scope scope) {
+    EditCompletion.requireListPerNode(manager.declared(), scope.inventory().nodes().keySet());
     NetworkListing listing = NetworkListing.read(manager, scope.inventory());
     List<UnreadPart> leftOut = new ArrayList<>();
     var changes = new LinkedHashSet<ManifestChange.SetNetwork>();

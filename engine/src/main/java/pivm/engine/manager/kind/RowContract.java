@@ -26,6 +26,7 @@ import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.edit.ObjectAdoption;
 import pivm.engine.manager.order.Edit;
+import pivm.engine.manager.order.Order;
 import pivm.engine.manager.query.CollectionListing;
 import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.model.access.AccessPromise;
@@ -118,7 +119,9 @@ record RowContract(ClusterCollection row) implements KindContract {
 
   @Override
   public Differences differences(ClusterManager manager) throws InterruptedException {
-    return Differences.planned(manager, kind());
+    return row.guestEnd().isPlannedWith(manager.declared().guests())
+        ? Differences.byPlan(manager, kind())
+        : Differences.planned(manager, kind());
   }
 
   @Override
@@ -145,7 +148,8 @@ record RowContract(ClusterCollection row) implements KindContract {
                 scope.inventory(),
                 List.of(row),
                 scope.depth() == Adoption.Depth.NEW ? List.of() : List.of(row),
-                scope::has)
+                scope::has,
+                scope.depth() == Adoption.Depth.EXISTENCE)
             .besides(scope.minimal() ? List.of() : scope.newcomers());
     List<Json.Obj> entries =
         found.changes().stream().flatMap(one -> one.entries().stream()).toList();
@@ -175,15 +179,22 @@ record RowContract(ClusterCollection row) implements KindContract {
   private List<ManifestChange> existence(ClusterManager manager, Adoption.Scope scope) {
     ObjectListing listing = list(manager, scope.inventory());
     List<ManifestChange> changes = new ArrayList<>();
+    Set<String> resolved =
+        CollectionListing.aliases(manager, scope.inventory(), row).resolved().objects().keySet();
     listing
         .declared()
         .forEach((id, present) -> {
           if (scope.has(id)
               && !row.isPermanent()
-              && present != listing.existing().containsKey(id)) {
-            changes.add(
-                new ManifestChange.SetObject(
-                    row.word(), id, List.of(present ? "state=absent" : "state=present")));
+              && present
+              && !listing.existing().containsKey(id)) {
+            if (row.isAlias(id) && resolved.contains(id)) {
+              throw Order.refused(
+                  "It is unknown whether the "
+                      + row.subject(id)
+                      + " exists, since its name doesn't lead to one guest. Edit its entry.");
+            }
+            changes.add(new ManifestChange.SetObject(row.word(), id, List.of("state=absent")));
           }
         });
     var members = new MemberEdits(row, manager.declared().guests());

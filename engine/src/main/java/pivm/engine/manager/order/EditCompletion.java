@@ -2,7 +2,10 @@ package pivm.engine.manager.order;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -12,6 +15,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectScope;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.kind.Differences;
@@ -111,6 +115,11 @@ public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
     }
     ObjectListing listing = listing(ResourceKinds.NETWORK);
     Edit checked = checked(ResourceKinds.NETWORK, listing, edit);
+    requireListPerNode(
+        manager.declared(),
+        Stream.concat(Stream.of(edit.id()), listing.ids().stream())
+            .map(id -> id.split("/", 2)[0])
+            .collect(Collectors.toSet()));
     String type = listing.existing().getOrDefault(edit.id(), new TreeMap<>()).get("type");
     return type == null
             || listing.declared().containsKey(edit.id())
@@ -179,5 +188,15 @@ public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
         ExitCode.FAILED,
         "The " + kind.noun() + " " + id + " " + reason + ".",
         purpose + ": pivm " + kind.command() + " set " + NodeCommand.quoted(id) + " " + field);
+  }
+
+  /** Refuses to edit a manifest that is a plain list, unless just one node is concerned. */
+  public static void requireListPerNode(DeclaredResources declared, Set<String> nodes) {
+    if (nodes.size() > 1 && declared.of(ResourceKinds.NETWORK).single() != null) {
+      throw Order.refused(
+          "The network manifest is a list, which only works for a single node. For "
+              + String.join(" and ", new TreeSet<>(nodes))
+              + ", write {\"nodes\": {\"NODE\": […]}}.");
+    }
   }
 }

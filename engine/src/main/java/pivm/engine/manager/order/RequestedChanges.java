@@ -43,13 +43,15 @@ public final class RequestedChanges {
   static RequestedFields fields(Order order, RequestedFields edited) {
     RequestedFields all = edited;
     for (Edit edit : order.edits()) {
+      if (edit.verb() == Edit.Verb.UPDATE_GIT || edit.verb() == Edit.Verb.IGNORE) {
+        continue;
+      }
       ResourceKind<?> kind = Objects.requireNonNull(ResourceKinds.ofEntry(edit.kind()));
       if (edit.verb() == Edit.Verb.RESET_TO_GIT) {
         all =
             all.and(
                 edit.isOfGuests() ? RequestedFields.allOf(edit.guests()) : edit.object().fields());
-      } else if (edit.verb() == Edit.Verb.UPDATE_GIT || edit.verb() == Edit.Verb.IGNORE) {
-        continue;
+
       } else if (kind.equals(ResourceKinds.FIREWALL)) {
         FirewallScope owner = Objects.requireNonNull(FirewallScope.shared(edit.id()));
         all =
@@ -109,7 +111,7 @@ public final class RequestedChanges {
       List<String> words =
           edit.set().stream()
               .filter(word ->
-                  edit.isOfGuests() || edit.verb() == Edit.Verb.IGNORE
+                  (edit.isOfGuests() || edit.verb() == Edit.Verb.IGNORE)
                       ? !isShown(Edit.field(word), edit, planned)
                       : edit.kind().equals(ResourceKinds.FIREWALL.entry())
                           ? word.matches("(others|lenient)=.*|[^=]*=")
