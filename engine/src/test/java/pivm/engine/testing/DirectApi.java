@@ -3,7 +3,6 @@ package pivm.engine.testing;
 import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.util.Set;
-import org.eclipse.jetty.server.Response;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.FileUpload;

@@ -3,7 +3,6 @@ package pivm.server.manager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
@@ -127,7 +126,8 @@ record ObjectApi(ClusterCache cache, AccessRights rights) {
   private static List<Overview.Fact> facts(List<Change> changes, ClusterManager manager) {
     return changes.stream()
         .flatMap(change ->
-            Optional.ofNullable(ResourceKinds.planned(change.kind().word())).stream()
+            ResourceKinds.planned().stream()
+                .filter(kind -> kind.word().equals(change.kind().word()))
                 .map(kind ->
                     new ObjectName(
                         kind,
