@@ -46,8 +46,6 @@ public final class Simulation implements AutoCloseable {
   private final SimulatorServer server;
   private final String secret;
   private final Thread ticker;
-  private final Rehearsal rehearsal;
-  private volatile boolean closed;
 
   /**
    * The configuration of a simulation.
@@ -101,9 +99,7 @@ public final class Simulation implements AutoCloseable {
   private @Nullable CommandServer commands;
   private @Nullable ClusterFiles files;
 
-  private Simulation(
-      SimulatedCluster cluster, SimulatorServer server, String secret, Rehearsal rehearsal) {
-    this.rehearsal = rehearsal;
+  private Simulation(SimulatedCluster cluster, SimulatorServer server, String secret) {
     this.cluster = cluster;
     this.server = server;
     this.secret = secret;
@@ -188,7 +184,7 @@ public final class Simulation implements AutoCloseable {
                 request -> rehearsal.answer(request, cluster::handle),
                 Map.of(PublishedSchema.PATH, cluster::publishedSchema),
                 Map.of(Rehearsal.PATH, rehearsal::control)));
-    return new Simulation(cluster, server, secret, rehearsal);
+    return new Simulation(cluster, server, secret);
   }
 
   /** Returns a realistic memory size that is sufficient for all guests of a node. */
@@ -375,11 +371,6 @@ public final class Simulation implements AutoCloseable {
     return cluster;
   }
 
-  /** True while the server simply passes calls on to {@link #cluster}. */
-  public boolean isUndisturbed() {
-    return !closed && rehearsal.isFaultFree();
-  }
-
   /** The API's URL without path: {@code https://127.0.0.1:8006}. */
   public String endpoint() {
     return server.endpoint();
@@ -401,7 +392,6 @@ public final class Simulation implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    closed = true;
     ticker.interrupt();
     // A last tick must not write to a folder that the caller is about to delete.
     files = null;
