@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import pivm.cli.InProcess;
 import pivm.cli.fixture.GitFolder;
+import pivm.cli.fixture.Typist;
+import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -32,6 +35,7 @@ import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.proxmox.json.Json;
 import pivm.server.service.EntryEditRequest;
+import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimRequest;
 
 /**
@@ -41,7 +45,6 @@ import pivm.simulator.api.call.SimRequest;
 @Tag("long")
 class OneContractTest {
   private static final String APPLY = "pivm apply --yes";
-  private static final String SECRET = "00000000-0000-4000-8000-000000000000";
 
   /**
    * An object, and a change to it.
@@ -68,11 +71,7 @@ class OneContractTest {
   private void begin(@Nullable String shape) throws IOException {
     testbed = new SimulatedTestbed(shape, folder);
     scene = new Scene(testbed, folder);
-    // Only a person's own token may grant access on a cluster that follows git.
-    scene.prepare(
-        "pveum user add anna@pve",
-        "pveum acl modify / --users anna@pve --roles Administrator",
-        "alter token anna@pve " + SECRET);
+
     new Walk(List.of(), List.of()).prepare(scene, new Tally());
     Files.writeString(folder.resolve("variables.json"), "{}");
     scene.prepare("export PIVM_GITOPS_SECRETS=env:SAMPLE_SECRET");
@@ -254,9 +253,20 @@ class OneContractTest {
     assertThat(OtherFrontEnds.change(scene, "reset_to_git", name.kind(), name.id(), List.of()))
         .contains("pivm gitops reset ", name.id());
     List<String> reset = new ArrayList<>(List.of("gitops", "reset", name.toString(), "--yes"));
-    Words.all("--confirm (\\w+)", scene.pivm(reset, "PIVM_TOKEN", "anna@pve!pivm=" + SECRET).err())
+    Words.all("--confirm (\\w+)", scene.pivm(reset).err())
         .forEach(id -> reset.add("--confirm=" + id));
-    scene.pivm(reset, "PIVM_TOKEN", "anna@pve!pivm=" + SECRET);
+    if (scene.pivm(reset).err().contains("a person's own login")) {
+      InProcess.Result result =
+          InProcess.in(scene.home())
+              .with(scene.environment())
+              .on(new Terminal(true, true, true, 120, false, true, true))
+              .run(
+                  new Typist(
+                      new Typist.Line("", () -> "root@pam"),
+                      new Typist.Line("", () -> Simulation.PASSWORD)),
+                  reset.toArray(String[]::new));
+      assertThat(result.exit()).as("%s", result).isEqualTo(ExitCode.DONE);
+    }
     inSync();
   }
 

@@ -11,6 +11,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.PermissionCheck;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.rails.AccessSteps;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.review.ReviewedPlan;
@@ -75,7 +76,10 @@ public record LoginNeed(ClusterManager manager, List<PlanningResult> plans) {
           ExitCode.UNCONFIRMED,
           List.of(
               "Nothing was changed: this change to access takes a person's own login to this cluster, not PIVM's token.",
-              "Run the command in a terminal, where it asks for your login, or set PIVM_TOKEN to a token of your own."),
+              "Run the command in a terminal, where it asks for your login"
+                  + (manager.workspace().settings().text(GitKeys.URL) == null
+                      ? ", or set PIVM_TOKEN to a token of your own."
+                      : ".")),
           null);
     }
     String against = against(login);
