@@ -78,7 +78,7 @@ public final class BackgroundReadings {
                   changes.note();
                 }
               });
-      if (known == null && view.planned().inventory().guests().size() < ClusterCache.MANY) {
+      if (known == null && !view.isLarge()) {
         return first(reading, timeout);
       }
     }

@@ -72,7 +72,7 @@ public final class ClusterCache {
    * If the cluster has more guests than this, PIVM only rereads the guests that seem to have
    * changed, because reading all of them takes seconds.
    */
-  static final int MANY = 1000;
+  private static final int MANY = 1000;
 
   private static final int MOST = 300;
 
@@ -126,6 +126,10 @@ public final class ClusterCache {
       DeclaredResources declared) {
     public PlanningResult planned() {
       return prepared.planned();
+    }
+
+    boolean isLarge() {
+      return planned().inventory().guests().size() >= MANY;
     }
 
     /** Returns the view of a plan that was made from other manifests. */
@@ -188,9 +192,7 @@ public final class ClusterCache {
       return seen;
     }
     // For a large cluster, the page waits only briefly and then shows the last result with its age.
-    boolean slow =
-        seen.planned().inventory().guests().size() >= MANY
-            || seen.fullObservation().took().compareTo(REFRESH_TIMEOUT) > 0;
+    boolean slow = seen.isLarge() || seen.fullObservation().took().compareTo(REFRESH_TIMEOUT) > 0;
     Duration most = earlier(cached, seen) != null ? SOON : Duration.ZERO;
     return cached.soon(slow ? most : REFRESH_TIMEOUT, this::readAll);
   }
@@ -323,10 +325,17 @@ public final class ClusterCache {
     return cached.value();
   }
 
-  /** Like {@link #getAndRefresh}, but waits briefly if there is no value yet. */
+  /**
+   * Like {@link #getAndRefresh}, but waits briefly if there is no value yet. A large cluster's page
+   * may have waited for the observation already.
+   */
   public <T> @Nullable T shortly(Object key, Duration fresh, Reading<T> reading) {
     T known = getAndRefresh(key, fresh, reading);
-    return known != null || databaseAway() != null ? known : this.<T>get(key).awaited(AT_ONCE);
+    if (known != null || databaseAway() != null) {
+      return known;
+    }
+    View seen = all().value();
+    return this.<T>get(key).awaited(seen != null && seen.isLarge() ? SOON.dividedBy(2) : AT_ONCE);
   }
 
   /** Returns a cached value that rarely changes; only the first caller has to wait. */
@@ -385,7 +394,7 @@ public final class ClusterCache {
   private @Nullable EarlierObservation earlier(CachedReading<View> cached, View before) {
     Inventory inventory = before.planned().inventory();
     boolean changed = !isCurrent(cached, before, USABLE);
-    if (inventory.guests().size() < MANY || !isWithin(before, changed ? USABLE : rest(before))) {
+    if (!before.isLarge() || !isWithin(before, changed ? USABLE : rest(before))) {
       return null;
     }
     Instant began = before.dates().now();
@@ -406,8 +415,7 @@ public final class ClusterCache {
     // The request is reviewed on behalf of the user, just as it will be when it is applied.
     Actor actor = request.equals(ALL) ? new Actor.Timer("page") : new Actor.Human("page");
     // Opening a manager selects the manifests. If the commit were read after that, a view of the
-    // old
-    // manifests could pass for one of a commit that the agent has just applied.
+    // old manifests could pass for one of a commit that the agent has just applied.
     View last = all().value();
     String commit =
         commit(last == null ? read(manager -> manager.context().store()) : last.store());
