@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +15,7 @@ import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.proxmox.json.Json;
 import pivm.simulator.Simulation;
 import pivm.simulator.state.Access;
+import pivm.simulator.state.Guest;
 
 /** Images, networks and updates on the page. */
 class InfrastructureTest {
@@ -113,6 +115,23 @@ class InfrastructureTest {
       assertThat(viewer.get("/plan?do=update-nodes").statusCode()).isEqualTo(403);
       String form = viewer.form("/networks") + "&of=pve-1&do=keep";
       assertThat(viewer.post("/settle", form).statusCode()).isEqualTo(403);
+    }
+  }
+
+  @Test
+  void guestsThatWereStartedByHandAreAskedForTheirUpdates() throws Exception {
+    try (var site = new Site(folder, "", small().withSpeed(100), false)) {
+      var simulated = site.simulation.cluster();
+      simulated.change(cluster -> cluster.guests().forEach(Guest::stopped));
+      simulated.advance(Duration.ofMinutes(1));
+      site.lookAnew();
+      Visitor root = site.root();
+      site.await(() -> root.get("/updates").body().contains("their own package lists</p>"));
+
+      simulated.change(cluster -> cluster.guests().forEach(one -> one.started(0, 1)));
+      simulated.advance(Duration.ofMinutes(1));
+      site.later(Duration.ofMinutes(6));
+      site.await(() -> root.get("/updates").body().contains("2 not counted"));
     }
   }
 }

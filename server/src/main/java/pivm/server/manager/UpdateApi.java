@@ -14,6 +14,7 @@ import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.UpdateStatus;
 import pivm.engine.report.UpdateStatus.NodeUpdates;
@@ -53,9 +54,15 @@ final class UpdateApi implements ManagedKinds.Source {
 
   UpdatesView updates(AccessRights rights) {
     Inventory inventory = cache.view().planned().inventory();
+    // Only running guests answer, so a list from before a guest's start lacks it.
+    List<Integer> running =
+        inventory.guests().values().stream()
+            .filter(ObservedGuest::running)
+            .map(ObservedGuest::vmid)
+            .toList();
     List<WaitingUpdates> waiting =
         cache.shortly(
-            "waiting updates",
+            List.of("waiting updates", running),
             ASKED,
             manager -> new ClusterQueries(manager).waitingUpdates(inventory, _ -> true));
     return view(
