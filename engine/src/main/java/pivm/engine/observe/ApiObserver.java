@@ -65,12 +65,18 @@ final class ApiObserver implements Observer {
     List<ObservedGuest> wanted = unread(request, guests, answers, rights);
     var cluster = reading.cluster(new TreeSet<>(guests.keySet()), rights);
     var storages = resources.storages(answers.rows(ClusterQuestion.STORAGES), nodes);
+    var reader = new GuestConfigReader(proxmox, nodes, ha, request.everyConfig());
+    // Objects that are planned from the outline may name a guest.
+    reader.readNames(guests);
     outline.accept(
         new ClusterOutline(
             new Inventory(cluster, nodes, guests, storages, rights, unknown), answers.byPath()));
-    var reader = new GuestConfigReader(proxmox, nodes, ha, request.everyConfig());
-    reader.read(wanted, guests, unknown);
-    reader.readNames(guests);
+    reader.read(
+        wanted.stream()
+            .filter(one -> guests.getOrDefault(one.vmid(), one).config() == null)
+            .toList(),
+        guests,
+        unknown);
     var seen = new Inventory(cluster, nodes, guests, storages, rights, unknown);
     return details(
         seen, PlanningNeeds.power(withUncertainPower(recent(answers, rights, 0), seen, request)));

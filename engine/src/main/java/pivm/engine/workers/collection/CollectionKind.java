@@ -60,13 +60,7 @@ public final class CollectionKind implements KindObserver {
   @Override
   public void readAhead(ClusterOutline outline) {
     try {
-      CollectionPlanner early = planner(reading.apply(outline.inventory()).reusing(outline));
-      // An id may name a guest, and the names that the cluster's list lacks are read later.
-      boolean lacksNames =
-          row.compositeId() != null
-              && outline.inventory().guests().values().stream()
-                  .anyMatch(one -> one.name().isEmpty());
-      prepared = lacksNames ? null : early;
+      prepared = planner(reading.apply(outline.inventory()).reusing(outline));
     } catch (ProxmoxException refused) {
       // The reader remembers the error, and throws it again later.
     }
