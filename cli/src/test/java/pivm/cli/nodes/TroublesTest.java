@@ -268,8 +268,13 @@ class TroublesTest {
   @Test
   void aGuestWhoseLoadCantBeReadIsNamed() {
     scene.run("sim fault busy-disk 101");
+    assertThat(withoutLoad("status")).contains("Not checked", "load of guests");
+    assertThat(withoutLoad("health")).contains("load of guests", "not read for 101");
+  }
+
+  private String withoutLoad(String command) {
     Faults.in(scene.simulation.cluster())
         .once(call -> call.path().endsWith("/101/rrddata"), new Fault.ErrorResponse(500, "broken"));
-    assertThat(scene.run("status")).contains("Not checked", "load of guests");
+    return scene.run(command);
   }
 }

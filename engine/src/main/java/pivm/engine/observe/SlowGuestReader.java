@@ -23,7 +23,8 @@ import pivm.proxmox.json.Json;
  * have the current pressure, and only the statistics of guests that stand out are read.
  */
 public record SlowGuestReader(Proxmox proxmox) {
-  private static final int MOST = 40;
+  /** The most guests whose statistics are read. */
+  public static final int MOST = 100;
 
   /** The current figure fluctuates, so this share of its threshold is enough for a closer look. */
   private static final double SUSPECT = 0.5;

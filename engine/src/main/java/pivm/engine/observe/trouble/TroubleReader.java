@@ -51,10 +51,7 @@ public record TroubleReader(
     Instant now) {
   private static final Duration SSD_READING = Duration.ofMinutes(10);
 
-  /**
-   * With more guests than this, it only judges the configurations that the caller has read, and no
-   * load.
-   */
+  /** With more guests than this, it only judges the configurations that the caller has read. */
   private static final int MOST_CONFIGS = 100;
 
   /** How long a reading may take. */
@@ -136,7 +133,7 @@ public record TroubleReader(
                 Reading.attempt(
                         () -> proxmox.call(ApiCall.get("/access/users").with("full", 1)).objects())
                     .orReport("users and tokens", unread::add, List.of())));
-    if (guests.size() <= MOST_CONFIGS) {
+    if (guests.size() <= SlowGuestReader.MOST) {
       troubles.addAll(
           Reading.attempt(() -> slow(seen, unread::add))
               .orReport("load of guests", unread::add, List.of()));
