@@ -248,7 +248,6 @@ public final class PredictedState {
               ? Set.of()
               : configure(deletion.vmid(), config -> config.remove(deletion.key()));
       case ImageOperation image -> fileChanged(image, node);
-
       case ContainerImageOperation.MarkImage mark ->
           configure(mark.vmid(), config -> mark.declared().forEach(config::set));
       // A container that is stopped gets a step of its own for its start.

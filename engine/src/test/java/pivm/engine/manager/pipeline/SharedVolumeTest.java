@@ -187,10 +187,10 @@ class SharedVolumeTest {
 
     PlanningResult planned =
         manager.plan(
-"""
-[{"type": "vm", "vmid": 900, "hostname": "base", "state": "absent"},
+            """
+            [{"type": "vm", "vmid": 900, "hostname": "base", "state": "absent"},
              {"type": "vm", "vmid": 901, "hostname": "copy", "state": "absent"}]
-""");
+            """);
     assertThat(refusals(planned)).isEmpty();
     assertThat(planned.plan().steps().getLast().after()).contains("901/destroy");
   }
