@@ -74,10 +74,13 @@ final class Search {
             .map(Breach::pattern)
             .filter(pattern -> failures.putIfAbsent(pattern, "") == null)
             .toList();
+    Walk smallest = new Walk(walk.traits(), walk.steps().subList(0, outcome.taken()));
     if (known.isEmpty()) {
+      // The same words can have another cause.
+      System.out.printf(
+          "=== again: %s%n-Dpivm.laws.walk='%s'%n", outcome.breaches().getFirst(), smallest);
       return;
     }
-    Walk smallest = new Walk(walk.traits(), walk.steps().subList(0, outcome.taken()));
     // A real cluster is too slow for that.
     boolean shrinks = testbeds.equals(SIMULATED) && !Boolean.getBoolean("pivm.laws.unshrunk");
     for (boolean shrunk = shrinks; shrunk; ) {
