@@ -243,8 +243,11 @@ abstract class CollectionContract {
     }
     if (row.isPermanent()) {
       declare(row, sample(row).get("first"));
-      String run = run(Request.Reconcile.of(ResourceKinds.of(row)));
-      cleanups.push(() -> undo(run));
+      // A cluster may be like that already.
+      if (!changes(row).isEmpty()) {
+        String run = run(Request.Reconcile.of(ResourceKinds.of(row)));
+        cleanups.push(() -> undo(run));
+      }
       assertThat(changes(row)).isEmpty();
     } else {
       cleanups.push(() -> {
