@@ -22,6 +22,7 @@ import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.edit.CurrentValues;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.FirewallEditor;
 import pivm.engine.model.manifest.schema.FieldNames;
@@ -29,6 +30,7 @@ import pivm.engine.model.plan.RunOptions;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.report.plan.DiskGrowth;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * Completes an assistant's request by filling in the details of new guests and resolving guest
@@ -200,12 +202,12 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
   }
 
   /**
-   * Converts relative amounts to absolute values, and creates one change for each group of guests
-   * that end up with the same values.
+   * Converts relative amounts to absolute values, keeps a disk's other options, and creates one
+   * change for each group of guests that end up with the same values.
    */
   private List<Edit> absolute(Edit change, List<Edit> earlier) {
     List<String> words = change.set();
-    if (words.stream().noneMatch(EntryFields::isRelative)) {
+    if (words.stream().noneMatch(CurrentValues::isPartial)) {
       return List.of(change);
     }
     SequencedMap<List<String>, List<Integer>> alike = new LinkedHashMap<>();
@@ -219,14 +221,22 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
               .anyMatch(one ->
                   one.guests().contains(vmid)
                       && !Collections.disjoint(one.fields(), change.fields()));
+      GuestConfig config = seen == null ? null : seen.config();
       try {
-        alike
-            .computeIfAbsent(
-                entry == null || second
-                    ? words
-                    : EntryFields.toAbsolute(entry, seen == null ? null : seen.config(), words),
-                _ -> new ArrayList<>())
-            .add(vmid);
+        List<String> own =
+            new ArrayList<>(
+                entry == null || second ? words : EntryFields.toAbsolute(entry, config, words));
+        if (entry != null) {
+          List<String> all =
+              Stream.concat(
+                      earlier.stream()
+                          .filter(one -> one.guests().contains(vmid))
+                          .flatMap(one -> one.set().stream()),
+                      words.stream())
+                  .toList();
+          own.addAll(CurrentValues.otherDiskOptions(entry, config, all));
+        }
+        alike.computeIfAbsent(own, _ -> new ArrayList<>()).add(vmid);
       } catch (IllegalArgumentException wrong) {
         throw Order.refused(wrong.getMessage() + ".");
       }

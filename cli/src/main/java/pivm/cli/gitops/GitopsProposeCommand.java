@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import pivm.cli.guests.GuestAddCommand;
+import pivm.cli.guests.PartialEdit;
 import pivm.cli.plan.ProposalPrinter;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
@@ -44,11 +45,11 @@ public final class GitopsProposeCommand implements Command {
     boolean fresh =
         guests.size() == 1
             && new ManifestTexts(proposals.newest()).declaring(guests.first()) == null;
-    ManifestChange change =
+    List<ManifestChange> changes =
         fresh
-            ? new ManifestChange.AddGuest(guests.first(), fields)
-            : new ManifestChange.SetFields(guests, fields);
+            ? List.of(new ManifestChange.AddGuest(guests.first(), fields))
+            : PartialEdit.changes(call, proposals.newest(), fields, guests);
     return new ProposalPrinter(call)
-        .send(proposals, proposals.draft(List.of(change), title, Actors.of(call.shell())));
+        .send(proposals, proposals.draft(changes, title, Actors.of(call.shell())));
   }
 }

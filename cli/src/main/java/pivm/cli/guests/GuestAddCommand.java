@@ -17,20 +17,16 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.kinds.datacenter.ha.AffinityMembers;
 import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.FreeAddresses;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.edit.CurrentValues;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.schema.FieldNames;
@@ -38,8 +34,6 @@ import pivm.engine.workspace.AllManifests;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
-import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.config.GuestConfig;
 
 /**
  * {@code pivm guest add} and {@code guest set}: edit a guest's entry and leave the rest of the
@@ -107,12 +101,6 @@ public final class GuestAddCommand implements Command {
       chosen = manager.guests(guest);
     }
     return edit(call, fields, chosen);
-  }
-
-  private ManifestChange change(List<String> fields, SortedSet<Integer> vmids) {
-    return add
-        ? new ManifestChange.AddGuest(vmids.first(), fields)
-        : new ManifestChange.SetFields(vmids, fields);
   }
 
   /** If the cluster follows git, changes are possible only through the repository. */
@@ -221,48 +209,12 @@ public final class GuestAddCommand implements Command {
   private List<ManifestChange> changes(
       CommandCall call, Workspace workspace, List<String> fields, SortedSet<Integer> vmids)
       throws IOException {
-    List<ManifestChange> changes = withCurrentValues(call, workspace, fields, vmids);
+    List<ManifestChange> changes =
+        add
+            ? List.of(new ManifestChange.AddGuest(vmids.first(), fields))
+            : PartialEdit.changes(call, workspace, fields, vmids);
     return FreeAddresses.areAskedFor(fields)
         ? NewGuest.withAddresses(call, workspace, changes, followed.repository(call) != null)
         : changes;
-  }
-
-  /** Returns the edit, after those that declare the {@link CurrentValues} that it needs. */
-  private List<ManifestChange> withCurrentValues(
-      CommandCall call, Workspace workspace, List<String> fields, SortedSet<Integer> vmids) {
-    List<ManifestChange> changes = new ArrayList<>(List.of(change(fields, vmids)));
-    if (add || fields.stream().noneMatch(CurrentValues::isPartial)) {
-      return changes;
-    }
-    List<DesiredGuest> entries =
-        GuestManifests.of(workspace)
-            .read(NewerKeys.of(workspace))
-            .value()
-            .only(vmids)
-            .guests()
-            .stream()
-            .filter(entry -> !CurrentValues.missing(entry, fields).isEmpty())
-            .toList();
-    if (entries.isEmpty()) {
-      return changes;
-    }
-    try (ClusterManager manager = ClusterManager.open(workspace, call.caller())) {
-      for (DesiredGuest entry : entries) {
-        ObservedGuest seen = manager.connection().observer().guest(entry.vmid());
-        GuestConfig config = seen == null ? null : seen.config();
-        if (config != null) {
-          changes.addFirst(
-              new ManifestChange.SetFields(
-                  entry.vmid(), CurrentValues.of(config, CurrentValues.missing(entry, fields))));
-        }
-      }
-    } catch (PivmException | ProxmoxException unread) {
-      // Any other partial edit is refused without the current value.
-      if (fields.stream().anyMatch(field -> field.startsWith("options.tags="))) {
-        call.printReason(
-            "warning: the guest's tags can't be read, so the next apply removes any that its entry lacks.");
-      }
-    }
-    return changes;
   }
 }

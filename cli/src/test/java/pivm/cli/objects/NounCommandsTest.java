@@ -405,4 +405,13 @@ class NounCommandsTest {
     assertThat(comment.out()).hasSizeLessThan(65_536).contains("## Plan", "Shortened to fit");
     assertThat(comment.err()).contains("was shortened");
   }
+
+  @Test
+  void aDisksFirstDeclaredOptionKeepsItsOthers() {
+    done("guest set 101 scsi0.backup=0 scsi0.cache=writeback state=stopped --direct --yes");
+    done("import --minimal 101");
+    done("guest set 101 scsi0.discard=on scsi0.cache=");
+    done("apply --yes");
+    assertThat(value(101, "scsi0")).contains("backup=0", "discard=on").doesNotContain("cache");
+  }
 }

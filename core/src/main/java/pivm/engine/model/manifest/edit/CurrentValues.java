@@ -1,15 +1,19 @@
 package pivm.engine.model.manifest.edit;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.ProxmoxWrittenParts;
+import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
@@ -27,6 +31,47 @@ public final class CurrentValues {
   /** Returns the config keys that the fields edit in part, and that the entry lacks. */
   public static List<String> missing(DesiredGuest entry, List<String> fields) {
     return keys(entry.type(), fields).filter(key -> !entry.settings().containsKey(key)).toList();
+  }
+
+  /**
+   * True if the fields give the first option to a root disk that is declared by storage and size
+   * alone. From then on, the entry manages all its options.
+   */
+  public static boolean setsFirstDiskOption(DesiredGuest entry, List<String> fields) {
+    String disk = rootDisk(entry.type());
+    return entry.shortDisk()
+        && fields.stream().anyMatch(one -> one.matches(disk + "\\.(?!size=|storage=).*"))
+        && fields.stream().noneMatch(one -> one.matches(disk + "=.*,.*"));
+  }
+
+  /**
+   * Returns the fields that must follow {@linkplain #setsFirstDiskOption such an edit}, so that the
+   * disk keeps its other options.
+   */
+  public static List<String> otherDiskOptions(
+      DesiredGuest entry, @Nullable GuestConfig config, List<String> fields) {
+    GuestType type = entry.type();
+    String name = DeclaredField.key(type, List.of("storage"));
+    String value = config == null ? null : config.next(name);
+    if (value == null || !setsFirstDiskOption(entry, fields)) {
+      return List.of();
+    }
+    GuestKey key = Objects.requireNonNull(GuestKeys.of(type).find(name));
+    var options = new LinkedHashMap<>(DiskSetting.parse(type, name, value).options());
+    options.keySet().retainAll(key.parts().keySet());
+    options.keySet().removeAll(ProxmoxWrittenParts.of(key));
+    options
+        .keySet()
+        .removeIf(option ->
+            fields.stream().anyMatch(one -> one.matches(rootDisk(type) + "\\." + option + "=.*")));
+    return options.entrySet().stream()
+        .map(one -> "storage." + one.getKey() + "=" + one.getValue())
+        .toList();
+  }
+
+  /** Returns a pattern for both names of the root disk's field. */
+  private static String rootDisk(GuestType type) {
+    return "(storage|options\\." + DeclaredField.key(type, List.of("storage")) + ")";
   }
 
   /** Returns the fields that declare a guest's values for some keys. */
