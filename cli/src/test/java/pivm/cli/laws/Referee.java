@@ -1,5 +1,6 @@
 package pivm.cli.laws;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -140,6 +141,10 @@ final class Referee {
   private Run attempt(Order order, List<String> command, Manner manner, Random random) {
     boolean byCommit = order.isApply() && scene.followsGit();
     List<String> planning = byCommit ? List.of("plan", "--json") : Words.with(command, "--json");
+    if (command.getFirst().equals("update")) {
+      // A VM that is still booting would answer the run, but not the plan before it.
+      scene.testbed.pass(Duration.ofMinutes(1));
+    }
     if (manner == Manner.BLIND && !byCommit) {
       add(Silence.withFailedRead(scene, planning, random), "");
     }
