@@ -179,7 +179,7 @@ final class Attempt {
                       + " "
                       + Words.all(
                           "(?m)(^✗ .*|blocked .*|^error: .*)", resumed.out() + resumed.err()))),
-          shown.out() + resumed.out() + resumed.err());
+          shown.out() + shown.err() + resumed.out() + resumed.err());
     }
     return ended(true, planOf(shown), resumed);
   }
