@@ -213,7 +213,24 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
     SequencedMap<List<String>, List<Integer>> alike = new LinkedHashMap<>();
     for (int vmid : change.guests()) {
       DesiredGuest entry = context.manager().declared().guests().guest(vmid);
-      ObservedGuest seen = context.manager().connection().observer().guest(vmid);
+      List<String> all =
+          Stream.concat(
+                  earlier.stream()
+                      .filter(one -> one.guests().contains(vmid))
+                      .flatMap(one -> one.set().stream()),
+                  words.stream())
+              .toList();
+      boolean diskOption = entry != null && CurrentValues.setsFirstDiskOption(entry, all);
+      ObservedGuest seen =
+          diskOption || words.stream().anyMatch(EntryFields::isRelative)
+              ? context.manager().connection().observer().guest(vmid)
+              : null;
+      if (diskOption && seen != null && seen.config() == null) {
+        throw Order.refused(
+            "the options of the disk of "
+                + seen.subject()
+                + " can't be read, so this would remove the others.");
+      }
       // This would overwrite the earlier change. If it stays relative, it is refused with the sum
       // of both.
       boolean second =
@@ -227,13 +244,6 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
             new ArrayList<>(
                 entry == null || second ? words : EntryFields.toAbsolute(entry, config, words));
         if (entry != null) {
-          List<String> all =
-              Stream.concat(
-                      earlier.stream()
-                          .filter(one -> one.guests().contains(vmid))
-                          .flatMap(one -> one.set().stream()),
-                      words.stream())
-                  .toList();
           own.addAll(CurrentValues.otherDiskOptions(entry, config, all));
         }
         alike.computeIfAbsent(own, _ -> new ArrayList<>()).add(vmid);

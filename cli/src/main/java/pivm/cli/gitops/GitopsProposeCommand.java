@@ -42,13 +42,13 @@ public final class GitopsProposeCommand implements Command {
             words.getFirst() + ": " + String.join(" ", words.subList(1, words.size())));
     SortedSet<Integer> guests = proposals.guests(words.subList(0, 1));
     List<String> fields = GuestAddCommand.fields(call);
+    Workspace newest = proposals.newest();
     boolean fresh =
-        guests.size() == 1
-            && new ManifestTexts(proposals.newest()).declaring(guests.first()) == null;
+        guests.size() == 1 && new ManifestTexts(newest).declaring(guests.first()) == null;
     List<ManifestChange> changes =
         fresh
             ? List.of(new ManifestChange.AddGuest(guests.first(), fields))
-            : PartialEdit.changes(call, proposals.newest(), fields, guests);
+            : PartialEdit.changes(call, newest, fields, guests);
     return new ProposalPrinter(call)
         .send(proposals, proposals.draft(changes, title, Actors.of(call.shell())));
   }

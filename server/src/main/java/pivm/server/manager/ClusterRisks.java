@@ -81,9 +81,16 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
         }
       }
     }
-    risks.addAll(first, promises(view.planned().inventory()));
+    boolean seesPromises = Stream.of(PromiseResult.Kind.values()).anyMatch(this::sees);
+    PromiseReport report = seesPromises ? lastPromises(view.planned().inventory()) : null;
+    var unchecked = new ArrayList<>(unchecked(conditions));
+    if (report != null) {
+      risks.addAll(first, promises(report));
+    } else if (seesPromises) {
+      unchecked.add("Promises haven’t been checked yet.");
+    }
     risks.addAll(0, broken);
-    return new Found(risks, broken.size(), first > 0 || !broken.isEmpty(), unchecked(conditions));
+    return new Found(risks, broken.size(), first > 0 || !broken.isEmpty(), unchecked);
   }
 
   /** Returns a part of what is broken. */
@@ -139,23 +146,15 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
         : VisibleNetwork.isWhole(reader);
   }
 
-  private List<Fact> promises(Inventory inventory) {
-    PromiseReport report =
-        Stream.of(PromiseResult.Kind.values()).anyMatch(this::sees)
-            ? lastPromises(inventory)
-            : null;
-    return report == null
-        ? List.of()
-        : report.problems().stream()
-            .filter(one -> sees(one.kind()))
-            .map(one ->
-                new Fact(
-                    one.isBroken() ? "Broken promise" : "Unchecked promise",
-                    one.promise() + ": " + one.finding() + ".",
-                    one.kind() == PromiseResult.Kind.ACCESS
-                        ? "/datacenter/permissions"
-                        : "/firewall"))
-            .toList();
+  private List<Fact> promises(PromiseReport report) {
+    return report.problems().stream()
+        .filter(one -> sees(one.kind()))
+        .map(one ->
+            new Fact(
+                one.isBroken() ? "Broken promise" : "Unchecked promise",
+                one.promise() + ": " + one.finding() + ".",
+                one.kind() == PromiseResult.Kind.ACCESS ? "/datacenter/permissions" : "/firewall"))
+        .toList();
   }
 
   /** Returns the page that explains a risk; null if the user may not see it. */

@@ -51,7 +51,7 @@ public final class CurrentValues {
   public static List<String> otherDiskOptions(
       DesiredGuest entry, @Nullable GuestConfig config, List<String> fields) {
     GuestType type = entry.type();
-    String name = DeclaredField.key(type, List.of("storage"));
+    String name = rootKey(type);
     String value = config == null ? null : config.next(name);
     if (value == null || !setsFirstDiskOption(entry, fields)) {
       return List.of();
@@ -71,7 +71,7 @@ public final class CurrentValues {
 
   /** Returns a pattern for both names of the root disk's field. */
   private static String rootDisk(GuestType type) {
-    return "(storage|options\\." + DeclaredField.key(type, List.of("storage")) + ")";
+    return "(storage|options\\." + rootKey(type) + ")";
   }
 
   /** Returns the fields that declare a guest's values for some keys. */
@@ -80,7 +80,7 @@ public final class CurrentValues {
     for (String key : keys) {
       String value = config.next(key);
       if (value != null && !value.isBlank()) {
-        boolean root = key.equals(DeclaredField.key(config.type(), List.of("storage")));
+        boolean root = key.equals(rootKey(config.type()));
         fields.add(
             (root ? "storage" : FieldNames.find(key))
                 + "="
@@ -134,5 +134,9 @@ public final class CurrentValues {
           .text();
     }
     return value;
+  }
+
+  private static String rootKey(GuestType type) {
+    return DeclaredField.key(type, List.of("storage"));
   }
 }
