@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param former the history of guests that the plan creates, and of lost ones whose VMID it renames
  * @param backupTimes the duration of a guest's last backup, if known
  * @param made see {@link QuestionBinding#made}
+ * @param interruptedRestarts guests that ran on a node that is out of service, until a run left
+ *     them off
  * @param detached the volumes that earlier runs took from the keys that now get a new one
  * @param refusedValues the verdicts on new values whose targets had to be looked up
  */
@@ -28,6 +30,7 @@ public record GuestBackground(
     SortedMap<Integer, Instant> made,
     Map<FormerMemory.Key, FormerMemory> memory,
     Set<Integer> staleLocks,
+    Set<Integer> interruptedRestarts,
     Map<Integer, Map<String, String>> detached,
     List<Verdict> refusedValues) {
   public GuestBackground {
@@ -35,6 +38,7 @@ public record GuestBackground(
     detached = Map.copyOf(detached);
     memory = Map.copyOf(memory);
     staleLocks = Set.copyOf(staleLocks);
+    interruptedRestarts = Set.copyOf(interruptedRestarts);
     preflights = Collections.unmodifiableSortedMap(new TreeMap<>(preflights));
     former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
     backupTimes = Collections.unmodifiableSortedMap(new TreeMap<>(backupTimes));

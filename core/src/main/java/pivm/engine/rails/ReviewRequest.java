@@ -77,6 +77,7 @@ public record ReviewRequest(
             new TreeMap<>(),
             Map.of(),
             Set.of(),
+            Set.of(),
             Map.of(),
             List.of()),
         new ConnectionAccess(null, null, new TreeSet<>(), null),
@@ -211,6 +212,10 @@ public record ReviewRequest(
     return with(draft -> draft.staleLocks = vmids);
   }
 
+  public ReviewRequest withInterruptedRestarts(Set<Integer> vmids) {
+    return with(draft -> draft.interruptedRestarts = vmids);
+  }
+
   public ReviewRequest withDetached(Map<Integer, Map<String, String>> known) {
     return with(draft -> draft.detached = known);
   }
@@ -310,6 +315,7 @@ public record ReviewRequest(
             draft.made,
             draft.memory,
             draft.staleLocks,
+            draft.interruptedRestarts,
             draft.detached,
             draft.refusedValues),
         draft.access,
@@ -330,6 +336,7 @@ public record ReviewRequest(
     private SortedMap<Integer, Instant> made;
     private Map<FormerMemory.Key, FormerMemory> memory;
     private Set<Integer> staleLocks;
+    private Set<Integer> interruptedRestarts;
     private Map<Integer, Map<String, String>> detached;
     private List<Verdict> refusedValues;
     private ConnectionAccess access;
@@ -348,6 +355,7 @@ public record ReviewRequest(
       made = from.background.made();
       memory = from.background.memory();
       staleLocks = from.background.staleLocks();
+      interruptedRestarts = from.background.interruptedRestarts();
       detached = from.background.detached();
       refusedValues = from.background.refusedValues();
       access = from.access;

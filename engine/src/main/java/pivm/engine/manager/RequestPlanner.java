@@ -216,7 +216,7 @@ final class RequestPlanner {
             ? inventory
             : parts.context().observer().details(inventory, WayBack.listings(target, guest));
     return rollback.plan(
-        guest,
+        pipeline.files(inventory).rawLines(List.of(guest.vmid())).completed(guest),
         target == null || !guest.running()
             ? listed
             : SavedConfig.withHosting(

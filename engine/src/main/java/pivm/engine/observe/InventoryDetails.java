@@ -161,22 +161,10 @@ final class InventoryDetails {
         ask(
             ApiCall.get(path + "/config").with("snapshot", snapshot.name()),
             "snapshot " + snapshot.name() + " of " + guest.subject(),
-            config -> snapshot.withConfig(texts(config)));
+            config ->
+                snapshot.withConfig(
+                    GuestConfig.ofConfig(guest.type(), config.asObject()).values()));
     return detailed == null ? snapshot : detailed;
-  }
-
-  private static SortedMap<String, String> texts(Json config) {
-    var texts = new TreeMap<String, String>();
-    config
-        .asObject()
-        .members()
-        .forEach((key, value) -> {
-          String text = value.asText();
-          if (text != null) {
-            texts.put(key, text);
-          }
-        });
-    return texts;
   }
 
   /**

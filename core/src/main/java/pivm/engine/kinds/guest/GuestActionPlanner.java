@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -197,7 +198,9 @@ public sealed interface GuestActionPlanner {
             notes,
             this instanceof MoveDisk ? prominent(notes) : List.of());
     var basis = new TreeMap<Integer, PlanBasis>();
-    basis.put(guest.vmid(), GuestBasis.of(guest.vmid(), guest));
+    // Raw lines that were read in addition aren't part of what a run compares.
+    ObservedGuest listed = Objects.requireNonNullElse(inventory.guest(guest.vmid()), guest);
+    basis.put(guest.vmid(), GuestBasis.of(guest.vmid(), listed));
     return Planner.assemble(
         List.of(change), chain.steps(), List.of(), inventory.unknown(), basis, List.of(toString()));
   }

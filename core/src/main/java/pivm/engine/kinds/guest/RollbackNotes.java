@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.rails.OwnSnapshot;
@@ -74,12 +76,21 @@ final class RollbackNotes {
     }
     var keys = new TreeSet<>(config.values().keySet());
     keys.addAll(target.config().keySet());
-    return keys.stream()
-        .filter(key -> !NOT_RESTORED.contains(key) && !GuestDisk.isUnused(key))
-        .filter(key ->
-            !key.startsWith("running") && !key.startsWith("lxc") && !key.equals("cipassword"))
-        .filter(key -> !Objects.equals(config.value(key), target.config().get(key)))
-        .toList();
+    keys.removeIf(key ->
+        NOT_RESTORED.contains(key)
+            || GuestDisk.isUnused(key)
+            || key.startsWith("running")
+            || key.equals("cipassword"));
+    keys.removeIf(key -> Objects.equals(config.value(key), target.config().get(key)));
+    if (keys.remove(GuestConfig.RAW)) {
+      List<String> now = RawLines.own(config);
+      List<String> then = RawLines.own(target.config().get(GuestConfig.RAW));
+      Stream.concat(now.stream(), then.stream())
+          .filter(line -> now.contains(line) != then.contains(line))
+          .map(RawLines::key)
+          .forEach(keys::add);
+    }
+    return List.copyOf(keys);
   }
 
   /** Names the other snapshots that a rollback would work for; null if there are none. */

@@ -1,6 +1,7 @@
 package pivm.engine.model.inventory;
 
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,4 +29,14 @@ public record HaManager(
 
   public static final HaManager IDLE =
       new HaManager(null, true, false, false, false, Set.of(), Set.of(), Set.of());
+
+  /** Returns the state once a node has left maintenance mode. */
+  public HaManager withoutMaintenance(String node) {
+    Set<String> others =
+        maintenance.stream()
+            .filter(one -> !one.equals(node))
+            .collect(Collectors.toUnmodifiableSet());
+    return new HaManager(
+        master, byCount, rebalances, rebalancesOnStart, disarmed, others, failed, droppedRules);
+  }
 }

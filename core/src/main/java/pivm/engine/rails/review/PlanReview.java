@@ -31,6 +31,7 @@ import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
+import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.GuestSafeguards;
 import pivm.engine.rails.consequence.ClusterConsequences;
 import pivm.engine.rails.rule.AddressRisks;
@@ -438,11 +439,13 @@ final class PlanReview {
   private boolean blockPartialChanges() {
     var stopped = new TreeSet<String>();
     var begun = new TreeSet<String>();
-    // A guest isn't stopped or destroyed while its replacement has to wait.
+    // A guest isn't backed up, stopped or destroyed while its replacement has to wait.
     Set<String> destroyed =
         plan.steps().stream()
             .filter(step ->
-                (step.operation().destroysGuest() || step.operation().stopsGuest())
+                (step.operation().destroysGuest()
+                        || step.operation().stopsGuest()
+                        || BackupPurpose.of(step.operation()).precedesLoss())
                     && !blocked.contains(step.id()))
             .map(Step::unit)
             .collect(Collectors.toSet());

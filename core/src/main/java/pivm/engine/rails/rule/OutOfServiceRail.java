@@ -48,10 +48,14 @@ public final class OutOfServiceRail implements RailRule {
     };
   }
 
-  /** True if the plan itself has stopped a guest that was allowed to keep running. */
+  /**
+   * True if this plan or an interrupted run has stopped a guest that was allowed to keep running.
+   */
   private static boolean restarts(Step start, ProjectedCluster before) {
-    return before.plan().steps().stream()
-        .filter(step -> step.vmid() == start.vmid())
-        .anyMatch(step -> step.operation().stopsGuest() || step.effect() == ChangeEffect.RESTART);
+    return before.request().background().interruptedRestarts().contains(start.vmid())
+        || before.plan().steps().stream()
+            .filter(step -> step.vmid() == start.vmid())
+            .anyMatch(
+                step -> step.operation().stopsGuest() || step.effect() == ChangeEffect.RESTART);
   }
 }

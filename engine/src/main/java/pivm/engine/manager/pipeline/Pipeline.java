@@ -548,6 +548,7 @@ public final class Pipeline {
                     : ConnectionFacts.uses(context, plan.steps(), inventory, desired))
             .withFormer(new FormerGuests(context.store()).of(plan))
             .withDetached(new DetachedDisks(context.store()).of(plan, inventory))
+            .withInterruptedRestarts(new InterruptedRestarts(context.store()).of(plan, inventory))
             .withFormerMemory(
                 plan.steps().stream().anyMatch(Step::onGuest)
                     ? new FormerMemories(context.store())

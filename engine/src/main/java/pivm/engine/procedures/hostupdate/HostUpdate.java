@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ClusterVotes;
+import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -32,6 +33,7 @@ import pivm.engine.observe.MoveReading;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.VoteReader;
+import pivm.engine.procedures.maintenance.DrainRecord;
 import pivm.engine.procedures.maintenance.DrainSettings;
 import pivm.engine.procedures.maintenance.FreeMemory;
 import pivm.engine.procedures.node.HostFacts;
@@ -251,15 +253,17 @@ public final class HostUpdate {
     var evacuations = new TreeMap<String, Evacuation>();
     if (HostPlan.moves(manifest)) {
       boolean ha = manifest.drain() == HostUpdates.Drain.HA_MAINTENANCE;
-      var planner = new EvacuationPlanner(inventory, policy, declared.get(), chosen, ha, Map.of());
-      var withoutHa =
-          new EvacuationPlanner(inventory, policy, declared.get(), chosen, false, Map.of());
+      Inventory current = inventory;
+      GuestRelations relations = declared.get();
       for (String node : nodes) {
+        var planner = new EvacuationPlanner(current, policy, relations, chosen, ha, Map.of());
+        var withoutHa = new EvacuationPlanner(current, policy, relations, chosen, false, Map.of());
         // If one guest has to stay on the node, the node isn't drained, so its other guests aren't
         // affected.
         List<Evacuation.GuestMove> staying = withoutHa.plan(node).of(Evacuation.MoveMethod.STAYS);
         evacuations.put(
             node, staying.isEmpty() ? planner.plan(node) : new Evacuation(node, staying));
+        current = afterUpdate(node, current);
       }
     }
     // Nothing would continue the update if PIVM's own guest stopped.
@@ -402,5 +406,14 @@ public final class HostUpdate {
           entry.text("summary", ""));
     }
     return table.build();
+  }
+
+  /** A node's update also ends the maintenance mode that an interrupted one has left on. */
+  private Inventory afterUpdate(String node, Inventory inventory) {
+    HaManager ha = inventory.hosting().ha();
+    DrainRecord drain = records.drained().get(node);
+    return ha == null || drain == null || !drain.maintenance()
+        ? inventory
+        : inventory.withHosting(inventory.hosting().withHa(ha.withoutMaintenance(node)));
   }
 }

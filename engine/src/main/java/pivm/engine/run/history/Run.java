@@ -297,7 +297,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   }
 
   /** Proxmox stops a guest for a rollback. Only a guest that was running has a start planned. */
-  private boolean plansStart(int vmid) {
+  public boolean plansStart(int vmid) {
     JournalRecord.RunStarted start = started();
     return start != null
         && start.steps().stream()

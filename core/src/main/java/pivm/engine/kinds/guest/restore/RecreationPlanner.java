@@ -3,6 +3,7 @@ package pivm.engine.kinds.guest.restore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +20,7 @@ import pivm.engine.kinds.guest.change.FileNotes;
 import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -34,6 +36,7 @@ import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -50,6 +53,7 @@ import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.LastBackup;
 import pivm.engine.rails.backup.SnapshotReplication;
 import pivm.engine.rails.prediction.PredictedState;
@@ -621,6 +625,9 @@ public final class RecreationPlanner {
         && !entry.pool().equals(old.pool())) {
       notes.add("it joins the pool " + entry.pool());
     }
+    if (old != null) {
+      notes.addAll(joinsHa(old));
+    }
     if (old != null && old.running() && entry.power() == DesiredGuest.Power.STOPPED) {
       notes.add("it is left stopped, as its entry says");
     }
@@ -644,5 +651,24 @@ public final class RecreationPlanner {
   private static boolean prepares(Step step) {
     return step.operation() instanceof ContainerImageOperation.PullImage
         || step.operation() instanceof GuestFileOperation.PutFile;
+  }
+
+  /** Names the parts of HA that the old guest doesn't belong to. */
+  private List<String> joinsHa(ObservedGuest old) {
+    String service = OperationCalls.serviceId(old.type(), vmid);
+    var joined = new LinkedHashSet<String>();
+    for (Step step : steps) {
+      if (step.operation() instanceof Operation.SetHa && old.ha() == null) {
+        joined.add("HA");
+      } else if (step.operation() instanceof Operation.JoinHaRule join) {
+        HaRule rule = inventory.cluster().haRules().get(join.rule());
+        if (rule == null || !rule.services().contains(service)) {
+          joined.add("the HA rule " + join.rule());
+        }
+      }
+    }
+    return joined.isEmpty()
+        ? List.of()
+        : List.of("it joins " + SpelledNumbers.list(List.copyOf(joined)));
   }
 }
