@@ -542,7 +542,7 @@ public final class ApplyFlow implements ApplyClient {
   private static boolean isHeldUp(PlanningResult planned) {
     PlanReport report = PlanPrinter.report(planned);
     return report.isEmpty()
-        ? !report.gone().isEmpty()
+        ? !report.gone().isEmpty() || !report.coverage().completeForApply()
         : planned.reviewed().stopped() || planned.reviewed().runnable().isEmpty();
   }
 

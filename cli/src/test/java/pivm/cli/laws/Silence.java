@@ -95,7 +95,8 @@ final class Silence {
               view.drifts(),
               view.waits(),
               view.risks(),
-              view.facts().dangers())
+              view.facts().dangers(),
+              view.facts().unchecked())
           .toString();
     } catch (AccessRefused | ProxmoxException.NodeUnreachable refused) {
       return "can't be checked: " + refused.getMessage();
@@ -105,7 +106,9 @@ final class Silence {
   /** On a busy machine, the page first says that it is still reading. */
   private static Overview onceRead(ClusterService page, LoggedInUser user) {
     Overview view = page.overview(user);
-    for (int i = 0; i < 20 && view.facts().unchecked().toString().contains("read yet"); i++) {
+    for (int i = 0;
+        i < 20 && view.facts().unchecked().toString().matches(".*(read|checked) yet.*");
+        i++) {
       view = page.overview(user);
     }
     return view;

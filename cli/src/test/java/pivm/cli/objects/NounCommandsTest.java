@@ -24,6 +24,7 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
 
 /** The verbs list, show, add, set and remove, judged by the simulated cluster. */
@@ -413,5 +414,32 @@ class NounCommandsTest {
     done("guest set 101 scsi0.discard=on scsi0.cache=");
     done("apply --yes");
     assertThat(value(101, "scsi0")).contains("backup=0", "discard=on").doesNotContain("cache");
+  }
+
+  @Test
+  void aPartialEditWarnsIfTheOtherPartsCannotBeRead() {
+    done("import --minimal 101");
+    failReadsOf("/101/");
+    assertThat(as("human").run("guest", "set", "101", "scsi0.discard=on").err())
+        .contains("disk options can't be read");
+  }
+
+  @Test
+  void aOneTimeChangeThatCannotBePlannedIsNotCalledDone() {
+    done("guest set 101 ha.state=started --direct --yes");
+    failReadsOf("/cluster/ha/rules");
+    InProcess.Result result =
+        as("human").run("guest set 101 cpuunits=80 --direct --yes --json".split(" "));
+    assertThat(result.exit()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(result.out()).contains("its HA state could not be read");
+  }
+
+  private void failReadsOf(String path) {
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            !request.isWrite() && request.path().contains(path)
+                ? SimResponse.empty(500, "got timeout")
+                : answer.apply(request));
   }
 }

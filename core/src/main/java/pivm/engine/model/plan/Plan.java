@@ -219,7 +219,22 @@ public record Plan(
    * single guest.
    */
   public Plan asked() {
-    return new Plan(id, changes, steps, obstacles, List.of(), unknown, Coverage.ASKED, basis);
+    return asked(coverage.unseen());
+  }
+
+  /**
+   * @param unseen the objects whose requested change couldn't be planned
+   */
+  Plan asked(List<UnreadPart> unseen) {
+    return new Plan(
+        id,
+        changes,
+        steps,
+        obstacles,
+        List.of(),
+        unknown,
+        new Coverage(false, Map.of(), unseen),
+        basis);
   }
 
   /** Returns a copy with the coverage replaced. */

@@ -191,12 +191,14 @@ public final class Planner {
     var basis = new TreeMap<Integer, PlanBasis>();
     plans.forEach(plan -> basis.putAll(plan.basis()));
     return assemble(
-        plans.stream().flatMap(plan -> plan.changes().stream()).toList(),
-        plans.stream().flatMap(plan -> plan.steps().stream()).toList(),
-        plans.stream().flatMap(plan -> plan.obstacles().stream()).toList(),
-        plans.isEmpty() ? List.of() : plans.getFirst().unknown(),
-        basis,
-        plans.stream().map(Plan::id).toList());
+            plans.stream().flatMap(plan -> plan.changes().stream()).toList(),
+            plans.stream().flatMap(plan -> plan.steps().stream()).toList(),
+            plans.stream().flatMap(plan -> plan.obstacles().stream()).toList(),
+            plans.isEmpty() ? List.of() : plans.getFirst().unknown(),
+            basis,
+            plans.stream().map(Plan::id).toList())
+        .asked(
+            plans.stream().flatMap(plan -> plan.coverage().unseen().stream()).distinct().toList());
   }
 
   /** Returns a copy of a plan with new dependencies between its steps. The copy gets a new id. */
