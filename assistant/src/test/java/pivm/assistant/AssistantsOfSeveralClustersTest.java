@@ -82,9 +82,10 @@ class AssistantsOfSeveralClustersTest {
       String token = server.token("hamburg", "root@pam", Duration.ofDays(1));
       start102(server.address(), token);
       var run = new AtomicReference<Thread>();
+      var call = new AtomicReference<Thread>();
       hamburg.person(store -> {
         String plan = new PlanRecords(store).assistantPlans().getFirst().id();
-        Thread.startVirtualThread(() -> apply(server.address(), token, plan));
+        call.set(Thread.startVirtualThread(() -> apply(server.address(), token, plan)));
         while (run.get() == null) {
           Thread.getAllStackTraces().keySet().stream()
               .filter(one -> one.getName().equals("run " + plan))
@@ -95,8 +96,9 @@ class AssistantsOfSeveralClustersTest {
       });
       assertThat(start102(server.root() + "/clusters/hamburg/mcp", token).statusCode())
           .isNotEqualTo(200);
-      // It still writes to the folder that is deleted after the test.
+      // The run and the log of calls still write to the folder that is deleted after the test.
       Objects.requireNonNull(run.get()).join();
+      Objects.requireNonNull(call.get()).join();
     }
   }
 
