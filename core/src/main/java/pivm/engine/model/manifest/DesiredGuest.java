@@ -384,4 +384,8 @@ public record DesiredGuest(
   public Subject asSubject() {
     return Subject.guest(type, vmid, hostname == null ? "" : hostname);
   }
+
+  public boolean isTemplateWithSetup() {
+    return power == Power.TEMPLATE && setup != null;
+  }
 }

@@ -9,6 +9,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.DueWork;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
@@ -48,7 +49,10 @@ public final class MoveRail implements RailRule {
         || before.wasDestroyed(step.vmid())) {
       return List.of();
     }
-    MoveCheck check = before.moves().check(guest, move);
+    MoveCheck check =
+        isUnfinishedClone(guest, before)
+            ? new MoveCheck(before.moves().ofData(guest, move), List.of(), List.of(), List.of())
+            : before.moves().check(guest, move);
     List<String> reasons = new ArrayList<>();
     if (!check.possible()) {
       reasons.add(check.reasons());
@@ -146,5 +150,18 @@ public final class MoveRail implements RailRule {
               .formatted(lead, name, partner.vmid(), name));
     }
     return reasons;
+  }
+
+  /**
+   * True if an interrupted run has made the guest beside its source, and nobody has used it since.
+   */
+  private static boolean isUnfinishedClone(ObservedGuest guest, ProjectedCluster before) {
+    ObservedGuest now = before.inventory().guest(guest.vmid());
+    return now != null
+        && DueWork.MOVE.isIn(now.value(DueWork.KEY))
+        && guest.config() != null
+        && !guest.running()
+        && !guest.byHa()
+        && now.value("parent") == null;
   }
 }

@@ -25,6 +25,7 @@ import pivm.engine.model.operation.SetupTakeBack;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.DueWork;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.ObjectKind;
@@ -64,7 +65,7 @@ public final class GuestChangePlanner {
       GuestConfig config,
       Inventory inventory,
       PlanOptions options) {
-    this.finishesTemplate = TemplateSetup.isDue(desired, observed);
+    this.finishesTemplate = DueWork.isTemplateDue(desired, observed);
     this.desired = finishesTemplate ? desired.withPower(Power.RUNNING) : desired;
     this.observed = observed;
     this.config = config;

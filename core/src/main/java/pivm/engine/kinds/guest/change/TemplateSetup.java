@@ -6,12 +6,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.GuestAgent;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.SetupSeal;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.DueWork;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PlanOptions;
@@ -21,17 +21,6 @@ import pivm.proxmox.config.GuestConfig;
 /** Turns a new guest into a template after it has run its setup. */
 public final class TemplateSetup {
   private TemplateSetup() {}
-
-  public static boolean isDeclared(DesiredGuest entry) {
-    return entry.power() == DesiredGuest.Power.TEMPLATE && entry.setup() != null;
-  }
-
-  /** True if an earlier run created the guest for this, and didn't finish. */
-  static boolean isDue(DesiredGuest entry, ObservedGuest guest) {
-    return isDeclared(entry)
-        && !guest.template()
-        && DueWork.TEMPLATE.isIn(guest.value(DueWork.KEY));
-  }
 
   /**
    * Adds the steps that follow the setup.

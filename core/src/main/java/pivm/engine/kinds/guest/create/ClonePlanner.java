@@ -9,9 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.guest.change.DueWork;
 import pivm.engine.kinds.guest.change.StorageLanes;
-import pivm.engine.kinds.guest.change.TemplateSetup;
 import pivm.engine.kinds.guest.compare.Balloon;
 import pivm.engine.kinds.guest.compare.BootOrder;
 import pivm.engine.kinds.guest.compare.DiskFormats;
@@ -32,6 +30,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.DeclaredBefore;
+import pivm.engine.model.plan.DueWork;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Obstacle;
@@ -250,7 +249,7 @@ final class ClonePlanner {
             ? null
             : route(source, node, obstacles);
     String notes =
-        TemplateSetup.isDeclared(guest) ? Setting.values(guest.settings()).get(DueWork.KEY) : null;
+        guest.isTemplateWithSetup() ? Setting.values(guest.settings()).get(DueWork.KEY) : null;
     if (route != null) {
       notes = DueWork.MOVE.addedTo(notes == null ? inherited(storage).value(DueWork.KEY) : notes);
     }

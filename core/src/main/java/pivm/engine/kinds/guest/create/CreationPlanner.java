@@ -13,7 +13,6 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.change.CloudInitSetup;
-import pivm.engine.kinds.guest.change.DueWork;
 import pivm.engine.kinds.guest.change.FilePlanner;
 import pivm.engine.kinds.guest.change.FirstSetup;
 import pivm.engine.kinds.guest.change.GuestPlan;
@@ -41,6 +40,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.DueWork;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.MarkedNote;
@@ -127,7 +127,7 @@ public final class CreationPlanner {
 
   /** A template says in its description that it is unfinished until its setup has run. */
   private DesiredGuest marked(DesiredGuest guest) {
-    if (!TemplateSetup.isDeclared(guest)) {
+    if (!guest.isTemplateWithSetup()) {
       return guest;
     }
     ObservedGuest source = guest.origin() instanceof Origin.Clone clone ? source(clone) : null;
@@ -140,7 +140,7 @@ public final class CreationPlanner {
   }
 
   private static boolean starts(DesiredGuest guest) {
-    return guest.power() == Power.RUNNING || TemplateSetup.isDeclared(guest);
+    return guest.power() == Power.RUNNING || guest.isTemplateWithSetup();
   }
 
   private GuestPlan planned(DesiredGuest guest) {
@@ -448,7 +448,7 @@ public final class CreationPlanner {
       }
       FirstSetup.plan(guest, predicted.config(), chain, fields, obstacles);
     }
-    if (TemplateSetup.isDeclared(guest)) {
+    if (guest.isTemplateWithSetup()) {
       fields.removeIf(field -> field.path().equals(DueWork.KEY));
       CreationFields.add(fields, DueWork.KEY, DueWork.finished(guest, null));
       TemplateSetup.finish(
@@ -484,7 +484,7 @@ public final class CreationPlanner {
           "not started, so its setup doesn't run; once the guest is running, run: pivm guest setup "
               + guest.vmid());
     }
-    if (TemplateSetup.isDeclared(guest)) {
+    if (guest.isTemplateWithSetup()) {
       var once =
           MarkedNote.of(
               "it runs for its setup, and is then shut down and made a template", Mark.PROMINENT);

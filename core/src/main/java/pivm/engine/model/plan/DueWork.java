@@ -1,4 +1,4 @@
-package pivm.engine.kinds.guest.change;
+package pivm.engine.model.plan;
 
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -68,7 +68,7 @@ public enum DueWork {
     }
     DesiredGuest placed =
         moves && !guest.running() && entry.node() != null ? entry.withPin() : entry;
-    return TemplateSetup.isDue(entry, guest)
+    return isTemplateDue(entry, guest)
         ? TEMPLATE.declaredIn(placed, description)
         : described(placed, finished(entry, description));
   }
@@ -89,5 +89,10 @@ public enum DueWork {
     return text.lines()
         .filter(one -> Stream.of(values()).noneMatch(work -> work.line.equals(one)))
         .collect(Collectors.joining("\n"));
+  }
+
+  /** True if an earlier run created the guest to set it up as a template, and didn't finish. */
+  public static boolean isTemplateDue(DesiredGuest entry, ObservedGuest guest) {
+    return entry.isTemplateWithSetup() && !guest.template() && TEMPLATE.isIn(guest.value(KEY));
   }
 }
