@@ -84,7 +84,9 @@ final class ClusterReading {
       // VM.Audit is enough to see that HA has a guest (pve-manager, PVE/API2/Cluster.pm).
       answers.rows(ClusterQuestion.RESOURCES).stream()
           .filter(row -> row.has("hastate") && row.has("vmid"))
-          .forEach(row -> claims.addHa(row.text("vmid"), "HA resource"));
+          .forEach(row ->
+              claims.addHa(
+                  row.text("vmid"), "HA resource", !"ignored".equals(row.text("hastate"))));
     }
     for (Json.Obj job : answers.rows(ClusterQuestion.BACKUPS)) {
       for (String vmid : TextSets.of(job.text("vmid"))) {

@@ -1,7 +1,7 @@
 package pivm.engine.observe;
 
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -11,22 +11,26 @@ import org.jspecify.annotations.Nullable;
 final class VmidClaims {
   private final SortedSet<Integer> existing;
   private final SortedMap<Integer, String> found = new TreeMap<>();
-  private final Set<Integer> inHa = new HashSet<>();
+  private final Map<Integer, Boolean> inHa = new HashMap<>();
 
   VmidClaims(SortedSet<Integer> existing) {
     this.existing = existing;
   }
 
   void addHa(@Nullable String vmid, String claimant) {
+    addHa(vmid, claimant, true);
+  }
+
+  void addHa(@Nullable String vmid, String claimant, boolean managed) {
     Integer id = TextSets.vmid(vmid);
     if (id != null) {
-      inHa.add(id);
+      inHa.put(id, managed);
     }
     add(vmid, claimant);
   }
 
   /** Returns all VMIDs that HA refers to, including those of existing guests. */
-  Set<Integer> inHa() {
+  Map<Integer, Boolean> inHa() {
     return inHa;
   }
 

@@ -128,7 +128,7 @@ final class RollbackSteps {
     boolean running = guest.running();
     // Proxmox stops and locks the guest without telling HA, which would try to start it until it
     // gives up (pve-ha-manager, src/PVE/HA/LRM.pm).
-    boolean byHa = running && guest.byHa();
+    boolean byHa = running && inventory.cluster().isRunByHa(guest);
     if (byHa) {
       var shutdown = new Operation.Shutdown(guest.type(), guest.vmid(), SHUTDOWN_SECONDS);
       chain.add("shutdown", shutdown, ChangeEffect.RESTART, -guest.maxMemory(), Set.of());

@@ -2,7 +2,7 @@ package pivm.engine.model.inventory;
 
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -21,8 +21,8 @@ import pivm.proxmox.ClusterStatus;
  * @param ha the HA rules by name; unread if they or the HA resources are
  * @param forbiddenTags true if datacenter settings prevent the user from setting arbitrary tags
  * @param members the nodes with their addresses
- * @param inHa the VMIDs, used or not, that HA has. Those of visible guests are known even if the HA
- *     configuration can't be read
+ * @param inHa the VMIDs, used or not, that HA has; false if the list of guests shows one as
+ *     ignored. Those of visible guests are known even if the HA configuration can't be read
  * @param replication the replication jobs
  */
 public record Cluster(
@@ -35,7 +35,7 @@ public record Cluster(
     boolean forbiddenTags,
     Reading<List<ClusterStatus.Member>> members,
     BackupSetup backups,
-    Set<Integer> inHa,
+    Map<Integer, Boolean> inHa,
     Reading<List<ReplicationJob>> replication) {
   /**
    * The name prefix of the resource pool that marks a node as out of service. PIVM reads the pools
@@ -58,7 +58,7 @@ public record Cluster(
     ha = ha.map(rules -> Collections.unmodifiableSortedMap(new TreeMap<>(rules)));
     pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
 
-    inHa = Set.copyOf(inHa);
+    inHa = Map.copyOf(inHa);
     replication = replication.map(List::copyOf);
   }
 
@@ -80,7 +80,7 @@ public record Cluster(
         forbiddenTags,
         Reading.of(List.of()),
         BackupSetup.of(List.of()),
-        Set.of(),
+        Map.of(),
         Reading.of(List.of()));
   }
 
@@ -149,7 +149,7 @@ public record Cluster(
   }
 
   public boolean hasHaOrReplication(int vmid) {
-    return inHa.contains(vmid) || !replicationOf(vmid).isEmpty();
+    return inHa.containsKey(vmid) || !replicationOf(vmid).isEmpty();
   }
 
   /** True if PIVM has verified that neither HA nor replication refers to a visible guest. */
@@ -159,7 +159,7 @@ public record Cluster(
 
   /** True if HA has a guest, but its settings there can't be read. */
   public boolean hidesHaOf(int vmid) {
-    return !ha.isKnown() && inHa.contains(vmid);
+    return !ha.isKnown() && inHa.containsKey(vmid);
   }
 
   /** True if a backup job selects a guest by its VMID. */
@@ -220,5 +220,12 @@ public record Cluster(
           return rule.withServices(services);
         });
     return withHaRules(rules);
+  }
+
+  /** Like {@link ObservedGuest#byHa}, but also for a login that can't read HA's settings. */
+  public boolean isRunByHa(ObservedGuest guest) {
+    return guest.ha() == null
+        ? !ha.isKnown() && inHa.getOrDefault(guest.vmid(), false)
+        : guest.byHa();
   }
 }

@@ -74,7 +74,7 @@ public record StorageChange(Operation.Migrate move, Inventory inventory) {
     if (move.storages().isEmpty()) {
       return;
     }
-    if (guest.byHa()) {
+    if (inventory.cluster().isRunByHa(guest)) {
       found.obstacle(
           "",
           "HA manages it, and doesn't change storages in a migration",

@@ -53,7 +53,7 @@ final class ContainerRestart {
     Preflight known = request.preflights().get(reboot.vmid());
     return reboot.type() == GuestType.LXC
         && guest != null
-        && !guest.byHa()
+        && !request.inventory().cluster().isRunByHa(guest)
         && known != null
         && known.duty().vital() != VitalService.PIVM;
   }

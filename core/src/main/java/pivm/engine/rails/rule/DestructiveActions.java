@@ -138,7 +138,10 @@ public final class DestructiveActions {
    */
   private static String forced(Operation operation, ProjectedCluster before) {
     var guest = before.inventory().guest(operation.vmid());
-    boolean byHa = guest != null && guest.type() == GuestType.QEMU && guest.byHa();
+    boolean byHa =
+        guest != null
+            && guest.type() == GuestType.QEMU
+            && before.inventory().cluster().isRunByHa(guest);
     return switch (operation) {
       case Operation.Shutdown shutdown when byHa ->
           " (HA powers it off after " + shutdown.timeoutSeconds() + " s)";

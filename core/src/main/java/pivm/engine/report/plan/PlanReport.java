@@ -94,7 +94,7 @@ public record PlanReport(
   /**
    * A step, together with its equivalent shell command.
    *
-   * @param byHa true if HA manages the step's guest before the run, or if that is unknown
+   * @param byHa true if HA manages the step's guest before the run
    * @param versions those of the nodes, as far as they were read
    * @param unplugged the boot disks that the step removes or replaces while their VM is running
    */
@@ -202,7 +202,7 @@ public record PlanReport(
 
   private static boolean isByHa(Step step, Inventory inventory) {
     ObservedGuest guest = inventory.guest(step.operation().guest());
-    return guest != null && (guest.byHa() || inventory.cluster().hidesHaOf(guest.vmid()));
+    return guest != null && inventory.cluster().isRunByHa(guest);
   }
 
   private static List<String> unplugged(Step step, Inventory inventory) {

@@ -158,7 +158,7 @@ public final class Figures {
     doc.putIfPresent("pool", pool);
     var ha = cluster.haOf(guest);
     if (ha != null) {
-      doc.put("hastate", ha.crmState());
+      doc.put("hastate", ha.requestedState().equals("ignored") ? "ignored" : ha.crmState());
     }
     doc.putIfPresent("lock", guest.lock()).putIfPresent("tags", guest.config().get("tags"));
     var report = cluster.statistics().of(guest.vmid());

@@ -126,7 +126,9 @@ public record RestorePlanner(
     // Proxmox can only overwrite a guest on the node where it already is, and HA would stop the
     // guest during a live restore.
     boolean overwrite =
-        old != null && old.node().equals(found.node()) && !(choices.isLive() && old.byHa());
+        old != null
+            && old.node().equals(found.node())
+            && !(choices.isLive() && inventory.cluster().isRunByHa(old));
     var restore =
         new IntendedRestore(
             saved,
