@@ -137,6 +137,9 @@ final class BackupSteps {
         || step.operation() instanceof Operation.SetDiskOptions) {
       return !disk.belongsTo(vmid) || keepsVolumes();
     }
+    if (step.operation() instanceof Operation.MoveDisk) {
+      return keepsVolumes();
+    }
     boolean image = step.operation() instanceof ContainerImageOperation.ReplaceRoot;
     return installs(step)
         && !disk.equals(GuestDisk.system(guest))
@@ -145,8 +148,8 @@ final class BackupSteps {
   }
 
   /**
-   * A disk that is detached, replaced or given other options keeps its data, unless the plan also
-   * deletes a volume or the user has asked for a backup.
+   * A disk that is detached, moved, replaced or given other options keeps its data, unless the plan
+   * also deletes a volume or the user has asked for a backup.
    */
   private boolean keepsVolumes() {
     return !BackupFirst.isAsked(vmid, request)
