@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -285,7 +285,7 @@ public final class PlanningWorld {
             false,
             Reading.of(List.of()),
             BackupSetup.of(List.of()),
-            Set.of(),
+            Map.of(),
             Reading.of(List.of()));
     return new Inventory(cluster, nodes, guests, storages, rights, unknown);
   }
