@@ -168,7 +168,7 @@ final class Attempt {
       resumed = scene.pivm(confirmed(command, scene.pivm(command)));
     }
     if (resumed.exit() != ExitCode.DONE
-        && !(resumed.exit() == ExitCode.PARTLY_DONE && resumed.err().contains("Left out:"))) {
+        && !Finished.saysWhatItLeft(resumed.exit(), resumed.out() + resumed.err())) {
       scene.stuck = true;
       resumed = new Result(resumed.exit(), resumed.out(), unsettled + resumed.err());
       report.accept(

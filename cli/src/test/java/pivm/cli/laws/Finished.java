@@ -12,15 +12,12 @@ final class Finished {
     List<Breach> breaches = new ArrayList<>();
     List<String> failed = Words.all("(?m)^(✗ .*)", run.text());
     failed.forEach(step -> breaches.add(Law.FINISHED.broken("a step failed: " + step)));
-    boolean saidWhatItLeft =
-        run.exit() == ExitCode.PARTLY_DONE
-            && (run.text().contains("Left out:")
-                || run.text().matches("(?s).*after a reboot.*for a restart\\. Nothing else.*"));
+
     if (failed.isEmpty()
         && run.plan().passes()
         && (run.approved() || !run.plan().asks())
         && run.exit() != ExitCode.DONE
-        && !saidWhatItLeft) {
+        && !saysWhatItLeft(run.exit(), run.text())) {
       List<String> reasons =
           Words.all(
               "(?m)(not changed: .*|^error: .*|^\\d+ (?:difference|change).* (?:left|blocked):)",
@@ -49,5 +46,12 @@ final class Finished {
                 || run.plan().steps(vmid).isEmpty())
         .map(vmid -> Law.FINISHED.broken(vmid + " ran, and was left off"))
         .toList();
+  }
+
+  /** True if a command only leaves a node's network or reboot to another command, and says so. */
+  static boolean saysWhatItLeft(ExitCode exit, String text) {
+    return exit == ExitCode.PARTLY_DONE
+        && (text.contains("Left out:")
+            || text.matches("(?s).*after a reboot.*for a restart\\. Nothing else.*"));
   }
 }
