@@ -52,6 +52,7 @@ final class Finished {
   static boolean saysWhatItLeft(ExitCode exit, String text) {
     return exit == ExitCode.PARTLY_DONE
         && (text.contains("Left out:")
-            || text.matches("(?s).*after a reboot.*for a restart\\. Nothing else.*"));
+            || text.matches("(?s).*after a reboot.*for a restart\\. Nothing else.*")
+            || text.matches("(?s).*for a restart\\.\\s+waits [^\\n]*It waits for a reboot.*"));
   }
 }
