@@ -395,6 +395,17 @@ class NodeSystemTest extends CollectionsFixture {
   }
 
   @Test
+  void aRunThatOnlyWaitsForARebootIsResumedOnce() throws IOException {
+    String argument = "'kernel_args': [{'id': 'pve-1/nomodeset'}], ";
+    declare("node-scripts", argument, "{'id': 'pve-1/a', 'text': 'exit 1'}");
+    assertThat(run("apply")).contains("script a ended with 1");
+    declare("node-scripts", argument, "");
+
+    assertThat(run("resume")).contains("pivm node reboot pve-1");
+    assertThat(run("resume")).contains("No interrupted run has anything left to do");
+  }
+
+  @Test
   void aVmWithoutAnIommuIsToldWhatMendsIt() {
     host(1).write(HostSystem.CMDLINE, "root=/dev/a amd_iommu=off\n");
     reboot();

@@ -10,6 +10,8 @@ import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.Request;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -20,7 +22,19 @@ public interface ResumeClient {
   /**
    * @param outcome null if there was no plan
    */
-  record Applied(ExitCode exit, @Nullable ApplyOutcome outcome) {}
+  record Applied(ExitCode exit, @Nullable ApplyOutcome outcome) {
+    /** True if all that is left waits for a restart, which no resume would make. */
+    boolean onlyWaits() {
+      if (exit != ExitCode.PARTLY_DONE || outcome == null) {
+        return false;
+      }
+      Plan plan = outcome.prepared().planned().plan();
+      return plan.isEmpty()
+          && plan.coverage().completeForApply()
+          && !plan.changes().isEmpty()
+          && plan.changes().stream().allMatch(Change::waits);
+    }
+  }
 
   /**
    * Shows a request's plan, and applies it if the user agrees.

@@ -215,9 +215,11 @@ public final class Resumption {
       SortedSet<Integer> stopped = runs.leftStopped(begun);
       ExitCode exit = ExitCode.DONE;
       ApplyOutcome outcome = null;
+      boolean waits = false;
       if (rest != null) {
         ResumeClient.Applied applied = apply(own, rest, stillOpen);
-        exit = applied.exit();
+        waits = applied.onlyWaits();
+        exit = waits ? ExitCode.DONE : applied.exit();
         outcome = applied.outcome();
       }
       if (rest instanceof Request.Undo undo && exit == ExitCode.DONE && own.source() != null) {
@@ -257,7 +259,7 @@ public final class Resumption {
       }
       if (rest != null || sets != null || edited || !stopped.isEmpty()) {
         tried.add(begun.plan());
-        ended = exit;
+        ended = waits ? ExitCode.of(List.of(exit, ExitCode.PARTLY_DONE)) : exit;
       }
     } catch (Overtaken overtaken) {
       // The run's record has changed, so it is read again.
