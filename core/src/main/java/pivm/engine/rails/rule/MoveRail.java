@@ -161,7 +161,7 @@ public final class MoveRail implements RailRule {
         && DueWork.MOVE.isIn(now.value(DueWork.KEY))
         && guest.config() != null
         && !guest.running()
-        && !guest.byHa()
+        && !before.inventory().cluster().isRunByHa(guest)
         && now.value("parent") == null;
   }
 }

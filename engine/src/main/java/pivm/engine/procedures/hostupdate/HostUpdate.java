@@ -255,6 +255,7 @@ public final class HostUpdate {
       boolean ha = manifest.drain() == HostUpdates.Drain.HA_MAINTENANCE;
       Inventory current = inventory;
       GuestRelations relations = declared.get();
+      Map<String, DrainRecord> drained = records.drained();
       for (String node : nodes) {
         var planner = new EvacuationPlanner(current, policy, relations, chosen, ha, Map.of());
         var withoutHa = new EvacuationPlanner(current, policy, relations, chosen, false, Map.of());
@@ -263,7 +264,7 @@ public final class HostUpdate {
         List<Evacuation.GuestMove> staying = withoutHa.plan(node).of(Evacuation.MoveMethod.STAYS);
         evacuations.put(
             node, staying.isEmpty() ? planner.plan(node) : new Evacuation(node, staying));
-        current = afterUpdate(node, current);
+        current = afterUpdate(node, drained.get(node), current);
       }
     }
     // Nothing would continue the update if PIVM's own guest stopped.
@@ -409,9 +410,9 @@ public final class HostUpdate {
   }
 
   /** A node's update also ends the maintenance mode that an interrupted one has left on. */
-  private Inventory afterUpdate(String node, Inventory inventory) {
+  private static Inventory afterUpdate(
+      String node, @Nullable DrainRecord drain, Inventory inventory) {
     HaManager ha = inventory.hosting().ha();
-    DrainRecord drain = records.drained().get(node);
     return ha == null || drain == null || !drain.maintenance()
         ? inventory
         : inventory.withHosting(inventory.hosting().withHa(ha.withoutMaintenance(node)));

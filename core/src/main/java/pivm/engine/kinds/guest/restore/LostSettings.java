@@ -234,7 +234,7 @@ record LostSettings(ObservedGuest old, GuestConfig next) {
   private List<String> onlyIn(List<String> raw, List<String> others) {
     return raw.stream()
         .filter(line -> others.stream().map(String::strip).noneMatch(line.strip()::equals))
-        .map(line -> line.split(":", 2)[0])
+        .map(RawLines::key)
         .filter(key -> ImageMark.imageOf(old.config()) == null || !ImageMark.RAW_KEYS.contains(key))
         .distinct()
         .toList();

@@ -20,7 +20,6 @@ import pivm.engine.kinds.guest.change.FileNotes;
 import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
-import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -655,16 +654,14 @@ public final class RecreationPlanner {
 
   /** Names the parts of HA that the old guest doesn't belong to. */
   private List<String> joinsHa(ObservedGuest old) {
-    String service = OperationCalls.serviceId(old.type(), vmid);
+    Set<String> rules = inventory.cluster().haRulesOf(OperationCalls.serviceId(old.type(), vmid));
     var joined = new LinkedHashSet<String>();
     for (Step step : steps) {
       if (step.operation() instanceof Operation.SetHa && old.ha() == null) {
         joined.add("HA");
-      } else if (step.operation() instanceof Operation.JoinHaRule join) {
-        HaRule rule = inventory.cluster().haRules().get(join.rule());
-        if (rule == null || !rule.services().contains(service)) {
-          joined.add("the HA rule " + join.rule());
-        }
+      } else if (step.operation() instanceof Operation.JoinHaRule join
+          && !rules.contains(join.rule())) {
+        joined.add("the HA rule " + join.rule());
       }
     }
     return joined.isEmpty()
