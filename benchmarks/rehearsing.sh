@@ -43,14 +43,16 @@ echo "{\"rehearsal\": {\"firstVmid\": $copy}}" >variables.json
 cat >compute/guest/proxmox_dsc_state.json <<JSON
 [{"type": "lxc", "vmid": "$first-$last", "hostname": "bench-{vmid}", "template": "$template",
   "storage": "$storage:1", "memory": 64, "net0": "name=eth0,bridge=vmbr0",
-  "state": "stopped", "health": {"command": "true"}}]
+  "node": "${HOSTNAME%%.*}", "state": "stopped", "health": {"command": "true"}}]
 JSON
 "$pivm" apply --yes --quiet >/dev/null
 # shellcheck disable=SC2046 # one word for each VMID
 vzdump $(seq "$first" "$last") --storage "$backups" --compress zstd --remove 0 |
   sed -n "s/.*creating vzdump archive '\(.*\)'/\1/p" >archives
-"$pivm" rehearse "$first-$last" --dry-run >plan
-! grep blocked plan || exit 1
+"$pivm" rehearse "$first-$last" --dry-run >plan || {
+  cat plan >&2
+  exit 1
+}
 
 by_hand() {
   while read -r archive; do
