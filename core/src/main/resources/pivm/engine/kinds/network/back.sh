@@ -114,6 +114,13 @@ END
   chmod 644 "$units/$unit.service" "$units/$unit.timer"
 }
 
+# Locks the folder until the script ends, after waiting for at most $1 seconds. The timer can fire at
+# any time, and would clean up a way back that is being armed or whose confirmation may still fail.
+lock() {
+  exec 9<"$dir"
+  flock -w "$1" 9
+}
+
 # What was begun is taken back: nothing is armed and nothing is left.
 give_up() {
   rm -f "$dir/armed"
@@ -125,7 +132,7 @@ arm() {
   seconds=$1
   id=$2
   mkdir -p "$dir" "$stamps" "$units" || fail "$dir can't be made"
-  if is_waiting; then
+  if ! lock 10 || is_waiting; then
     fail "another $what change waits here to be confirmed"
   fi
   rm -f "$dir/confirmed" "$dir/reverted" "$dir/touched" "$dir/failed" "$dir/returning"
@@ -177,6 +184,10 @@ early() {
 
 run() {
   cd "$dir" 2>/dev/null || exit 0
+  case $1 in
+    run) lock 0 || exit 0 ;; # The timer fires again.
+    now) lock 10 || true ;;
+  esac
   if [ -e armed ]; then
     if [ "$1" = run ] && early; then
       exit 0
@@ -185,7 +196,8 @@ run() {
     [ ! -e armed ] || fail "$dir is not writable"
   fi
   if [ -e reverting ]; then
-    restore
+    # A daemon that this starts, such as dhclient, must not inherit the lock.
+    restore 9<&-
   fi
   clean
 }
@@ -216,9 +228,10 @@ reload() {
 
 confirm() {
   cd "$dir" 2>/dev/null || fail "no $what change waits to be confirmed"
+  lock 10 || true
   [ "$(cat armed 2>/dev/null)" = "$1" ] || fail "$(outcome)"
   mv armed confirmed 2>/dev/null || fail "$(outcome)"
-  keep
+  keep 9<&- # A write that hangs without quorum can outlive the script.
   say "the $what change was confirmed"
   clean
 }

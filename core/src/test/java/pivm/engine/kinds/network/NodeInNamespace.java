@@ -42,7 +42,7 @@ final class NodeInNamespace implements AutoCloseable {
         restart)
           seconds=$(sed -n 's/^OnActiveSec=\\(.*\\)s$/\\1/p' "$u/$1")
           setsid sh -c "sleep $seconds && sh \\$PIVM_ROOT/var/lib/pivm/network-back/back.sh run" \\
-            >>"$PIVM_ROOT/timer.log" 2>&1 </dev/null &
+            >>"$PIVM_ROOT/timer.log" 2>&1 </dev/null 9<&- &
           echo $! >"$PIVM_ROOT/run/timer" ;;
       esac
       """;
