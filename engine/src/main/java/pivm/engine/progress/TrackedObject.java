@@ -187,7 +187,7 @@ final class TrackedObject {
           .filter(result ->
               steps.containsKey(result.step())
                   && steps.get(result.step()).operation() instanceof RehearsalOperation.Rehearse)
-          .forEach(result -> facts.add(PrintableText.line(result.message())));
+          .forEach(result -> facts.add(PrintableText.line(result.messageWithoutWarnings())));
       if (!facts.isEmpty()) {
         lines.add(RunSummary.Line.good(isOnlyObject ? "" : item.name(), String.join(", ", facts)));
       }

@@ -21,8 +21,7 @@ sealed interface StepAttempt {
      * message.
      */
     String fullMessage() {
-      List<String> warnings = status == StepStatus.DONE ? TaskWarnings.in(log) : List.<String>of();
-      return warnings.isEmpty() ? message : message + ", but " + String.join("; ", warnings);
+      return status == StepStatus.DONE ? message + TaskWarnings.suffix(log) : message;
     }
   }
 

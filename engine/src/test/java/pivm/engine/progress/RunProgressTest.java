@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.progress.RunProgress.Running;
@@ -99,6 +100,36 @@ class RunProgressTest {
                 + " it: pivm guest restore 147",
             "db-01: restarted, down for 41 s",
             "build-07: blocked: waits");
+  }
+
+  @Test
+  void aRehearsalsWarningIsPrintedOnce() {
+    var member =
+        new RehearsalOperation.Member(
+            GuestType.QEMU, 203, "db-01", 9000, "nas:backup/a", null, false, null);
+    var rehearsal = new RehearsalOperation.Rehearse(List.of(member), null);
+    var progress =
+        new RunProgress(
+            new Plans().step("rehearse", "pve-1", StepState.RUNS, rehearsal).report(1),
+            Plans.screen(80).dates());
+    var result =
+        new StepResult(
+            "rehearse/0",
+            StepStatus.DONE,
+            "db-01 came back in 17 s, but WARN: no EFI disk",
+            Duration.ZERO,
+            List.of("WARN: no EFI disk"));
+
+    progress.on(new RunEvent.StepStarted(BEGIN, result.step(), "pve-1", ""));
+    progress.on(new RunEvent.StepEnded(after(17), result));
+    RunSummary summary =
+        progress.summary(
+            new RunEvent.RunEnded(
+                after(17), new RunResult("run", List.of(result), false, false), Duration.ZERO));
+
+    assertThat(summary.lines())
+        .extracting(RunSummary.Line::text)
+        .containsExactly("db-01 came back in 17 s", "warning: no EFI disk");
   }
 
   @Test

@@ -46,6 +46,11 @@ public record StepResult(
     return done() ? TaskWarnings.in(log) : List.of();
   }
 
+  /** Returns the message for a text that lists the {@link #warnings} separately. */
+  public String messageWithoutWarnings() {
+    return done() ? message.replace(TaskWarnings.suffix(log), "") : message;
+  }
+
   /** Returns true if the result counts towards the limit of failed steps. */
   public boolean counts() {
     return status == StepStatus.FAILED || status == StepStatus.UNSETTLED;

@@ -30,5 +30,11 @@ public final class TaskWarnings {
         .toList();
   }
 
+  /** Returns the log's warnings as the end of a step's message; empty if there are none. */
+  public static String suffix(List<String> log) {
+    List<String> warnings = in(log);
+    return warnings.isEmpty() ? "" : ", but " + String.join("; ", warnings);
+  }
+
   private TaskWarnings() {}
 }
