@@ -62,11 +62,13 @@ public final class UnifiedDiff {
   }
 
   private static List<Edit> edits(List<String> before, List<String> after) {
+    List<String> left = before.stream().map(UnifiedDiff::normalized).toList();
+    List<String> right = after.stream().map(UnifiedDiff::normalized).toList();
     int[][] common = new int[before.size() + 1][after.size() + 1];
     for (int i = before.size() - 1; i >= 0; i--) {
       for (int j = after.size() - 1; j >= 0; j--) {
         common[i][j] =
-            same(before.get(i), after.get(j))
+            left.get(i).equals(right.get(j))
                 ? common[i + 1][j + 1] + 1
                 : Math.max(common[i + 1][j], common[i][j + 1]);
       }
@@ -75,7 +77,7 @@ public final class UnifiedDiff {
     int i = 0;
     int j = 0;
     while (i < before.size() || j < after.size()) {
-      if (i < before.size() && j < after.size() && same(before.get(i), after.get(j))) {
+      if (i < before.size() && j < after.size() && left.get(i).equals(right.get(j))) {
         edits.add(new Edit(' ', before.get(i++)));
         j++;
       } else if (j == after.size() || (i < before.size() && common[i + 1][j] >= common[i][j + 1])) {
@@ -102,7 +104,7 @@ public final class UnifiedDiff {
       if (end > start
           && between.sign() == ' '
           && edits.get(start - 2).sign() != ' '
-          && same(between.text(), edits.get(end - 1).text())) {
+          && normalized(between.text()).equals(normalized(edits.get(end - 1).text()))) {
         edits.remove(start - 1);
         edits.set(end - 2, between);
         edits.add(start - 1, new Edit('+', between.text()));
@@ -112,9 +114,7 @@ public final class UnifiedDiff {
   }
 
   /** Ignores the amount of white space. */
-  private static boolean same(String one, String other) {
-    return one.stripTrailing()
-        .replaceAll("\\s+", " ")
-        .equals(other.stripTrailing().replaceAll("\\s+", " "));
+  private static String normalized(String line) {
+    return line.stripTrailing().replaceAll("\\s+", " ");
   }
 }
