@@ -33,7 +33,7 @@ public enum ProxmoxMessages {
   /** A temporary failure: a retry may succeed. */
   TRANSIENT(
       "(?i)got timeout|timed? ?out|Connection re(?:fused|set)|temporarily unavailable"
-          + "|service unavailable"),
+          + "|service unavailable|start worker failed"),
   OTHER("");
 
   private static final Pattern MISSING_PARAMETER =
@@ -95,6 +95,14 @@ public enum ProxmoxMessages {
   /** True if {@code pvesh} reports that the API has no such call. */
   public static boolean isUnknownCall(String message) {
     return message.startsWith("No '") && message.contains("handler defined");
+  }
+
+  /**
+   * True if Proxmox has ended a task's process before it did anything (pve-common,
+   * src/PVE/RESTEnvironment.pm {@code fork_worker}).
+   */
+  public static boolean startedNoTask(String message) {
+    return message.startsWith("got no worker upid");
   }
 
   /** True if a line of a task's log reports that a storage is full. */

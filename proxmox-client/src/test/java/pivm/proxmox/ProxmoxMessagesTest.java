@@ -26,6 +26,7 @@ class ProxmoxMessagesTest {
         "snapshot name 'pre_automation_backup' already used|EXISTS|PERSON",
         "Configuration file 'nodes/a/qemu-server/100.conf' does not exist|MISSING|PERSON",
         "VM quit/powerdown failed - got timeout|TRANSIENT|RETRY",
+        "got no worker upid - start worker failed|TRANSIENT|RETRY",
         "container did not stop|OTHER|PERSON",
         "command 'mount /dev/x' failed: Permission denied|OTHER|PERSON",
       })

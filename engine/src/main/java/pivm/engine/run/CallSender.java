@@ -232,6 +232,11 @@ final class CallSender {
           ProxmoxException.NoQuorum _ ->
           again(pendingCall, refused.getMessage());
       case ProxmoxException.Locked _ -> again(pendingCall, refused.getMessage());
+      // Proxmox reserves a new guest's VMID before it starts the task, so a repetition would fail.
+      case ProxmoxException.Refused _
+          when ProxmoxMessages.startedNoTask(text(refused))
+              && !pendingCall.operation().makesGuest() ->
+          again(pendingCall, refused.getMessage());
       case ProxmoxException.DigestMismatch _ -> new StepAttempt.Retry(text(refused), Duration.ZERO);
       case ProxmoxException.NotFound _ -> maybeMoved(pendingCall, text(refused), List.of());
       case ProxmoxException.AlreadyExists _ -> exists(pendingCall, text(refused));

@@ -264,6 +264,19 @@ class SimulatedClusterTest {
   }
 
   @Test
+  void aTaskThatDidNotStartIsRequestedAgain() throws InterruptedException {
+    var world = new World();
+    world.faults.once(
+        request -> request.path().endsWith("/310/status/start"),
+        new Fault.ErrorResponse(500, "got no worker upid - start worker failed"));
+
+    world.run(MortalJournal.immortal());
+
+    assertThat(world.faults.history()).hasSize(1);
+    world.check("after one run");
+  }
+
+  @Test
   void aFaultAtAnyWriteIsOvercome() throws InterruptedException {
     var calm = new World();
     calm.run(MortalJournal.immortal());
