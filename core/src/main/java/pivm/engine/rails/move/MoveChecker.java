@@ -97,6 +97,9 @@ public final class MoveChecker {
     if (guest.byHa() && manager != null && manager.disarmed()) {
       doubts.add("HA is disarmed, so it moves no guest until it is armed again");
     }
+    if (guest.byHa() && !guest.running() && inventory.hosting().lacksHaState()) {
+      doubts.add("HA's state can't be read, and HA doesn't move a guest in its error state");
+    }
     ha.unseen(guest)
         .forEach(service -> doubts.add("HA moves " + service + " with it, which PIVM can't see"));
     return new MoveCheck(obstacles, doubts, own.ownSnapshots(), partners);
