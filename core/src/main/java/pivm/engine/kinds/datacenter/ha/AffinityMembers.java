@@ -26,6 +26,7 @@ import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.outage.HaConflicts;
 import pivm.engine.model.plan.FieldSelection;
@@ -159,6 +160,10 @@ public final class AffinityMembers extends Membership {
       }
     }
     members.addAll(leaving);
+    if (members.size() == 1 && present.containsAll(members) && !seen.containsKey("nodes")) {
+      // Proxmox refuses a rule with one guest, but an undo gets there as the others leave HA.
+      members.addAll(present.stream().filter(service -> leavesHa(service, facts)).toList());
+    }
     if ("negative".equals(seen.get("affinity"))
         && !seen.containsKey("nodes")
         && !present.containsAll(members)
@@ -174,6 +179,10 @@ public final class AffinityMembers extends Membership {
     }
     return entry.with(
         FIELD, members.isEmpty() ? new Setting.Unset() : Setting.of(CollectionField.set(members)));
+  }
+
+  private static boolean leavesHa(String service, ObjectFacts facts) {
+    return !facts.steps(HaRule.guestOf(service), Operation.RemoveHa.class::isInstance).isEmpty();
   }
 
   @Override
