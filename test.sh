@@ -65,7 +65,7 @@ nearest_tests() {
     sed 's,/src/main/,/src/test/,; s,\.java$,Test.java,' < <(printf '%s\n' "$@")
     git grep -lwF "$names" -- '*Test.java' || true
     dirname -- "${@/src\/main/src/test}" | xargs -I{} git ls-files -- ':(glob){}/*Test.java'
-  } | grep 'Test\.java$' | awk '!seen[$0]++' | xargs -r grep -sL '^@Tag("long")' | head -n 8
+  } | grep 'Test\.java$' | awk '!seen[$0]++' | xargs -r grep -sL '^@Tag("long")' | sed -n 1,8p
 }
 
 # The static checks take half of the time, so they skip the files that have passed since they or a
