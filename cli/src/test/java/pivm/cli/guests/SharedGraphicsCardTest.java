@@ -57,6 +57,24 @@ class SharedGraphicsCardTest {
   }
 
   @Test
+  void aRunningVmIsNotGivenUpForABackupWhoseCardIsInUse() {
+    scene.run("guest backup 204 --yes");
+    scene.api("PUT", "/nodes/pve-1/qemu/204/config", "delete=hostpci0");
+    scene.run("guest start 204 --yes");
+
+    assertThat(scene.run("guest restore 204 --start"))
+        .contains("is in use by vm 205 desktop", "leave out --start");
+    assertThat(scene.run("guest restore 204")).endsWith("exit UNCONFIRMED");
+  }
+
+  @Test
+  void theVmThatHasTheCardCanBeRestoredAndStarted() {
+    scene.run("guest backup 205 --yes");
+
+    assertThat(scene.run("guest restore 205 --start")).endsWith("exit UNCONFIRMED");
+  }
+
+  @Test
   void oneRunStopsTheHolderAndThenStartsTheOtherVm() {
     scene.run("import 204 205");
     scene.run("guest set 204 state=running");

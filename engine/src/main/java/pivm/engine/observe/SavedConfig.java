@@ -1,8 +1,11 @@
 package pivm.engine.observe;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.outage.PciDevice;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -56,5 +59,13 @@ public final class SavedConfig {
     return inventory.online(node)
         ? new HostingReading(proxmox, inventory).with(needs, node)
         : inventory;
+  }
+
+  /** Adds the configs of the VMs that may be running with one of a node's PCI devices. */
+  public static Inventory withPciHolders(Proxmox proxmox, Inventory inventory, String node) {
+    Inventory holders = inventory.withGuests(PciDevice.unreadHolders(inventory, Set.of(node)));
+    var all = new TreeMap<>(inventory.guests());
+    all.putAll(AddressReading.completed(proxmox, holders).guests());
+    return inventory.withGuests(all);
   }
 }

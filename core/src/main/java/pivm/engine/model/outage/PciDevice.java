@@ -4,10 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.HostingFacts;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * A PCI device that only one running VM can have (qemu-server, src/PVE/QemuServer/PCI.pm).
@@ -48,8 +54,28 @@ public record PciDevice(String key, List<String> choices) {
     return devices;
   }
 
+  /** Returns the VMs that run on these nodes, and whose configs haven't been read. */
+  public static SortedMap<Integer, ObservedGuest> unreadHolders(
+      Inventory inventory, Set<String> nodes) {
+    var holders = new TreeMap<Integer, ObservedGuest>();
+    inventory.guests().values().stream()
+        .filter(guest -> guest.type() == GuestType.QEMU && guest.running())
+        .filter(guest -> guest.config() == null && nodes.contains(guest.node()))
+        .forEach(guest -> holders.put(guest.vmid(), guest));
+    return holders;
+  }
+
+  /** True if a guest runs on the node with one of this device's choices. */
+  public boolean isHeldBy(ObservedGuest guest, String node, HostingFacts facts) {
+    GuestConfig config = guest.config();
+    return config != null
+        && guest.running()
+        && guest.node().equals(node)
+        && in(config.values(), node, facts).stream().anyMatch(held -> held.takesOneOf(this));
+  }
+
   /** True if whichever device Proxmox has chosen for this one is among the other's choices. */
-  public boolean takesOneOf(PciDevice other) {
+  private boolean takesOneOf(PciDevice other) {
     return choices.stream()
         .allMatch(mine -> other.choices.stream().anyMatch(theirs -> overlap(mine, theirs)));
   }

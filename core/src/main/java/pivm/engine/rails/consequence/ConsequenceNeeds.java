@@ -27,7 +27,6 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.backup.BackupStart;
 import pivm.engine.rails.backup.SnapshotRail;
 import pivm.proxmox.ApiCall;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -74,14 +73,7 @@ public final class ConsequenceNeeds {
   public SortedMap<Integer, ObservedGuest> pciHolders() {
     Set<String> nodes =
         steps.stream().filter(this::takesPciDevice).map(Step::node).collect(Collectors.toSet());
-    var holders = new TreeMap<Integer, ObservedGuest>();
-    if (!nodes.isEmpty()) {
-      before.guests().values().stream()
-          .filter(guest -> guest.type() == GuestType.QEMU && guest.running())
-          .filter(guest -> guest.config() == null && nodes.contains(guest.node()))
-          .forEach(guest -> holders.put(guest.vmid(), guest));
-    }
-    return holders;
+    return PciDevice.unreadHolders(before, nodes);
   }
 
   private boolean takesPciDevice(Step step) {

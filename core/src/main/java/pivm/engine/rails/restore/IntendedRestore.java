@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.outage.GuestOutcome;
+import pivm.engine.model.outage.PciDevice;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.rails.backup.BackupName;
@@ -133,6 +134,13 @@ public record IntendedRestore(
    */
   public StartCheck start(Inventory inventory) {
     return StartCheck.arriving(inventory, replaced, needs(), node);
+  }
+
+  /** Returns the devices that the restored VM can't share with another running one. */
+  public List<PciDevice> pciDevices(Inventory inventory) {
+    return manner == Manner.COPY
+        ? List.of()
+        : PciDevice.in(saved.values(), node, inventory.hosting());
   }
 
   /** Returns what the restored guest needs to start, apart from its disks. */

@@ -1,9 +1,10 @@
 package pivm.engine.rails.rule;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -24,25 +25,32 @@ public final class PciRail implements RailRule {
   @Override
   public List<Verdict> check(Step step, ProjectedCluster before) {
     for (PciDevice device : wanted(step, before)) {
-      List<String> holders = new ArrayList<>();
-      for (ProjectedGuest other : before.guests()) {
-        if (holds(other.state(), device, step, before)) {
-          holders.add(other.state().subject());
-        }
-      }
-      if (holders.size() >= device.choices().size()) {
+      Stream<ObservedGuest> others =
+          StreamSupport.stream(before.guests().spliterator(), false)
+              .map(ProjectedGuest::state)
+              .filter(other -> other.vmid() != step.vmid());
+      String conflict = conflict(device, others, before.node(step), before.inventory());
+      if (conflict != null) {
         return List.of(
             Verdict.blocked(
-                    Rail.PLAN,
-                    step.id(),
-                    before.subject(step),
-                    StartRail.refusal(step)
-                        + "the device of its %s is in use by %s"
-                            .formatted(device.key(), SpelledNumbers.list(holders)))
+                    Rail.PLAN, step.id(), before.subject(step), StartRail.refusal(step) + conflict)
                 .advising("shut that down first, or remove " + device.key()));
       }
     }
     return List.of();
+  }
+
+  /** Says which of the other guests keep a VM from getting a device; null if it is free. */
+  public static @Nullable String conflict(
+      PciDevice device, Stream<ObservedGuest> others, String node, Inventory inventory) {
+    List<String> holders =
+        others
+            .filter(other -> device.isHeldBy(other, node, inventory.hosting()))
+            .map(ObservedGuest::subject)
+            .toList();
+    return holders.size() < device.choices().size()
+        ? null
+        : "the device of its " + device.key() + " is in use by " + SpelledNumbers.list(holders);
   }
 
   /** Returns the earlier steps that stop a VM which has one of this step's devices. */
@@ -82,13 +90,7 @@ public final class PciRail implements RailRule {
 
   private static boolean holds(
       ObservedGuest other, PciDevice device, Step step, ProjectedCluster before) {
-    GuestConfig config = other.config();
-    Inventory inventory = before.inventory();
-    return config != null
-        && other.running()
-        && other.vmid() != step.vmid()
-        && other.node().equals(before.node(step))
-        && PciDevice.in(config.values(), other.node(), inventory.hosting()).stream()
-            .anyMatch(held -> held.takesOneOf(device));
+    return other.vmid() != step.vmid()
+        && device.isHeldBy(other, before.node(step), before.inventory().hosting());
   }
 }

@@ -19,7 +19,10 @@ public record ClusterBackups(Proxmox proxmox) implements RestorePlanner.BackupCo
 
   @Override
   public Inventory withHosting(Inventory inventory, IntendedRestore restore) {
-    return SavedConfig.withHosting(proxmox, inventory, restore.needs(), restore.node());
+    Inventory read = SavedConfig.withHosting(proxmox, inventory, restore.needs(), restore.node());
+    return restore.pciDevices(read).isEmpty()
+        ? read
+        : SavedConfig.withPciHolders(proxmox, read, restore.node());
   }
 
   @Override

@@ -24,6 +24,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.outage.PciDevice;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
@@ -44,6 +45,7 @@ import pivm.engine.rails.backup.WayBack;
 import pivm.engine.rails.restore.IntendedRestore;
 import pivm.engine.rails.restore.Restorability;
 import pivm.engine.rails.restore.RestoredContent;
+import pivm.engine.rails.rule.PciRail;
 import pivm.engine.rails.rule.RootSteps;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
@@ -193,10 +195,7 @@ public record RestorePlanner(
           "if the backup can't be unpacked, Proxmox removes the container, and the safety backup brings it back");
     }
     if (runs) {
-      restore
-          .start(hosting)
-          .with(StartCheck.Answer.UNKNOWN)
-          .forEach(one -> notes.add("it may not start, because " + one.reason()));
+      startDoubts(restore, hosting).forEach(one -> notes.add("it may not start, because " + one));
     }
     return restoring(
         restore,
@@ -255,10 +254,29 @@ public record RestorePlanner(
     if (BooleanText.isOn(restore.saved().value("template"))) {
       return "a template can't be started; " + without;
     }
+    for (PciDevice device : restore.pciDevices(inventory)) {
+      var others = inventory.guests().values().stream().filter(other -> other.vmid() != vmid);
+      String conflict = PciRail.conflict(device, others, restore.node(), inventory);
+      if (conflict != null) {
+        return "it wouldn't start, because " + conflict + "; shut that down first, or " + without;
+      }
+    }
     StartCheck start = restore.start(inventory);
     return start.answer() == StartCheck.Answer.NO
         ? "it wouldn't start, because " + start.reason() + "; correct that, or " + without
         : null;
+  }
+
+  private static List<String> startDoubts(IntendedRestore restore, Inventory inventory) {
+    List<String> doubts = new ArrayList<>();
+    StartCheck start = restore.start(inventory);
+    start.with(StartCheck.Answer.UNKNOWN).forEach(one -> doubts.add(one.reason()));
+    if (!restore.pciDevices(inventory).isEmpty()) {
+      PciDevice.unreadHolders(inventory, Set.of(restore.node()))
+          .values()
+          .forEach(one -> doubts.add(one.subject() + " can't be read, and may use its PCI device"));
+    }
+    return doubts;
   }
 
   /** No other storage helps a guest whose present disks can't be backed up. */
