@@ -1,0 +1,47 @@
+package pivm.engine.workers.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.model.inventory.NodeSystem;
+import pivm.engine.workers.script.GuestScript;
+
+/** Runs the script on this machine. */
+@EnabledOnOs(OS.LINUX)
+class StateScriptTest {
+  @Test
+  void aFileBelowAPrivateFolderIsPrivate(@TempDir Path folder)
+      throws IOException, InterruptedException {
+    Path file =
+        Files.writeString(Files.createDirectory(folder.resolve("mail")).resolve("relay"), "me\n");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+
+    assertThat(read("text " + file + "\ntext /etc/passwd\n").all("private"))
+        .containsOnlyKeys(file.toString());
+  }
+
+  private static NodeSystem read(String questions) throws IOException, InterruptedException {
+    String script = GuestScript.read(List.of("/pivm/engine/workers/system/state"));
+    Process shell =
+        new ProcessBuilder("sh", "-c", script, "sh", "state")
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    try (var input = shell.outputWriter(StandardCharsets.UTF_8)) {
+      input.write(questions);
+    }
+    String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(shell.waitFor()).isZero();
+    return NodeSystem.parse("pve-1", output, Map.of());
+  }
+}
