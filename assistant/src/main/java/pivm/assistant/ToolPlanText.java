@@ -394,9 +394,8 @@ final class ToolPlanText {
             : "");
   }
 
-  /** Only the upgrade shows whether its packages need a restart. */
   private static String restartWords(FieldChange field) {
-    return field.path().equals("packages") ? " (may restart)" : " (restarts)";
+    return field.mayRestart() ? " (may restart)" : " (restarts)";
   }
 
   private static boolean onlyRestarts(FieldChange field) {

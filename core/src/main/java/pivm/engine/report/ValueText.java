@@ -116,7 +116,7 @@ public final class ValueText {
           + (from == null ? "" : " " + field.counted(from))
           + (to == null ? "" : ", declared " + field.counted(to));
     }
-    if (field.path().equals("packages") && "upgraded".equals(to)) {
+    if (field.isUpgrade()) {
       return "upgrade packages";
     }
     if (change.kind().equals(HostOperation.KIND) && to != null) {

@@ -28,6 +28,8 @@ public record FieldChange(
     @Fingerprint.Omitted String why) {
 
   private static final int LONGEST = 60;
+  private static final String PACKAGES = "packages";
+  private static final String UPGRADED = "upgraded";
   private static final String HIDDEN = "Proxmox doesn't show the present value";
   private static final Pattern MEMORY = Pattern.compile("\\d{1,12}");
   private static final Pattern DISK =
@@ -47,6 +49,20 @@ public record FieldChange(
   /** Replaces a value that can't be read. That fact isn't part of an approval's fingerprint. */
   public static FieldChange ofHidden(String path, String to) {
     return new FieldChange(path, null, to, ChangeEffect.NONE, HIDDEN);
+  }
+
+  /** Upgrades a guest's packages. */
+  public static FieldChange ofUpgrade(ChangeEffect effect, String system) {
+    return new FieldChange(PACKAGES, "as installed", UPGRADED, effect, system);
+  }
+
+  public boolean isUpgrade() {
+    return path.equals(PACKAGES) && UPGRADED.equals(to);
+  }
+
+  /** True if only the run will show whether the guest has to restart. */
+  public boolean mayRestart() {
+    return isUpgrade() && effect == ChangeEffect.RESTART;
   }
 
   /** True if the values only differ in what is masked. */

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription.Trait;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.report.plan.PlanReport.StepLine;
 import pivm.proxmox.GuestType;
 
@@ -152,8 +152,7 @@ public enum ChangeImpact {
     if (any(steps, operation -> operation instanceof MaintenanceOperation.BringBack)) {
       return BROUGHT_BACK;
     }
-    if (has(change, ChangeEffect.RESTART)
-        && any(steps, PatchOperation.Upgrading.class::isInstance)) {
+    if (change.fields().stream().anyMatch(FieldChange::mayRestart)) {
       return MAY_RESTART;
     }
     if (any(steps, ChangeImpact::restarts) || has(change, ChangeEffect.RESTART)) {

@@ -224,12 +224,7 @@ final class PatchPlan {
     boolean mayRestart = !starts && (manifest.reboot() || manifest.rollback());
     change(
         guest,
-        new FieldChange(
-            "packages",
-            "as installed",
-            "upgraded",
-            mayRestart ? ChangeEffect.RESTART : effect,
-            system),
+        FieldChange.ofUpgrade(mayRestart ? ChangeEffect.RESTART : effect, system),
         powerNotes(starts),
         notes);
   }
