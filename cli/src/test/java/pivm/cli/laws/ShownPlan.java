@@ -75,6 +75,19 @@ record ShownPlan(Json.Obj json) {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /** True if all its changes of a guest are live, and it neither warns nor asks about it. */
+  boolean callsLive(String vmid) {
+    return parts("verdicts", "confirmations").noneMatch(part -> Words.has(part, vmid))
+        && list("changes").stream()
+            .filter(change -> vmid.equals(change.text("vmid")))
+            .flatMap(change -> change.get("fields").objects().stream())
+            .map(field ->
+                field.text("path", "").matches("power|state") ? "power" : field.text("effect", ""))
+            .distinct()
+            .toList()
+            .equals(List.of("live"));
+  }
+
   /** Everything that it says about a guest. */
   String about(String vmid) {
     return parts("changes", "steps", "verdicts", "confirmations", "consequences", "preflights")

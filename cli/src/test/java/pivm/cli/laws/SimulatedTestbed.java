@@ -192,6 +192,7 @@ final class SimulatedTestbed implements Testbed, TimeSource {
       case "version" -> cluster.node(what).version(value);
       case "sectors" ->
           cluster.node(what).disks().all().getFirst().pendingSectors = Long.parseLong(value);
+      case "outdated" -> guest(cluster, what).system().restart("libc6");
       case "idle" -> guest(cluster, what).memoryPercent(5);
       case "power" -> cluster.node(what).online(value.equals("on"));
       case "fill" ->

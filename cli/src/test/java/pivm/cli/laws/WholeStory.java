@@ -32,6 +32,8 @@ final class WholeStory {
     for (String vmid : run.before().interruptedUntil(run.after())) {
       if (!says(run.plan().about(vmid), STOPS) || !run.shows(vmid) || !says(run.text(), STOPS)) {
         breaches.add(Law.WHOLE_STORY.broken("the plan doesn't say that " + vmid + " stops"));
+      } else if (run.plan().callsLive(vmid)) {
+        breaches.add(Law.WHOLE_STORY.broken("the plan calls it live, but " + vmid + " stops"));
       }
     }
     return breaches;
