@@ -72,4 +72,19 @@ class ReplacedByHandTest extends GuestsFixture {
     done("apply", "photos", "--yes");
     assertThat(value(100, "hostname")).isEqualTo("photos");
   }
+
+  @Test
+  void aHandWrittenEntryKnowsItsGuestFromTheLastApply() throws IOException {
+    declare(
+        "[{\"type\": \"lxc\", \"vmid\": 100, \"hostname\": \"ct100\", \"template\": \"EXISTING\"}]");
+    change(100, guest -> guest.config().put("net0", CARD.replace("AA:BB", "11:22")));
+    done("apply", "--yes");
+    change(100, guest -> guest.config().put("hostname", "renamed"));
+    done("apply", "--yes");
+    assertThat(value(100, "hostname")).isEqualTo("ct100");
+
+    replace();
+    assertThat(pivm.run("apply", "--yes").exit()).isEqualTo(ExitCode.BLOCKED);
+    assertThat(value(100, "hostname")).isEqualTo("photos");
+  }
 }

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestDiff;
+import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NetworkCard;
@@ -15,6 +16,7 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -47,8 +49,9 @@ public final class ReusedVmid {
   }
 
   /**
-   * Compares the marks that an import has written into the entry. One equal UUID or MAC address
-   * shows that it is the same guest. Other entries are only tied to their guests by name.
+   * Compares an adopted guest's marks with those in its entry, or else with those that it had at
+   * the last apply. One equal UUID or MAC address shows that it is the same guest. Other entries
+   * are only tied to their guests by name.
    */
   private static List<String> differingMarks(
       DesiredGuest entry, ObservedGuest guest, DeclaredBefore before) {
@@ -86,7 +89,19 @@ public final class ReusedVmid {
     if (!declared.isEmpty()) {
       marks.add("MAC address");
     }
+    if (marks.equals(List.of("name")) && hadAnotherIdentity(entry, guest, before)) {
+      marks.add(guest.type() == GuestType.QEMU ? "UUID" : "MAC address");
+    }
     return marks;
+  }
+
+  /** An entry whose name was edited may be meant for the new guest. */
+  private static boolean hadAnotherIdentity(
+      DesiredGuest entry, ObservedGuest guest, DeclaredBefore before) {
+    String known = before.identities().get(guest.vmid());
+    return known != null
+        && before.isNamed(guest.vmid(), String.valueOf(entry.hostname()))
+        && !known.equals(GuestIdentity.withoutName(guest));
   }
 
   private static String uuid(@Nullable String smbios) {

@@ -34,5 +34,10 @@ public final class GuestIdentity {
     return of(guest.type(), guest.config(), guest.name());
   }
 
+  /** Returns a digest that a rename never changes. */
+  public static String withoutName(ObservedGuest guest) {
+    return of(guest.type(), guest.config(), "");
+  }
+
   private GuestIdentity() {}
 }

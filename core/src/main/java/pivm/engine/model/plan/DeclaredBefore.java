@@ -19,11 +19,13 @@ import java.util.TreeSet;
  *     approved the rule
  * @param parts the parts in each entry when it was last applied, by VMID: {@code net0.tag}
  * @param names the last name that each entry and its guest had in common, by VMID
+ * @param identities the identity that each adopted guest had then, by VMID
  */
 public record DeclaredBefore(
     SortedSet<Integer> whole,
     SortedMap<Integer, SortedSet<String>> parts,
-    SortedMap<Integer, String> names) {
+    SortedMap<Integer, String> names,
+    SortedMap<Integer, String> identities) {
 
   public static final DeclaredBefore UNKNOWN = new DeclaredBefore(new TreeSet<>(), new TreeMap<>());
 
@@ -31,10 +33,11 @@ public record DeclaredBefore(
     whole = Collections.unmodifiableSortedSet(new TreeSet<>(whole));
     parts = Collections.unmodifiableSortedMap(new TreeMap<>(parts));
     names = Collections.unmodifiableSortedMap(new TreeMap<>(names));
+    identities = Collections.unmodifiableSortedMap(new TreeMap<>(identities));
   }
 
   public DeclaredBefore(SortedSet<Integer> whole, SortedMap<Integer, SortedSet<String>> parts) {
-    this(whole, parts, new TreeMap<>());
+    this(whole, parts, new TreeMap<>(), new TreeMap<>());
   }
 
   /** Creates a record that marks the entries of the given guests as complete. */
@@ -45,7 +48,7 @@ public record DeclaredBefore(
   public DeclaredBefore withComplete(Collection<Integer> vmids) {
     var all = new TreeSet<>(whole);
     all.addAll(vmids);
-    return new DeclaredBefore(all, parts, names);
+    return new DeclaredBefore(all, parts, names, identities);
   }
 
   /** Returns a copy in which the entries also had these parts. */
@@ -56,7 +59,7 @@ public record DeclaredBefore(
       both.addAll(parts.getOrDefault(vmid, added));
       all.put(vmid, both);
     });
-    return new DeclaredBefore(whole, all, names);
+    return new DeclaredBefore(whole, all, names, identities);
   }
 
   public boolean isComplete(int vmid) {
@@ -67,14 +70,14 @@ public record DeclaredBefore(
   public DeclaredBefore withName(int vmid, String name) {
     var all = new TreeMap<>(names);
     all.put(vmid, name);
-    return new DeclaredBefore(whole, parts, all);
+    return new DeclaredBefore(whole, parts, all, identities);
   }
 
   /** Returns a copy in which nothing ties these guests to an entry with another name. */
   public DeclaredBefore withoutNames(Collection<Integer> vmids) {
     var rest = new TreeMap<>(names);
     rest.keySet().removeAll(vmids);
-    return new DeclaredBefore(whole, parts, rest);
+    return new DeclaredBefore(whole, parts, rest, identities);
   }
 
   /**

@@ -35,11 +35,7 @@ public final class DeclaredStore {
         document -> {
           DeclaredBefore before = of(document);
           DeclaredBefore after = change.apply(before);
-          boolean same =
-              after.whole().equals(before.whole())
-                  && after.parts().equals(before.parts())
-                  && after.names().equals(before.names());
-          return same ? document : form(after);
+          return after.equals(before) ? document : form(after);
         });
   }
 
@@ -56,6 +52,7 @@ public final class DeclaredStore {
   private record Line(
       int vmid,
       @Nullable String name,
+      @Nullable String identity,
       @Nullable Boolean whole,
       @Nullable SortedSet<String> parts) {}
 
@@ -63,6 +60,7 @@ public final class DeclaredStore {
     var complete = new TreeSet<Integer>();
     var parts = new TreeMap<Integer, SortedSet<String>>();
     var names = new TreeMap<Integer, String>();
+    var identities = new TreeMap<Integer, String>();
     // Every plan reads a line for each guest, and the codec's reflection takes several times as
     // long.
     for (Json.Obj line : document.objects()) {
@@ -70,6 +68,10 @@ public final class DeclaredStore {
       String name = line.text("name");
       if (name != null) {
         names.put(vmid, name);
+      }
+      String identity = line.text("identity");
+      if (identity != null) {
+        identities.put(vmid, identity);
       }
       if (line.flag("whole")) {
         complete.add(vmid);
@@ -83,15 +85,22 @@ public final class DeclaredStore {
         parts.put(vmid, named);
       }
     }
-    return new DeclaredBefore(complete, parts, names);
+    return new DeclaredBefore(complete, parts, names, identities);
   }
 
   private static Json form(DeclaredBefore known) {
     var lines = new ArrayList<Line>();
-    known.whole().forEach(vmid -> lines.add(new Line(vmid, known.names().get(vmid), true, null)));
+    known
+        .whole()
+        .forEach(vmid ->
+            lines.add(
+                new Line(vmid, known.names().get(vmid), known.identities().get(vmid), true, null)));
     known
         .parts()
-        .forEach((vmid, named) -> lines.add(new Line(vmid, known.names().get(vmid), null, named)));
+        .forEach((vmid, named) ->
+            lines.add(
+                new Line(
+                    vmid, known.names().get(vmid), known.identities().get(vmid), null, named)));
     return RecordCodec.COMMON.json(lines);
   }
 }

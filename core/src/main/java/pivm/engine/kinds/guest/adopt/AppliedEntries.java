@@ -8,10 +8,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import pivm.engine.kinds.guest.compare.GuestDiff;
+import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -38,6 +40,7 @@ public final class AppliedEntries {
     var fullyDeclared = new TreeSet<>(before.whole());
     var parts = new TreeMap<>(before.parts());
     var names = new TreeMap<>(before.names());
+    var identities = new TreeMap<>(before.identities());
     for (Change change : done) {
       Integer vmid = change.vmid();
       if (vmid != null && change.action() == ChangeAction.CREATE && inventory.guest(vmid) != null) {
@@ -46,6 +49,7 @@ public final class AppliedEntries {
         fullyDeclared.remove(vmid);
         parts.remove(vmid);
         names.remove(vmid);
+        identities.remove(vmid);
       }
     }
     for (DesiredGuest guest : desired.guests()) {
@@ -53,6 +57,11 @@ public final class AppliedEntries {
       String name = observed == null ? "" : GuestDiff.nameOf(observed);
       if (!name.isEmpty() && name.equalsIgnoreCase(guest.hostname())) {
         names.put(guest.vmid(), name);
+        if (observed != null
+            && observed.config() != null
+            && guest.origin() instanceof Origin.Existing) {
+          identities.put(guest.vmid(), GuestIdentity.withoutName(observed));
+        }
       }
       if (fullyDeclared.contains(guest.vmid())) {
         parts.remove(guest.vmid());
@@ -70,7 +79,7 @@ public final class AppliedEntries {
         parts.put(guest.vmid(), named);
       }
     }
-    return new DeclaredBefore(fullyDeclared, parts, names);
+    return new DeclaredBefore(fullyDeclared, parts, names, identities);
   }
 
   /**
@@ -78,8 +87,12 @@ public final class AppliedEntries {
    */
   public static DeclaredBefore imported(DeclaredBefore before, Collection<ObservedGuest> guests) {
     var names = new TreeMap<>(before.names());
-    guests.forEach(guest -> names.put(guest.vmid(), GuestDiff.nameOf(guest)));
-    return new DeclaredBefore(before.whole(), before.parts(), names)
+    var identities = new TreeMap<>(before.identities());
+    for (ObservedGuest guest : guests) {
+      names.put(guest.vmid(), GuestDiff.nameOf(guest));
+      identities.put(guest.vmid(), GuestIdentity.withoutName(guest));
+    }
+    return new DeclaredBefore(before.whole(), before.parts(), names, identities)
         .withComplete(guests.stream().map(ObservedGuest::vmid).toList());
   }
 
