@@ -1,6 +1,8 @@
 package pivm.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static pivm.cli.ReferenceMarkdown.code;
+import static pivm.cli.ReferenceMarkdown.table;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,12 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import pivm.cli.terminal.CommandEntry;
-import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.KnownKeys;
@@ -23,7 +20,6 @@ import pivm.engine.model.manifest.schema.OptionNames;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingType;
-import pivm.engine.report.TextTable;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -44,64 +40,9 @@ class ReferencePagesTest {
         .isEqualTo(text);
   }
 
-  private static String table(Stream<List<String>> rows, String... titles) {
-    return TextTable.markdown(
-        List.of(titles),
-        rows.map(row -> row.stream().map(cell -> cell.replace("|", "\\|")).toList()).toList());
-  }
-
-  private static String code(@Nullable String text) {
-    return text == null || text.isEmpty() ? "" : "`" + text + "`";
-  }
-
-  private static List<List<String>> arguments(CommandSpec spec) {
-    return spec.args().stream()
-        .filter(one -> !one.hidden())
-        .map(one ->
-            List.of(
-                code(
-                    one instanceof OptionSpec option
-                        ? String.join(", ", option.names())
-                            + (option.arity().max() > 0 ? " " + option.paramLabel() : "")
-                        : one.paramLabel()),
-                String.join(" ", one.description())))
-        .toList();
-  }
-
   @Test
   void commands() throws IOException {
-    var catalogue = new CommandCatalogue();
-    List<List<String>> run =
-        arguments(new CommandParser(catalogue.entry("guest recreate")).line().getCommandSpec())
-            .stream()
-            .filter(row -> row.getFirst().startsWith("`-"))
-            .toList();
-    var text =
-        new StringBuilder("## Options of most commands\n\n")
-            .append(table(arguments(CommandOptions.common()).stream(), "option", "meaning"))
-            .append("\n## Options of runs\n\n")
-            .append(table(run.stream(), "option", "meaning"));
-    for (CommandCatalogue.Section section : catalogue.sections()) {
-      text.append("\n## ").append(section.title()).append('\n');
-      section.entries().forEach(entry -> text.append(command(entry, run)));
-    }
-    check("commands.md", "Commands", text.toString());
-  }
-
-  private static String command(CommandEntry entry, List<List<String>> run) {
-    var own = new ArrayList<>(arguments(new CommandParser(entry).line().getCommandSpec()));
-    boolean runs = own.containsAll(run);
-    own.removeIf(row -> runs && run.contains(row));
-    return "\n### pivm "
-        + entry.name()
-        + "\n\n"
-        + HelpText.description(entry)
-        + (runs ? " Takes the [options of runs](#options-of-runs)." : "")
-        + "\n\n"
-        + (own.isEmpty() ? "" : table(own.stream(), "argument", "meaning") + "\n")
-        + entry.examples().stream()
-            .map(one -> one.line() + "    # " + one.purpose() + "\n")
-            .collect(Collectors.joining("", "```\n", "```\n"));
+    check("commands.md", "Commands", new CommandsPage().text());
   }
 
   @Test
@@ -170,7 +111,7 @@ class ReferencePagesTest {
             .map(GuestKey::pattern)
             .filter(name -> names.misplaced(name.replace("[n]", "0")) == null)
             .sorted()
-            .map(ReferencePagesTest::code)
+            .map(ReferenceMarkdown::code)
             .collect(Collectors.joining(", "))
         + "\n";
   }
