@@ -44,7 +44,7 @@ abstract class WorkedExampleFixture {
   /** What depends on the time of day or on the machine's speed, and isn't masked already. */
   private static final Pattern CLOCK =
       Pattern.compile(
-          "(?:(?:TIME|MOMENT|yesterday|\\d\\d:\\d\\d|\\d+ (?:second|month)s?|less than a minute) ?)+");
+          "(?:(?:TIME|MOMENT|yesterday|\\d\\d:\\d\\d|\\d+ (?:second|month)s?|less than (?:a minute|an hour)) ?)+");
 
   @TempDir Path folder;
   final Map<String, String> environment = new HashMap<>();

@@ -185,7 +185,23 @@ class WorkedExamplesTest extends WorkedExampleFixture {
   }
 
   @Test
-  void oneNodeGetsBackupsAndUpdates() throws IOException {
+  void aScriptsContainerIsImportedAndKeepsAManualChange() throws IOException {
+    before.put(
+        "pivm drift",
+        cluster ->
+            call(cluster, SimRequest.of("PUT", "/nodes/pve-1/lxc/210/config").with("cores", "4")));
+    before.put(
+        "pivm guest forget photos",
+        cluster -> {
+          call(cluster, SimRequest.of("DELETE", "/nodes/pve-1/lxc/210").with("force", "1"));
+          cluster.advance(Duration.ofMinutes(1));
+        });
+    check("guides/community-scripts.md", container(nodes("pve-1"), 210, "photos"));
+  }
+
+  @Test
+  void oneNodeGetsAGuestBackupsARestoreAndUpdates() throws IOException {
+    before.put("pivm import", cluster -> call(cluster, SimRequest.of("DELETE", "/storage/ceph")));
     exits.put("pivm node reboot pve-1 --dry-run", ExitCode.UNCONFIRMED);
     check("guides/one-node.md", vm(container(nodes("pve-1"), 210, "media"), 310, "home"));
   }
