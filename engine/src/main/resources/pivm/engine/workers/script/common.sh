@@ -134,10 +134,20 @@ containers() (
   { has docker && grep -qsx dockerd /proc/[0-9]*/comm; } || exit 0
   limit=''
   ! has timeout || limit='timeout 20'
-  $limit docker ps -q --filter status=running |
-    $limit xargs -r docker inspect --format '{{.HostConfig.AutoRemove}} {{.Name}} {{.HostConfig.RestartPolicy.Name}}' |
+  running=$(started_containers)
+  # One that keeps crashing runs most of the time, so young ones have to last for a while.
+  if [ -n "$running" ] && $limit docker ps --format '{{.Status}}' | grep -q '^Up .*second'; then
+    sleep 20
+    running=$(started_containers | grep -xF "$running")
+  fi
+  echo "$running" | cut -d ' ' -f 2- |
     sed -nE 's/(\.[a-z0-9]{25} .*| always| unless-stopped)$//; s/ (no|on-failure)?$/:manual/; s,^false /,docker:,p'
 ) 2>/dev/null </dev/null
+
+started_containers() {
+  $limit docker ps -q --filter status=running | $limit xargs -r docker inspect \
+    --format '{{.State.StartedAt}} {{.HostConfig.AutoRemove}} {{.Name}} {{.HostConfig.RestartPolicy.Name}}'
+}
 
 # A health check may be any command; its last line is what people are told.
 health() {
