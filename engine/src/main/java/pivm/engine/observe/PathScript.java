@@ -34,6 +34,10 @@ record PathScript(NodeShell shell) {
           if timeout -s KILL 5 zpool list -Ho guid | grep -qx "$pool"; then use=pool; fi
         done
         if lsblk -nro MOUNTPOINT "$name" | grep -q .; then use=mounted; fi
+        # Only one member of a Btrfs file system shows its mount point.
+        for uuid in $(lsblk -nro FSTYPE,UUID "$name" | sed -n 's/^btrfs //p'); do
+          if [ -d "/sys/fs/btrfs/$uuid" ]; then use=mounted; fi
+        done
         echo "$name ${whole:-$name} $use"
       }
       index=-1
