@@ -54,7 +54,7 @@ public record SectorCounts(
         .map(line -> line.split(":", 2))
         .filter(parts -> parts.length == 2)
         .forEach(parts -> values.put(parts[0].strip(), parts[1]));
-    long pending = count(values, "Current_Pending_Sector");
+    long pending = count(values, "Current_Pending_Sector", "Pending_Sector_Count");
     return new SectorCounts(
         // Some healthy SSDs show one pending sector now and then.
         pending == 1 && !maySpin ? 0 : pending,
@@ -64,11 +64,16 @@ public record SectorCounts(
             "Reallocated_Sector_Ct",
             "Reallocate_NAND_Blk_Cnt",
             "Retired_Block_Count",
+            "Reallocated_Block_Count",
+            "New_Bad_Blk_Count",
+            "New_Bad_Block_Count",
             "Elements in grown defect list"),
         count(
             values,
             "Reported_Uncorrect",
             "Uncorrectable_Error_Cnt",
+            "Uncorrectable_ECC_Ct",
+            "Uncor_Read_Error_Ct",
             "Media and Data Integrity Errors"),
         null);
   }

@@ -49,6 +49,8 @@ class PhysicalDiskTest {
   @CsvSource({
     "Current_Pending_Sector, 8, 8 pending sectors",
     "Current_Pending_Sector, 1, ''",
+    "Pending_Sector_Count, 8, 8 pending sectors",
+    "New_Bad_Block_Count, 120, 120 reallocated sectors",
     "Offline_Uncorrectable, 1, 1 uncorrectable sector",
     "Reallocated_Sector_Ct, 120 (0 3), 120 reallocated sectors",
     "Reallocated_Sector_Ct, 8, ''",
