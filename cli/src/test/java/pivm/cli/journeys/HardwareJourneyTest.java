@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import pivm.engine.ExitCode;
 
 /** A guest sees the hardware that it is given. */
 class HardwareJourneyTest extends Journey {
@@ -28,7 +29,7 @@ class HardwareJourneyTest extends Journey {
 
     assertThat(nas.booted().run("head -qc6 /dev/sd?")).contains("photos");
 
-    type("pivm guest set journey-nas scsi1.backup=0 memory=768 --apply");
+    applyUntilRestart("pivm guest set journey-nas scsi1.backup=0 memory=768 --apply");
     type("pivm guest reboot journey-nas");
 
     assertThat(nas.booted().memory()).isGreaterThan(512);
@@ -61,15 +62,20 @@ class HardwareJourneyTest extends Journey {
 
     type("pivm guest set journey-db memory=768 cores=2");
     type("pivm guest resize journey-db scsi0 +2G");
-    String said = type("pivm apply --grow-filesystems");
+    applyUntilRestart("pivm apply --grow-filesystems");
 
     assertThat(db.run("cat /proc/sys/kernel/random/boot_id")).isEqualTo(boot);
     assertThat(db.run("df -BG --output=size /")).endsWith(" 5G");
-    assertThat(said).contains("at restart", "pivm guest reboot");
 
     type("pivm guest reboot journey-db");
 
     assertThat(db.booted().memory()).isGreaterThan(512);
     assertThat(db.run("nproc")).isEqualTo("2");
+  }
+
+  /** Types a command that must leave a change for the next restart, and say so. */
+  private void applyUntilRestart(String command) throws Exception {
+    assertThat(laptop.attempt(command).ends(ExitCode.PARTLY_DONE).out())
+        .contains("waits for a restart", "pivm guest reboot");
   }
 }
