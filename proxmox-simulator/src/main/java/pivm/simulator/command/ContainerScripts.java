@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.api.qemu.ShellWords;
 import pivm.simulator.config.Kind;
 import pivm.simulator.json.Doc;
 import pivm.simulator.json.JsonOut;
@@ -21,6 +22,7 @@ import pivm.simulator.state.UpgradeScript;
  */
 final class ContainerScripts {
   private static final String PATCH = "pivm-patch";
+  private static final String EXEC = "exec ";
   private static final int FAILED = 255;
   private static final int NOT_FOUND = 127;
   private static final int NO_FILE = 2;
@@ -69,7 +71,16 @@ final class ContainerScripts {
       terminal.err(answer.reason() + "\n");
       return answer.reason().endsWith("does not exist") ? NO_FILE : FAILED;
     }
-    List<String> command = words.subList(end + 1, words.size());
+    List<String> given = words.subList(end + 1, words.size());
+    // The message to the agent is cut short or isn't UTF-8 (src/PVE/QMPClient.pm).
+    if (String.join("", given).chars().anyMatch(one -> one > 127)) {
+      terminal.err("VM " + vmid + " qga command 'guest-exec' failed - got timeout\n");
+      return FAILED;
+    }
+    List<String> command =
+        given.size() == 3 && given.getLast().startsWith(EXEC)
+            ? ShellWords.of(given.getLast().substring(EXEC.length()))
+            : given;
     awaitEnd(vmid, command);
     var guestTerminal = new GuestTerminal(terminal);
     int code =

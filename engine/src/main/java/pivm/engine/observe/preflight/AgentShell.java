@@ -41,7 +41,9 @@ public final class AgentShell {
       throws IOException, InterruptedException {
     String agent = guest + "/agent";
     Long pid =
-        ask(ApiCall.post(agent + "/exec").with("command", "/bin/sh").with("input-data", script))
+        ask(ApiCall.post(agent + "/exec")
+                .with("command", "/bin/sh")
+                .with("input-data", AgentText.script(script)))
             .integer("pid");
     if (pid == null) {
       throw new IOException("no process");
@@ -53,7 +55,10 @@ public final class AgentShell {
         long code =
             status.integer(
                 "exitcode", status.has("signal") ? 128 + status.integer("signal", 0) : 0);
-        return new Result(code, status.text("out-data", ""), status.text("err-data", ""));
+        return new Result(
+            code,
+            AgentText.output(status.text("out-data", "")),
+            AgentText.output(status.text("err-data", "")));
       }
       Duration pause = waited.compareTo(LONG_PAUSE) < 0 ? PAUSE : LONG_PAUSE;
       time.sleep(pause);

@@ -146,7 +146,7 @@ final class CloudInit {
       if (reason.contains("has been disabled") || !context.now().isBefore(until)) {
         return new Result(null, true, reason);
       }
-      context.waiting(reason);
+      context.waiting(GuestSession.waitingText(reason));
       context.pause(PAUSE);
     }
   }

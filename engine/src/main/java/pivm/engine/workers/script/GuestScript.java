@@ -9,13 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.preflight.AgentShell;
+import pivm.engine.observe.preflight.AgentText;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.command.WriteAccess;
 import pivm.proxmox.json.Json;
@@ -28,7 +26,6 @@ import pivm.proxmox.json.JsonText;
  */
 public final class GuestScript {
   private static final Duration LONGEST = Duration.ofSeconds(60);
-  private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}+");
 
   /** Name of the upgrade script in a container's process list. */
   public static final String NAME = "pivm-patch";
@@ -139,8 +136,10 @@ public final class GuestScript {
       command.addAll(List.of("qm", "guest", "exec", guest, "--timeout", timeout));
       command.addAll(typed ? List.of("--pass-stdin", "1") : List.of());
     }
-    command.addAll(List.of("--", "/bin/sh", "-c", text(), name));
-    command.addAll(List.of(words));
+    List<String> inside = new ArrayList<>(List.of("/bin/sh", "-c", text(), name));
+    inside.addAll(List.of(words));
+    command.add("--");
+    command.addAll(type == GuestType.LXC ? inside : AgentText.command(inside));
     return command;
   }
 
@@ -177,25 +176,9 @@ public final class GuestScript {
   public String forAgent(String... words) {
     var line = new StringBuilder("exec /bin/sh -c \"$script\" " + name);
     for (String word : words) {
-      line.append(' ').append(word.equals(text()) ? "\"$script\"" : quoted(word));
+      line.append(' ').append(word.equals(text()) ? "\"$script\"" : AgentText.quoted(word));
     }
-    return "script=" + quoted(text()) + "\n" + line + " </dev/null\n";
-  }
-
-  /**
-   * Quotes a shell argument using only ASCII characters, since Proxmox fails if the input contains
-   * any other characters (qemu-server, src/PVE/QemuServer/Agent.pm {@code qemu_exec}).
-   */
-  private static String quoted(String word) {
-    return NOT_ASCII
-        .matcher(NodeCommand.quoted(word))
-        .replaceAll(found -> {
-          var octal = new StringBuilder();
-          for (byte one : found.group().getBytes(StandardCharsets.UTF_8)) {
-            octal.append('\\').append(Integer.toOctalString(Byte.toUnsignedInt(one)));
-          }
-          return Matcher.quoteReplacement("'\"$(printf '" + octal + "')\"'");
-        });
+    return "script=" + AgentText.quoted(text()) + "\n" + line + " </dev/null\n";
   }
 
   private static String output(String execCommand, NodeShell.Result result) throws IOException {
@@ -219,8 +202,8 @@ public final class GuestScript {
       Json.Obj response = JsonText.read(answer).asObject();
       return new NodeShell.Result(
           (int) response.integer("exitcode", NodeShell.Result.TIMED_OUT),
-          response.text("out-data", ""),
-          response.text("err-data", ""));
+          AgentText.output(response.text("out-data", "")),
+          AgentText.output(response.text("err-data", "")));
     } catch (JsonText.Malformed nonsense) {
       throw new IOException("the guest agent's response can't be read", nonsense);
     }

@@ -123,11 +123,18 @@ public final class GuestSession {
                 return reason;
               }
             },
-            reason -> reason == null ? null : reason + "; trying again");
+            reason -> reason == null ? null : waitingText(reason));
     if (silence != null) {
       throw new NoResponseException(silence);
     }
     return output[0];
+  }
+
+  /** Describes a wait after a failed attempt. A silent agent is normal while a VM boots. */
+  public static String waitingText(String failure) {
+    return failure.endsWith("guest agent is not running")
+        ? "for its guest agent"
+        : failure + "; trying again";
   }
 
   /**

@@ -18,7 +18,7 @@ apt_pending() {
 
 apt_index() { attempt apt-get -q -o APT::Update::Error-Mode=any update; }
 
-# By what it tells of each: "Hit:1 http://… suite InRelease", "Err:2 http://… suite InRelease".
+# By what it tells of each: "Hit:1 URL suite InRelease", "Err:2 URL suite InRelease".
 apt_sources() {
   awk -v working="$dir/working" '
     /^Err:/ {name = $2 " " $3; dead[name]; next}

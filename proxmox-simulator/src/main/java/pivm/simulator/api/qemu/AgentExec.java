@@ -2,8 +2,6 @@ package pivm.simulator.api.qemu;
 
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.json.Doc;
@@ -18,7 +16,6 @@ import pivm.simulator.state.UpgradeScript;
  */
 final class AgentExec {
   private static final String UPGRADE = "\nexec /bin/sh -c \"$script\" pivm-patch ";
-  private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^\\s'])++");
 
   private AgentExec() {}
 
@@ -54,11 +51,7 @@ final class AgentExec {
       Doc ended = ended(0, input.contains("== systemd") ? guest.system().listing() : "");
       return () -> ended;
     }
-    List<String> words =
-        WORD.matcher(input.substring(line + UPGRADE.length()))
-            .results()
-            .map(MatchResult::group)
-            .toList();
+    List<String> words = ShellWords.of(input.substring(line + UPGRADE.length()));
     var script = new UpgradeScript(cluster, guest.system(), guest.startedMillis());
     if (!words.getFirst().equals("poll")) {
       Doc ended = run(script, words);
