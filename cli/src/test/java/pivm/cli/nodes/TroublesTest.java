@@ -288,6 +288,9 @@ class TroublesTest {
     change(cluster -> cluster.node("pve-1").disks().all().getLast().health = "UNKNOWN");
     scene.run("health --disks");
     isNamed("24 pending sectors", "no answer since");
+    change(cluster ->
+        cluster.node("pve-1").disks().unplug(cluster.node("pve-1").disks().all().getLast()));
+    isNamed("24 pending sectors", "missing since");
   }
 
   @Test

@@ -111,6 +111,10 @@ public final class Disks {
     return List.copyOf(disks.values());
   }
 
+  public void unplug(Disk disk) {
+    disks.values().remove(disk);
+  }
+
   /**
    * Returns an unused disk.
    *

@@ -99,7 +99,7 @@ public record PhysicalDisk(
    * Paths change with a reboot, a dead disk may lose its serial, and a USB case may give all its
    * disks the same one.
    */
-  private @Nullable PhysicalDisk among(List<PhysicalDisk> disks) {
+  @Nullable PhysicalDisk among(List<PhysicalDisk> disks) {
     boolean named = !serial.matches("|unknown");
     List<PhysicalDisk> alike =
         disks.stream().filter(one -> !named || one.serial.equals(serial)).toList();
@@ -112,7 +112,7 @@ public record PhysicalDisk(
    * @param accepted a text with the serials of the disks whose wear and steady counts are accepted
    */
   public Optional<Risk> risk(String node, Instant read, String accepted) {
-    boolean known = !serial.isEmpty() && List.of(accepted.split("[\\s,;:]+")).contains(serial);
+    boolean known = isNamedIn(accepted);
     String subject = "disk " + path + " on " + node;
     String rest =
         " (serial "
@@ -120,23 +120,10 @@ public record PhysicalDisk(
             + ", read "
             + (lastAnswer == null ? read : lastAnswer + ", no answer since")
             + "); replace it";
-    List<String> faults = new ArrayList<>();
-    if (hasSmart() && !health.matches("PASSED|OK")) {
-      faults.add("SMART says " + health);
-    }
-    if (sectors != null && sectors.areRising(Objects.requireNonNullElse(lastAnswer, read))) {
-      faults.add(sectors.words() + ", and rising");
-    } else if (sectors != null && sectors.areHigh() && !known) {
-      faults.add(sectors.words());
-    }
+    String faults = faults(read, known);
     if (!faults.isEmpty()) {
       return Optional.of(
-          new Risk(
-              subject,
-              node,
-              ClusterHealth.Cause.DISK_FAILING,
-              null,
-              String.join("; ", faults) + rest));
+          new Risk(subject, node, ClusterHealth.Cause.DISK_FAILING, null, faults + rest));
     }
     return lifeLeft == null || lifeLeft > LEAST_LIFE || known
         ? Optional.empty()
@@ -147,5 +134,23 @@ public record PhysicalDisk(
                 ClusterHealth.Cause.DISK_WORN,
                 (100 - lifeLeft) / 100.0,
                 (100 - lifeLeft) + " % worn" + rest));
+  }
+
+  boolean isNamedIn(String serials) {
+    return !serial.isEmpty() && List.of(serials.split("[\\s,;:]+")).contains(serial);
+  }
+
+  /** Returns why it counts as failing; empty if it doesn't. */
+  String faults(Instant read, boolean accepted) {
+    List<String> faults = new ArrayList<>();
+    if (hasSmart() && !health.matches("PASSED|OK")) {
+      faults.add("SMART says " + health);
+    }
+    if (sectors != null && sectors.areRising(Objects.requireNonNullElse(lastAnswer, read))) {
+      faults.add(sectors.words() + ", and rising");
+    } else if (sectors != null && sectors.areHigh() && !accepted) {
+      faults.add(sectors.words());
+    }
+    return String.join("; ", faults);
   }
 }

@@ -104,4 +104,29 @@ class PhysicalDiskTest {
             attribute(id, "Media_Wearout_Indicator", "0"));
     assertThat(disk.risk("pve", NOW, "").isPresent()).isEqualTo(worn);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "8, '', 6, '', true",
+    "0, '', 6, '', false",
+    "8, B, 6, '', false",
+    "8, A, 6, '', false",
+    "8, '', 7, '', false",
+    "8, '', 6, A, false"
+  })
+  void aFailingDiskThatDropsOffItsBusIsNamedForAWeekOrUntilAnotherArrives(
+      String pending, String arrives, int days, String accepted, boolean named) {
+    List<PhysicalDisk> later =
+        arrives.isEmpty()
+            ? List.of()
+            : List.of(PhysicalDisk.of(row("/dev/sda", arrives, "PASSED")));
+    LostDisks lost =
+        LostDisks.NONE
+            .after(List.of(disk("Current_Pending_Sector", pending)), NOW, List.of(), NOW)
+            .after(List.of(), NOW, later, NOW);
+
+    assertThat(lost.risks("pve", NOW.plus(Duration.ofDays(days)), accepted))
+        .hasSize(named ? 1 : 0)
+        .allMatch(one -> one.message().contains("as /dev/sda: 8 pending sectors"));
+  }
 }

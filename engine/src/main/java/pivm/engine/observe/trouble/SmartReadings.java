@@ -6,11 +6,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ClusterHealth.Risk;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.trouble.LostDisks;
 import pivm.engine.model.trouble.PhysicalDisk;
 import pivm.engine.observe.ParallelReads;
 import pivm.engine.store.CachedDocument;
@@ -33,10 +35,19 @@ public record SmartReadings(
   /**
    * @param at when the disks were read
    * @param failed when a later reading failed; null if none did
+   * @param lost disks that the node no longer shows; null in an earlier release's reading
    */
-  public record Disks(Instant at, List<PhysicalDisk> all, @Nullable Instant failed) {
-    List<Risk> risks(String node, String accepted) {
-      return all.stream().flatMap(one -> one.risk(node, at, accepted).stream()).toList();
+  public record Disks(
+      Instant at, List<PhysicalDisk> all, @Nullable Instant failed, @Nullable LostDisks lost) {
+    List<Risk> risks(String node, Instant now, String accepted) {
+      return Stream.concat(
+              all.stream().flatMap(one -> one.risk(node, at, accepted).stream()),
+              lostSoFar().risks(node, now, accepted).stream())
+          .toList();
+    }
+
+    LostDisks lostSoFar() {
+      return Objects.requireNonNullElse(lost, LostDisks.NONE);
     }
   }
 
@@ -55,18 +66,20 @@ public record SmartReadings(
    */
   List<Risk> risks(String node, Consumer<UnreadPart> unread) {
     Disks known =
-        Objects.requireNonNullElse(last(store, node), new Disks(Instant.EPOCH, List.of(), null));
+        Objects.requireNonNullElse(
+            last(store, node), new Disks(Instant.EPOCH, List.of(), null, null));
     if (isDue(known, node)) {
       known =
           read(node, known, unread)
-              .orReport("disks of " + node, unread, new Disks(known.at, known.all, now));
+              .orReport(
+                  "disks of " + node, unread, new Disks(known.at, known.all, now, known.lost));
       document(store, node).write(known);
     } else if (known.failed != null) {
       unread.accept(
           new UnreadPart(
               "disks of " + node, "the last reading failed; to try again: pivm health --disks"));
     }
-    return known.risks(node, accepted);
+    return known.risks(node, now, accepted);
   }
 
   private boolean isDue(Disks known, String node) {
@@ -77,7 +90,7 @@ public record SmartReadings(
             .isAfter(now)
         // A failing disk may have been replaced.
         || (known.failed == null
-            && !known.risks(node, accepted).isEmpty()
+            && !known.risks(node, now, accepted).isEmpty()
             && !serials(
                     Reading.attempt(() ->
                             list(node, false).stream()
@@ -89,13 +102,13 @@ public record SmartReadings(
 
   private Reading<Disks> read(String node, Disks known, Consumer<UnreadPart> unread) {
     Instant at = now.truncatedTo(ChronoUnit.SECONDS);
-    return Reading.attempt(() ->
-        new Disks(
-            at,
-            ParallelReads.map(
-                list(node, true),
-                row -> withCounts(node, row, unread).after(known.all, known.at, at)),
-            null));
+    return Reading.attempt(() -> {
+      List<PhysicalDisk> all =
+          ParallelReads.map(
+              list(node, true),
+              row -> withCounts(node, row, unread).after(known.all, known.at, at));
+      return new Disks(at, all, null, known.lostSoFar().after(known.all, known.at, all, at));
+    });
   }
 
   /** Only asks a disk that has just given its verdict, and so is awake. */
