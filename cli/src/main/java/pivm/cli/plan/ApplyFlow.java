@@ -87,6 +87,10 @@ public final class ApplyFlow implements ApplyClient {
   private String unsaid = "";
 
   private boolean begun;
+
+  /** True once root has added a privilege that leads to a better plan. */
+  private boolean granted;
+
   private @Nullable PlanningResult drafted;
   private PlanDecision.@Nullable Run agreed;
   private @Nullable OpenQuestions unanswered;
@@ -257,7 +261,8 @@ public final class ApplyFlow implements ApplyClient {
     ExitCode exit = applied();
     if (exit == ExitCode.NOT_PERMITTED
         && outcome().run() == null
-        && new PrivilegeOffer(call, manager).make(outcome().prepared().planned().reviewed())) {
+        && (granted
+            || new PrivilegeOffer(call, manager).make(outcome().prepared().planned().reviewed()))) {
       exit = applied();
     }
     RunResult run = outcome().run();
@@ -410,6 +415,12 @@ public final class ApplyFlow implements ApplyClient {
     boolean atomic = request.atomic() || call.parsed().has("--atomic");
     if (atomic && reviewed.blocked()) {
       return blocked(planned, "Nothing was changed, because part of the plan is blocked.");
+    }
+    if (!granted
+        && !reviewed.openConfirmations().isEmpty()
+        && new PrivilegeOffer(call, manager).keepReplication(planned)) {
+      granted = true;
+      return leave(ExitCode.NOT_PERMITTED);
     }
     return reviewed.openConfirmations().isEmpty() ? start(planned) : ask(planned, atomic);
   }

@@ -10,6 +10,12 @@ import pivm.engine.install.AccessLimitPart;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.ReattachOperation;
+import pivm.engine.model.operation.ReplicationRun;
+import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.PivmRole;
 import pivm.engine.rails.Rail;
@@ -17,7 +23,7 @@ import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.proxmox.Proxmox;
 
-/** Offers root to add the optional privileges that a blocked plan lacks to PIVM's own role. */
+/** Offers root to add the optional privileges that a plan lacks to PIVM's own role. */
 record PrivilegeOffer(CommandCall call, ClusterManager manager) {
   /** Returns true if they were added. */
   boolean make(ReviewedPlan reviewed) {
@@ -31,22 +37,56 @@ record PrivilegeOffer(CommandCall call, ClusterManager manager) {
             .distinct()
             .sorted()
             .toList();
-    var prompt = new Prompt(call);
+
     boolean suffices =
         reviewed.verdicts().stream()
             .noneMatch(one ->
                 one.isBlocked()
                     && !(one.rail() == Rail.RIGHTS
                         && one.detail() instanceof VerdictDetail.Missing));
-    if (!suffices
-        || missing.isEmpty()
+    return suffices && offer(missing, "", reviewed);
+  }
+
+  /**
+   * Offers the privilege without which a plan can run, but ends the replication of a guest that it
+   * replaces.
+   *
+   * @return true if it was added
+   */
+  boolean keepReplication(PlanningResult planned) {
+    return !planned.reviewed().blocked()
+        && planned.plan().steps().stream().anyMatch(step -> endsReplication(step, planned))
+        && offer(
+            List.of(ReplicationRun.PRIVILEGE),
+            "PIVM lacks a privilege to keep the replication working. ",
+            planned.reviewed());
+  }
+
+  private static boolean endsReplication(Step step, PlanningResult planned) {
+    Inventory seen = planned.inventory();
+    int vmid = step.vmid();
+    if (seen.cluster().replicationOf(vmid).isEmpty()
+        || seen.rights().has("/vms/" + vmid, ReplicationRun.PRIVILEGE)) {
+      return false;
+    }
+    return step.operation() instanceof ReattachOperation.RenewReplica renewal
+        ? renewal.means() == ReattachOperation.RenewReplica.Means.BY_HAND
+        : step.operation() instanceof Operation.Destroy
+            && planned.plan().steps().stream()
+                .anyMatch(one -> one.vmid() == vmid && one.operation().makesGuest());
+  }
+
+  private boolean offer(List<String> missing, String reason, ReviewedPlan reviewed) {
+    var prompt = new Prompt(call);
+    if (missing.isEmpty()
         || !PivmRole.OPTIONAL.keySet().containsAll(missing)
         || reviewed.isReadOnly()
         || !String.valueOf(manager.connection().user()).startsWith(PivmRole.USER + "!")
         || !(reviewed.actor() instanceof Actor.Human)
         || call.parsed().has("--yes")
         || !prompt.yes(
-            "As root, add "
+            reason
+                + "As root, add "
                 + String.join(" and ", missing)
                 + " to the role "
                 + PivmRole.NAME

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.Typist;
 import pivm.cli.terminal.Terminal;
@@ -24,6 +27,8 @@ import pivm.engine.manager.identity.IdentityFile;
 import pivm.engine.observe.Observer;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.engine.workspace.GuestManifests;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
 import pivm.simulator.shape.Shape;
@@ -175,6 +180,26 @@ class LoginTest {
             requireNonNull(Observer.rightsOf(root, "pivm@pve!" + tokens().getFirst()))
                 .has("/access", "Sys.Modify"))
         .isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"mail, 102", "dns, 103"})
+  void aRestoreOffersThePrivilegeThatRenewsTheReplica(String name, int vmid) throws IOException {
+    simulation.close();
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(200), Shape.ZFS);
+    var root = new SimulatedProxmox(simulation.cluster(), null);
+    root.call(ApiCall.put("/nodes/pve-2/lxc/103/config").with("mp0", "local-zfs:5,mp=/data"));
+    simulation.cluster().advance(Duration.ofHours(1));
+    logIn();
+
+    assertThat(done("guest restore " + name + " --start", "y\nsimulated\n" + name + "\n"))
+        .containsIgnoringWhitespaces("add VM.Replicate to the role");
+
+    simulation.cluster().advance(Duration.ofHours(1));
+    Json.Obj job =
+        root.call(ApiCall.get("/nodes/pve-2/replication/" + vmid + "-0/status")).asObject();
+    assertThat(job.integer("fail_count", -1)).isZero();
+    assertThat(job.integer("last_sync", 0)).isPositive();
   }
 
   @Test

@@ -154,10 +154,23 @@ class SafeRestoreTest {
   }
 
   @Test
-  void anOldReplicaOfSeveralDisksMayHaveThemSwapped() throws IOException {
+  void haNeverGetsAReplicaWhoseDisksAreSwapped() throws IOException {
     try (var scene = new RestoreScene(Shape.ZFS, folder)) {
       scene.api("PUT", "/nodes/pve-2/qemu/102/config", "scsi1=local-zfs:1");
-      assertThat(scene.run("guest restore 102")).contains("disks may be swapped");
+      assertThat(scene.run("guest restore 102 --backup " + backUp(scene, 102, "nas").id()))
+          .contains("--confirm")
+          .doesNotContain("swapped");
+
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+      scene.api("PUT", "/nodes/pve-2/qemu/102/config", "scsi3=local-zfs:1");
+      scene.api("PUT", "/nodes/pve-2/qemu/102/config", "scsi2=local-zfs:1");
+      backUp(scene, 102, "nas");
+      scene.api("PUT", "/nodes/pve-2/lxc/103/config", "mp0=local-zfs:5,mp=/data");
+      for (int vmid : List.of(102, 103)) {
+        assertThat(scene.run("guest restore " + vmid))
+            .contains("VM.Replicate", "no longer match its disks")
+            .endsWith("exit NOT_PERMITTED");
+      }
     }
   }
 

@@ -206,7 +206,11 @@ public sealed interface ReattachOperation extends Work {
         return all;
       }
       if (means != Means.VOLUMES) {
-        all.add(Reattach.privilege(job.kind(), vmid));
+        all.add(
+            RequiredPrivileges.on(
+                "/vms/" + vmid,
+                "renew its replica, which would no longer match its disks",
+                ReplicationRun.PRIVILEGE));
       }
       if (means != Means.NEW_JOB) {
         for (String volume : stale) {

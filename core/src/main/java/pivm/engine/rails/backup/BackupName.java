@@ -28,4 +28,9 @@ public final class BackupName {
     boolean container = volume.contains("vzdump-lxc-") || volume.contains("backup/ct/");
     return type == GuestType.QEMU ? !container : !vm;
   }
+
+  /** Returns the type of the guest in a backup; a container if the name doesn't tell. */
+  public static GuestType type(String volume) {
+    return mayHold(GuestType.LXC, volume) ? GuestType.LXC : GuestType.QEMU;
+  }
 }

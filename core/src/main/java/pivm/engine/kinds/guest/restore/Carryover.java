@@ -4,30 +4,24 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.GuestAttachment.Kind;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.operation.ReattachOperation.Reattach;
 import pivm.engine.model.operation.ReattachOperation.RenewReplica;
-import pivm.engine.model.operation.ReattachOperation.RenewReplica.Means;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.restore.RightsAfterDestruction;
-import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.WordList;
 
 /**
@@ -41,7 +35,7 @@ final class Carryover {
    *
    * @param storages the storages of its disks, as far as they are known
    * @param overwrites true if one call replaces the old guest, false if that is destroyed first
-   * @param newNames true if none of its volumes can get the name of an old one
+   * @param names how its volumes are named
    */
   record Successor(
       String node,
@@ -49,10 +43,11 @@ final class Carryover {
       Collection<String> storages,
       boolean overwrites,
       boolean runs,
-      boolean newNames) {}
+      VolumeNaming names) {}
 
   private final Inventory inventory;
   private final Successor next;
+  private final List<Operation> unfinished;
   private final SequencedMap<String, ReattachOperation> operations = new LinkedHashMap<>();
   private final List<String> notes = new ArrayList<>();
 
@@ -62,13 +57,14 @@ final class Carryover {
   Carryover(@Nullable ObservedGuest old, Successor next, FormerTies ties, Inventory inventory) {
     this.inventory = inventory;
     this.next = next;
+    UnfinishedRestore earlier = ties.unfinished();
+    unfinished = earlier == null ? List.of() : earlier.rest();
     if (old != null && next.overwrites()) {
       overwritten(old, ties.reader().apply(old));
     } else if (old != null) {
       destroyed(old, ties);
     }
-    UnfinishedRestore earlier = ties.unfinished();
-    for (Operation left : earlier == null ? List.<Operation>of() : earlier.rest()) {
+    for (Operation left : unfinished) {
       // A guest that the interrupted attempt has made only has its template's.
       if (left instanceof ReattachOperation back
           && ((earlier != null && earlier.hasLeft(old)) || !operations.containsKey(back.step()))) {
@@ -154,13 +150,16 @@ final class Carryover {
     }
     found.all().stream()
         .filter(one -> one.kind() == Kind.REPLICATION_JOB)
-        .forEach(job -> replication(old, job, inventory.rights()));
+        .forEach(job -> replication(replica(old, job), inventory.rights()));
   }
 
   private void destroyed(ObservedGuest old, FormerTies ties) {
     GuestAttachment.Found found = ties.reader().apply(old);
     int vmid = old.vmid();
     AccessRights rights = RightsAfterDestruction.of(inventory.rights(), vmid, next.pool());
+    boolean staysInHa =
+        found.all().stream()
+            .anyMatch(one -> one.kind() == Kind.HA_RESOURCE && lacking(one, vmid, rights) == null);
     var groups = new LinkedHashMap<String, List<GuestAttachment>>();
     var lost = new LinkedHashMap<String, List<String>>();
     for (GuestAttachment one : found.all()) {
@@ -171,8 +170,9 @@ final class Carryover {
           ties.isOwn(one) && narrowsOwnAccess(found, ties, vmid, rights)
               ? "Permissions.Modify on /vms/" + vmid
               : lacking(one, vmid, rights);
-      if (one.kind() == Kind.REPLICATION_JOB && lacking == null) {
-        replication(old, one, rights);
+      if (one.kind() == Kind.REPLICATION_JOB
+          && (lacking == null || (staysInHa && replica(old, one).endangersFailover()))) {
+        replication(replica(old, one), rights);
       } else if (lacking == null) {
         groups
             .computeIfAbsent(one.kind().step(), _ -> new ArrayList<>())
@@ -180,7 +180,7 @@ final class Carryover {
       } else {
         lost.computeIfAbsent(lacking, _ -> new ArrayList<>()).add(one.description(vmid));
         if (one.kind() == Kind.REPLICATION_JOB) {
-          notes.add("its old replica stays on " + one.field("target") + removal(old, one));
+          notes.add(replica(old, one).leftBehind());
         }
       }
     }
@@ -260,106 +260,15 @@ final class Carryover {
         : needed.privileges().getFirst() + " on " + path;
   }
 
-  private void replication(ObservedGuest old, GuestAttachment job, AccessRights rights) {
-    String target = job.field("target");
-    List<String> others = next.storages().stream().filter(id -> !replicates(id)).toList();
-    if (!others.isEmpty()) {
-      notes.add(
-          "its replication job "
-              + job.id()
-              + (next.overwrites() ? " will fail" : " is lost")
-              + ", because Proxmox can't replicate "
-              + SpelledNumbers.list(others)
-              + ", and its old replica stays on "
-              + target
-              + removal(old, job));
-      return;
-    }
-    List<String> stale = replica(old);
-    boolean manages = rights.has("/vms/" + old.vmid(), "VM.Replicate");
-    boolean deletes =
-        stale.stream()
-            .allMatch(id -> rights.has("/storage/" + id.split(":", 2)[0], "Datastore.Allocate"));
-    String replica = "its old replica on " + target + " (" + String.join(", ", stale) + ")";
-    if (manages || deletes) {
-      Means means = !deletes ? Means.NEW_JOB : manages ? Means.VOLUMES_AND_START : Means.VOLUMES;
-      var renewal = new RenewReplica(old.type(), old.vmid(), job, stale, means);
+  private void replication(OldReplica replica, AccessRights rights) {
+    RenewReplica renewal = replica.renewal(rights);
+    if (renewal != null) {
       operations.put(renewal.step(), renewal);
-      notes.add(
-          target.equals(next.node())
-              ? replica
-                  + " stays until you delete it, and it replicates to "
-                  + old.node()
-                  + " instead"
-              : replica
-                  + " is deleted, and the job "
-                  + job.id()
-                  + " copies its disks again"
-                  + (old.byHa() ? "; until then, HA can't start it on " + target : ""));
-    } else if (next.newNames()) {
-      // The job replaces the replica by itself.
-      notes.add(
-          replica
-              + " is replaced at the next run of the job "
-              + job.id()
-              + (old.byHa() ? "; until then, HA can't start it on " + target : ""));
-    } else {
-      if (!removal(old, job).isEmpty()) {
-        var reminder = new RenewReplica(old.type(), old.vmid(), job, stale, Means.BY_HAND);
-        operations.put(reminder.step(), reminder);
-      }
-      notes.add(
-          "its replication job "
-              + job.id()
-              + " will fail until "
-              + replica
-              + " is deleted"
-              + (old.byHa()
-                  ? ", and if "
-                      + old.node()
-                      + " fails before that, HA tries to start it from that replica, whose data is outdated"
-                      + (stale.size() > 1
-                          ? " and whose disks may be swapped, because a restore names the volumes anew"
-                          : "")
-                  : "")
-              + "; PIVM renews the replica itself if you first grant it VM.Replicate on /vms/"
-              + old.vmid()
-              + removal(old, job));
     }
+    notes.add(replica.note(renewal));
   }
 
-  /** Says how to delete a replica; empty if the restored guest may use volumes with these names. */
-  private String removal(ObservedGuest old, GuestAttachment job) {
-    List<String> commands = replica(old).stream().map(id -> "pvesm free " + id).toList();
-    return commands.isEmpty() || job.field("target").equals(next.node())
-        ? ""
-        : "; to delete it after the restore, run as root on "
-            + job.field("target")
-            + ": "
-            + String.join("; ", commands);
-  }
-
-  /** Returns the volumes of which a replica may exist, including a cloud-init drive. */
-  private List<String> replica(ObservedGuest old) {
-    GuestConfig config = old.config();
-    List<String> volumes = new ArrayList<>();
-    for (var entry : (config == null ? Map.<String, String>of() : config.values()).entrySet()) {
-      if (DiskSetting.isDisk(old.type(), entry.getKey())) {
-        String storage = GuestDisk.read(old.type(), entry.getKey(), entry.getValue()).storage();
-        String volume = entry.getValue().replaceFirst("(?:.*\\b(?:file|volume)=)?([^,]*).*", "$1");
-        if (storage != null
-            && replicates(storage)
-            && volume.matches(".*[:/](vm|subvol|base|basevol)-" + old.vmid() + "-[^/]*")
-            && !entry.getValue().contains("replicate=0")) {
-          volumes.add(volume);
-        }
-      }
-    }
-    return volumes;
-  }
-
-  private boolean replicates(String id) {
-    Storage storage = inventory.storage(id);
-    return storage != null && !storage.shared() && storage.type().equals("zfspool");
+  private OldReplica replica(ObservedGuest old, GuestAttachment job) {
+    return new OldReplica(old, job, next, unfinished, inventory);
   }
 }

@@ -375,7 +375,12 @@ public final class RecreationPlanner {
     }
     boolean runs = creationSteps.stream().anyMatch(Carryover::startsGuest);
     return new Carryover.Successor(
-        node, RightsAfterDestruction.pool(vmid, creationSteps), storages, false, runs, false);
+        node,
+        RightsAfterDestruction.pool(vmid, creationSteps),
+        storages,
+        false,
+        runs,
+        VolumeNaming.MIXED);
   }
 
   private Plan refused(String why) {

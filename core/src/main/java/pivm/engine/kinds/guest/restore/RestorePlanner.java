@@ -11,7 +11,6 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.change.GuestRemoval;
-import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.DiskKeeper;
@@ -233,7 +232,7 @@ public record RestorePlanner(
         chain,
         notes,
         old == null && desired.guest(vmid) == null
-            ? Subject.guest(kind, vmid, Objects.toString(saved.value(GuestDiff.nameKey(kind)), ""))
+            ? Subject.guest(kind, vmid, Objects.toString(saved.name(), ""))
             : subject(desired, inventory),
         pool(old, desired.guest(vmid), inventory),
         inventory);
@@ -353,11 +352,15 @@ public record RestorePlanner(
         new Carryover.Successor(
             restore.node(),
             pool,
-            restore.sizes().keySet(),
+            IntendedRestore.disks(restore.saved()).stream()
+                .filter(disk -> !disk.value().contains("replicate=0"))
+                .map(restore::storage)
+                .distinct()
+                .sorted()
+                .toList(),
             overwrite,
             starts || choices.isLive(),
-            // A container gets its volumes while the old ones exist, unless they are with a keeper.
-            type == GuestType.LXC && !kept.usesKeeper());
+            VolumeNaming.of(restore, old, kept.usesKeeper()));
     var carryover = new Carryover(old, successor, ties, inventory);
     notes.addAll(carryover.notes());
     List<FieldChange> fields = new ArrayList<>();
@@ -430,10 +433,7 @@ public record RestorePlanner(
   }
 
   static GuestType type(@Nullable GuestType known, FoundBackup found) {
-    if (known != null) {
-      return known;
-    }
-    return BackupName.mayHold(GuestType.LXC, found.volume().id()) ? GuestType.LXC : GuestType.QEMU;
+    return known != null ? known : BackupName.type(found.volume().id());
   }
 
   private Subject subject(DesiredState desired, Inventory inventory) {
