@@ -31,7 +31,7 @@ public final class HoldRail implements RailRule {
     // A backup doesn't change the guest.
     if (proceeds
         || BackupPurpose.of(step.operation()) == BackupPurpose.REQUESTED
-        || rollsBackAgain(step, hold, request)
+        || goesFurtherBack(step, hold, request)
         || keepsRollback(step, hold, request)) {
       return List.of();
     }
@@ -45,13 +45,17 @@ public final class HoldRail implements RailRule {
   }
 
   /**
-   * A hold after a rollback keeps the manifest from being applied; it allows going further back.
+   * A hold after a rollback keeps the manifest from being applied. It allows going further back: to
+   * a snapshot or, for a person, to a backup.
    */
-  private static boolean rollsBackAgain(Step step, Hold hold, ReviewRequest request) {
+  private static boolean goesFurtherBack(Step step, Hold hold, ReviewRequest request) {
+    boolean byPerson =
+        request.actor() instanceof Actor.Human && request.named().contains(step.vmid());
     return (hold.cause() == Hold.Cause.ROLLED_BACK || hold.cause() == Hold.Cause.UNHEALTHY)
         && request.plan().steps().stream()
-            .anyMatch(
-                one -> one.vmid() == step.vmid() && one.operation() instanceof Operation.Rollback);
+            .filter(one -> one.vmid() == step.vmid())
+            .anyMatch(one ->
+                one.operation() instanceof Operation.Rollback || (byPerson && one.restores()));
   }
 
   /** Starting the guest, or taking or deleting a snapshot on request, doesn't revert a rollback. */
