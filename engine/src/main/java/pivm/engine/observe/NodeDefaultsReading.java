@@ -5,7 +5,9 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.Retention;
@@ -46,17 +48,37 @@ public final class NodeDefaultsReading {
   }
 
   private NodeDefaults of(String node, boolean zoneOnly) {
+    if (zoneOnly) {
+      return new NodeDefaults(zone(node), null, null, null);
+    }
     ApiCall call = ApiCall.get("/nodes/" + node + "/vzdump/defaults");
-    Json.Obj defaults = zoneOnly ? null : ask(call);
+    Json.Obj defaults = ask(call);
     if (defaults == null) {
-      return new NodeDefaults(zone(node), null, zoneOnly ? null : retention(call, node));
+      return new NodeDefaults(zone(node), null, retention(call, node), excludedPaths(call, node));
     }
     String storage = defaults.text("storage", "");
     Storage usual = inventory.storage(storage);
     return new NodeDefaults(
         zone(node),
         storage,
-        usual == null || !hasRetention(usual) ? retention(defaults) : retention(call, node));
+        usual == null || !hasRetention(usual) ? retention(defaults) : retention(call, node),
+        excludedPaths(defaults));
+  }
+
+  /** Proxmox only answers about a storage that takes backups, which its default may not. */
+  private @Nullable List<String> excludedPaths(ApiCall call, String node) {
+    return inventory.storages().values().stream()
+        .filter(one -> BackupStatus.holdsBackups(one) && one.onNode(node))
+        .map(one -> ask(call.with("storage", one.id())))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .map(NodeDefaultsReading::excludedPaths)
+        .orElse(null);
+  }
+
+  private static List<String> excludedPaths(Json.Obj defaults) {
+    String paths = FieldTexts.of(defaults).getOrDefault("exclude-path", "");
+    return paths.isEmpty() ? List.of() : List.of(paths.split(","));
   }
 
   /** A storage's retention hides the node's in the answer, so this asks about one without. */

@@ -1,7 +1,9 @@
 package pivm.simulator.state;
 
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,6 +43,7 @@ public final class Node {
   private final ContainerSystem system = new ContainerSystem(0, "debian");
   private final Disks disks;
   private String timeZone = "Etc/UTC";
+  private final List<String> pathsExcludedFromBackups = new ArrayList<>();
   private final PackageSources packageSources = new PackageSources();
   private final Set<String> stoppedServices = ConcurrentHashMap.newKeySet();
   private @Nullable Certificate certificate;
@@ -151,6 +154,11 @@ public final class Node {
 
   public void timeZone(String zone) {
     timeZone = zone;
+  }
+
+  /** The values of {@code exclude-path} in {@code /etc/vzdump.conf}. */
+  public List<String> pathsExcludedFromBackups() {
+    return pathsExcludedFromBackups;
   }
 
   public Disks disks() {

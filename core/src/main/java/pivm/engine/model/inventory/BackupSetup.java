@@ -26,10 +26,15 @@ public record BackupSetup(
    * @param zone the time zone of schedules, and of the days and months that a retention counts
    * @param storage the storage in {@code /etc/vzdump.conf}; empty for a folder outside any storage
    * @param retention the value of {@code prune-backups} in that file
+   * @param excludedPaths the values of {@code exclude-path} in that file. No option of a backup
+   *     overrides them (pve-manager, PVE/VZDump.pm {@code new})
    */
   public record NodeDefaults(
-      @Nullable ZoneId zone, @Nullable String storage, @Nullable String retention) {
-    private static final NodeDefaults UNKNOWN = new NodeDefaults(null, null, null);
+      @Nullable ZoneId zone,
+      @Nullable String storage,
+      @Nullable String retention,
+      @Nullable List<String> excludedPaths) {
+    private static final NodeDefaults UNKNOWN = new NodeDefaults(null, null, null, null);
   }
 
   public BackupSetup {

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import pivm.engine.model.backup.GuestJobs;
+import pivm.engine.model.inventory.BackupSetup;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -17,6 +18,7 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.space.StorageSpace;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -68,9 +70,31 @@ public record BackupTerms(
   /** Returns a clause that names the paths which are left out; empty if there are none. */
   public String excludedPaths() {
     List<String> paths = JobOptions.excludedPaths(backup);
+    return (paths.isEmpty()
+            ? ""
+            : "; like its job, the backup leaves out " + SpelledNumbers.list(paths))
+        + excludedByNode();
+  }
+
+  /** Returns sentences on the paths that the node leaves out of every container's backup. */
+  private String excludedByNode() {
+    BackupSetup.NodeDefaults defaults = inventory.cluster().backups().nodes().get(guest.node());
+    if (defaults == null || guest.type() != GuestType.LXC) {
+      return "";
+    }
+    String file = "/etc/vzdump.conf on " + guest.node();
+    List<String> paths = defaults.excludedPaths();
+    if (paths == null) {
+      return ". The backup lacks any paths that " + file + " excludes; that file couldn't be read";
+    }
     return paths.isEmpty()
         ? ""
-        : "; like its job, the backup leaves out " + SpelledNumbers.list(paths);
+        : ". The backup leaves out "
+            + SpelledNumbers.list(paths)
+            + (BackupPurpose.of(backup).precedesLoss()
+                ? ", so any files there are lost; to keep them, first remove exclude-path from "
+                : ", because of exclude-path in ")
+            + file;
   }
 
   /** Describes the backup before a guest is destroyed or overwritten, as the words after "to". */
@@ -89,15 +113,19 @@ public record BackupTerms(
             ? ""
             : ". The backup doesn't contain "
                 + SpelledNumbers.list(lacking)
-                + ", which Proxmox leaves out");
+                + ", which Proxmox leaves out")
+        + excludedByNode();
   }
 
   /**
-   * Like {@link #beforeDestruction}, but only names the storage and the disks that are left out.
+   * Like {@link #beforeDestruction}, but only names the storage, and the disks and paths that are
+   * left out.
    */
   public String briefly() {
     List<String> lacking = lackingDisks(guest.afterStop());
-    return storage() + (lacking.isEmpty() ? "" : ", without " + SpelledNumbers.list(lacking));
+    return storage()
+        + (lacking.isEmpty() ? "" : ", without " + SpelledNumbers.list(lacking))
+        + excludedByNode();
   }
 
   /** Describes the backup before a disk is deleted, as the words after "to". */
@@ -108,7 +136,8 @@ public record BackupTerms(
         + "; "
         + (guest.running()
             ? "unless it is shut down, what it writes to that disk once the backup has begun is lost"
-            : disturbance());
+            : disturbance())
+        + excludedByNode();
   }
 
   /** Returns the guest's own disks that aren't in a backup after its shutdown. */

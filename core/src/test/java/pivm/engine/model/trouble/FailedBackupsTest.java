@@ -60,7 +60,8 @@ class FailedBackupsTest {
                         "weekly",
                         Map.of("schedule", "sat 03:00", "storage", "offsite", "all", "1"))))
             .withNodes(
-                Map.of("pve", new BackupSetup.NodeDefaults(ZoneOffset.ofHours(1), null, null)));
+                Map.of(
+                    "pve", new BackupSetup.NodeDefaults(ZoneOffset.ofHours(1), null, null, null)));
     return new FailedTasks(seen.withCluster(seen.cluster().withBackups(jobs)), World.NOW)
         .risks(logs.keySet(), one -> TaskResult.of(one, logs.getOrDefault(one, List.of()))).stream()
             .map(ClusterHealth.Risk::sentence)

@@ -21,11 +21,12 @@ public final class VzdumpApi {
   public static void register(Router router) {
     router.post("/nodes/{node}/vzdump", VzdumpApi::backup);
     router.get("/nodes/{node}/vzdump/extractconfig", VzdumpApi::extract);
-    router.get("/nodes/{node}/vzdump/defaults", c -> defaults());
+    router.get("/nodes/{node}/vzdump/defaults", VzdumpApi::defaults);
   }
 
-  private static Doc defaults() {
-    return new Doc()
+  private static Doc defaults(Call call) {
+    List<String> excluded = call.cluster().node(call.node()).pathsExcludedFromBackups();
+    return (excluded.isEmpty() ? new Doc() : Doc.of("exclude-path", String.join(",", excluded)))
         .put("storage", "local")
         .put("mode", "snapshot")
         .put("compress", "0")
