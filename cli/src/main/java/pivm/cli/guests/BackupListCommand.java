@@ -50,13 +50,13 @@ record BackupListCommand(FollowedCluster followed) implements Command {
               .noWrap("Size")
               .spare("Node", "Notes", "VMID");
       stored.files().stream()
-          .filter(one -> words.isEmpty() || vmids.contains(owner(one)))
+          .filter(one -> words.isEmpty() || vmids.contains(one.owner()))
           .sorted(
-              Comparator.comparingInt(BackupListCommand::owner)
+              Comparator.comparingInt(StoredFiles.Item::owner)
                   .thenComparingLong(one -> -one.volume().created()))
           .forEach(one ->
               table.row(
-                  Integer.toString(owner(one)),
+                  Integer.toString(one.owner()),
                   one.volume().id(),
                   DisplayUnits.roughly(one.volume().size()),
                   one.node(),
@@ -86,10 +86,6 @@ record BackupListCommand(FollowedCluster followed) implements Command {
                 id,
                 "Proxmox only lists backups for a token with VM.Backup and Datastore.AllocateSpace"))
         .toList();
-  }
-
-  private static int owner(StoredFiles.Item file) {
-    return Objects.requireNonNullElse(file.volume().owner(), 0);
   }
 
   private static String notes(Storage.Volume backup) {

@@ -15,6 +15,7 @@ import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.query.RemovedGuests;
 import pivm.engine.manager.request.Request;
 
 /** {@code pivm guest restore}: restores a guest from a backup. */
@@ -56,8 +57,9 @@ public final class GuestRestoreCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     RestoreOptions options = options(call);
     try (ClusterManager manager = followed.acting(call)) {
-      int vmid = manager.guest(call.parsed().parameters().getFirst());
-      var restore = new Request.Restore(vmid, options);
+      Request.Restore restore =
+          new RemovedGuests(manager).restore(call.parsed().parameters().getFirst(), options);
+      int vmid = restore.vmid();
       var flow = new ApplyFlow(call, manager, restore);
       if (call.parsed().has("--dry-run")) {
         flow.show();

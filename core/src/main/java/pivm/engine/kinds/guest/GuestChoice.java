@@ -19,6 +19,15 @@ import pivm.engine.model.manifest.Setting;
  * two guests share is rejected.
  */
 public final class GuestChoice {
+  /** An argument matches no guest. */
+  public static final class NoSuchGuest extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    public NoSuchGuest(String message) {
+      super(message);
+    }
+  }
+
   /** The known properties of an existing or declared guest. */
   private record GuestProperties(
       String name, SortedSet<String> tags, @Nullable String pool, @Nullable String node) {}
@@ -102,7 +111,7 @@ public final class GuestChoice {
           .forEach(one -> named.add(one.vmid()));
     }
     if (named.isEmpty()) {
-      throw new IllegalArgumentException("There is no guest " + word);
+      throw new NoSuchGuest("There is no guest " + word);
     }
     if (named.size() > 1 && selector instanceof GuestSelector.Name name && name.exact()) {
       List<String> ids = named.stream().map(String::valueOf).toList();

@@ -3,6 +3,7 @@ package pivm.engine.manager.query;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -22,8 +23,14 @@ import pivm.engine.observe.Observer;
 public record StoredFiles(List<Item> files, List<UnreadPart> unread) {
   /**
    * @param node empty on a shared storage
+   * @param listedOn a node that can read it
    */
-  public record Item(Storage.Volume volume, String node) {}
+  public record Item(Storage.Volume volume, String node, String listedOn) {
+    /** Returns the VMID that it belongs to; 0 for none. */
+    public int owner() {
+      return Objects.requireNonNullElse(volume.owner(), 0);
+    }
+  }
 
   /**
    * @param contents Proxmox's content types, such as {@code backup}
@@ -47,7 +54,7 @@ public record StoredFiles(List<Item> files, List<UnreadPart> unread) {
       } else {
         volumes.values().stream()
             .filter(volume -> contents.contains(volume.content()))
-            .forEach(volume -> files.add(new Item(volume, node)));
+            .forEach(volume -> files.add(new Item(volume, node, place.node())));
       }
     }
     seen.nodes().keySet().stream()

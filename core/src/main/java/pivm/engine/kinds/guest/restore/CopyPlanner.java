@@ -26,6 +26,7 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.restore.IntendedRestore;
 import pivm.engine.rails.rule.AutoName;
 import pivm.engine.rails.rule.RootSteps;
@@ -45,6 +46,11 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
       DesiredState desired, Inventory inventory, RestorePlanner.BackupConfigReader reader) {
     var original = new RestorePlanner(vmid, choices);
     GuestType known = original.type(desired, inventory);
+    String named = choices.backup();
+    if (known != null && named != null && !BackupName.mayHold(known, named)) {
+      // An earlier guest with this VMID was of the other type.
+      known = BackupName.type(named);
+    }
     FoundBackup found = FoundBackup.of(vmid, known, choices, choices.node(), inventory);
     if (found == null) {
       return original.withoutBackup(known, desired, inventory);

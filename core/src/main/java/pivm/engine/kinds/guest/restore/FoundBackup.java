@@ -54,7 +54,8 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
         .orElse(null);
   }
 
-  private static boolean isWanted(
+  /** True if the options allow a backup, whatever its state. */
+  public static boolean isWanted(
       Storage.Volume volume, int vmid, @Nullable GuestType type, RestoreOptions options) {
     Integer owner = volume.owner();
     String named = options.backup();
@@ -73,7 +74,7 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
   List<String> passedOver(int vmid, RestoreOptions options, Inventory inventory) {
     Instant until = options.until();
     List<String> notes = new ArrayList<>();
-    GuestType type = RestorePlanner.type(null, this);
+    GuestType type = BackupName.type(volume.id());
     FoundBackup newest = of(vmid, type, options, null, inventory);
     if (newest != null && newest.volume().created() > volume.created()) {
       notes.add("the newer backup " + newest.elsewhere());

@@ -213,8 +213,7 @@ public record RebuildPlanner(
                 .map(Storage.Volume::id)
                 .toList();
         if (!open.isEmpty()) {
-          GuestType type =
-              BackupName.mayHold(GuestType.LXC, open.getFirst()) ? GuestType.LXC : GuestType.QEMU;
+          GuestType type = BackupName.type(open.getFirst());
           chain.moveTo(listed.getKey());
           chain.add(
               "protect", new RebuildOperation.ProtectBackups(type, vmid, open), ChangeEffect.NONE);
