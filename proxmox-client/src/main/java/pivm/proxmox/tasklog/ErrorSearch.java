@@ -2,7 +2,9 @@ package pivm.proxmox.tasklog;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Looks for the error behind a message that only says that something has failed. */
@@ -17,6 +19,11 @@ final class ErrorSearch {
 
   private static final Pattern ARCHIVER = Pattern.compile("^(?:tar|rsync)\\b");
 
+  private static final Pattern UNSIGNED =
+      Pattern.compile("^E: The repository (?:'(\\S+))?.* is (?:not|no longer) signed");
+  private static final Pattern ZFS_HINT = Pattern.compile("^use '-|^\\S+/\\S+$");
+  private static final Pattern GOES_ON = Pattern.compile(":$|^Err:\\d.*(?:Release|Packages)$");
+
   private ErrorSearch() {}
 
   /**
@@ -25,21 +32,25 @@ final class ErrorSearch {
    */
   static String behind(String message, List<LogLine> log) {
     var closing = new LogLine(message, true);
-    if (!closing.has(LogPhrases.VAGUE)) {
+    boolean vague = closing.has(LogPhrases.VAGUE);
+    if (!vague && !closing.has(LogPhrases.NO_REASON)) {
       return "";
     }
     List<LogLine> stage = new ArrayList<>(lastStage(log));
     stage.removeIf(line -> line.text().equals(message));
     boolean ofHook = closing.has(LogPhrases.HOOK);
-    boolean ofRemoval = closing.has(LogPhrases.REMOVAL);
+    boolean ofRemoval = closing.has(LogPhrases.REMOVAL) || message.startsWith("zfs error");
+    List<LogLine> candidates =
+        !vague
+            ? lastComplaints(stage, message)
+            : ofHook ? stage.subList(Math.max(0, stage.size() - 2), stage.size()) : stage;
     List<LogLine> errors =
-        (ofHook ? stage.subList(Math.max(0, stage.size() - 2), stage.size()) : stage)
-            .stream()
-                .filter(line -> line.complains() && !line.has(LogPhrases.HARMLESS))
-                .filter(line -> ofRemoval || !line.has(LogPhrases.REMOVAL))
-                .filter(line -> !ofHook || !line.has(ARCHIVER))
-                .map(line -> continued(line, stage))
-                .toList();
+        candidates.stream()
+            .filter(line -> line.complains() && !line.has(LogPhrases.HARMLESS))
+            .filter(line -> ofRemoval || !line.has(LogPhrases.REMOVAL))
+            .filter(line -> !ofHook || !line.has(ARCHIVER))
+            .map(line -> continued(line, stage))
+            .toList();
     List<LogLine> causes =
         errors.stream()
             .filter(line -> !line.has(LogPhrases.VAGUE) && !line.has(LogPhrases.PART))
@@ -51,8 +62,30 @@ final class ErrorSearch {
     return first(ordered, exited ? QEMU : FATAL)
         .or(() -> ordered.stream().findFirst())
         .or(() -> first(errors, LogPhrases.PART))
-        .map(LogLine::text)
+        .map(line -> behindUnsigned(line, errors).text())
         .orElse("");
+  }
+
+  /** Returns the errors right before a message, which are those of the same program. */
+  private static List<LogLine> lastComplaints(List<LogLine> stage, String message) {
+    return stage.reversed().stream()
+        .takeWhile(line -> line.complains() || line.has(LogPhrases.HARMLESS) || line.has(ZFS_HINT))
+        .filter(line -> !message.contains(line.text()))
+        .toList()
+        .reversed();
+  }
+
+  /** To apt, a repository is unsigned whenever it can't fetch or check the signature. */
+  private static LogLine behindUnsigned(LogLine line, List<LogLine> errors) {
+    Matcher unsigned = UNSIGNED.matcher(line.text());
+    if (!unsigned.lookingAt()) {
+      return line;
+    }
+    String address = Objects.requireNonNullElse(unsigned.group(1), "://");
+    return errors.stream()
+        .filter(one -> one.text().contains(address) && !one.has(UNSIGNED))
+        .findFirst()
+        .orElse(line);
   }
 
   /** Returns the lines of the stage in which the task failed, without its clean-up. */
@@ -66,9 +99,9 @@ final class ErrorSearch {
         .toList();
   }
 
-  /** A message that ends with a colon goes on in the next line. */
+  /** A message that ends with a colon, or names a file that apt lacks, goes on in the next line. */
   static LogLine continued(LogLine line, List<LogLine> log) {
-    int next = line.text().endsWith(":") ? log.indexOf(line) + 1 : log.size();
+    int next = line.has(GOES_ON) ? log.indexOf(line) + 1 : log.size();
     return next == log.size() || log.get(next).has(LogPhrases.CLEAN_UP)
         ? line
         : new LogLine(line.text() + " " + log.get(next).text(), line.marked());

@@ -32,11 +32,21 @@ final class FailureText {
               "^tar: -: Wrote only .*", "the storage took no more data, so it was probably full"),
           new Rewrite(
               "^(?:zstd|gzip|pigz|lzop): .*(No space left on device|Disk quota exceeded).*", "$1"),
+          // Perl adds its place in the source, and repeats the command that it can't run.
+          new Rewrite(" at /\\S+ line \\d+(?:, <\\S+> (?:line|chunk) \\d+)?\\.?", ""),
+          new Rewrite("open3: exec of (\\S+) .* failed", "exec of $1 failed"),
           COMMAND,
           // The options of a QEMU device fill several lines.
           new Rewrite("^(kvm: -\\w+) (?:\\{.*}|\\S{40,}): ", "$1: "),
           new Rewrite("(?<=://)[^/@ ]+@", ""),
           new Rewrite("^(E: (?:The r|R)epository) '(\\S+) [^']*'", "$1 $2"),
+          // Quotations in the node's own words.
+          new Rewrite(
+              "\"(new[ug]idmap: (?:[ug]id range [-\\d\\[)> ]+ not allowed|write to [ug]id_map failed: (?:Invalid argument|Operation not permitted))) ?(?:\".*|$)",
+              "$1"),
+          new Rewrite(
+              "['\"]((?:[45]\\d\\d )?(?i:unauthorized|forbidden|not found|permission denied|connection refused|no such file or directory|no space left on device))['\"]",
+              "$1"),
           // What a guest may have written.
           new Rewrite(
               "((?:qga command '|qmp command 'guest-)[\\w-]+' failed) - (?!got timeout$).*", "$1"),
@@ -50,7 +60,6 @@ final class FailureText {
               "(?i)((?:unsupported|unknown|unrecognized|unable to parse)[\\w ]{0,30}? (?:version|release|distribution))(?! '?[\\d.]{1,12}'?$).+",
               "$1 …"),
           new Rewrite("(?<!\\w)'[^' ]* [^']*'(?!\\w)", "…"),
-          new Rewrite("^(new[ug]idmap failed[^\"]*)\"([^\"]*)\".*", "$1$2"),
           new Rewrite("(?<!\\S)\"[^\" ]* [^\"]*\"(?!\\w)", "…"));
 
   private FailureText() {}

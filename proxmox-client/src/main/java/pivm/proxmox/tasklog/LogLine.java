@@ -21,14 +21,17 @@ record LogLine(String text, boolean marked) {
               "\\d{4}-\\d\\d-\\d\\d[ T][\\d:.]+(?:Z|[+-]\\d\\d:\\d\\d)?:? ",
               "[A-Z][a-z]{2} +\\d+ \\d\\d:\\d\\d:\\d\\d ",
               "\\d{3,9}(?:-\\d+)?: ",
-              "(?:INFO|ERROR|QEMU): ",
+              "(?:INFO|ERROR|QEMU|stderr): ",
+              // Ceph names a thread and a level.
+              "\\d{4}-\\S+ \\p{XDigit}{12} +-?\\d+ ",
               "\\[[\\w.-]+] ",
               "\\(remote_\\w+\\) ",
               // LXC names a function and a line of its source.
               "(?:lxc-start \\S+ \\S+ )?DEBUG .* produced output: ",
               "(?:lxc-start \\S+ \\S+ )?ERROR +\\w+ - \\S+ - ",
               "lxc-\\w+: \\d+: \\S+\\.c: ",
-              "(?:[a-z\\d]*_\\w+|start|main): \\d+ (?:Success - )?"));
+              "(?:[a-z\\d]*_\\w+|start|main): \\d+ (?:Success - )?",
+              "_*lxc_\\w+: "));
 
   /** Names and quotations may contain any word. */
   private static final Pattern NAMES =

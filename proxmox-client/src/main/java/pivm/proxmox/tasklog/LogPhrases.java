@@ -21,6 +21,8 @@ final class LogPhrases {
           "\\bout of (?:space|memory|range)|\\bmust (?:be|not|have)|\\bmay not|reached threshold",
           "read-only file system|stale file handle|needs cleaning|(?:host|network) is down",
           "connection (?:reset|closed)|wrote only|short read|allowed per VM|only root|file exists|in use by",
+          "\\btimeout (?:waiting|while|after)|\\bno longer\\b|\\bnot (?:implemented|responding|empty)",
+          "(?-i:^[A-Z]\\w+(?:Error|Exception)): ",
           "^(?:E|kvm|qemu-img|qemu-system-\\w+): ");
 
   /** Says that something has failed, but not why. The program's own words come earlier. */
@@ -40,6 +42,16 @@ final class LogPhrases {
           "has been cancelled|VM \\d+ not running$|client closed connection",
           "^tar: (?:exiting with|error is not recoverable)|rsync error: |^Err:\\d",
           "failed to read from stream|upload error - channel closed|connection failed$");
+
+  /**
+   * Ends with what was tried, or with a hint. Of all that a program prints, Proxmox only puts the
+   * last line into its message (pve-common, {@code run_command}).
+   */
+  static final Pattern NO_REASON =
+      anyOf(
+          "(?:^|[:.-] +)(?:failed to|unable to|could not|cannot|can't) (?:(?!: | - ).)*$",
+          "(?:aborting|giving up|intervention required|\\.\\.\\. ?failed|[\\w'] failed)[.!]?$",
+          "zfs error: (?:use '|\\S+$)");
 
   /** Names the part that has failed, which only helps if nothing says why. */
   static final Pattern PART =

@@ -105,10 +105,18 @@ public record TaskFailure(String closing, String cause) {
             + FailureText.brief(cause);
   }
 
-  /** Returns only the cause, in a line without commands, and without text that a guest chose. */
+  /**
+   * Leaves out a closing message that says nothing. Returns a line without commands, and without
+   * text that a guest chose.
+   */
   public String summary() {
     if (cause.isEmpty()) {
       return FailureText.brief(closing);
+    }
+    if (!new LogLine(closing, true).has(LogPhrases.VAGUE) && !closing.isEmpty()) {
+      return FailureText.brief(closing).replaceFirst("\\.$", "")
+          + BECAUSE
+          + FailureText.brief(cause);
     }
     return (LogPhrases.HOOK.matcher(closing).find() ? "its hook script failed: " : "")
         + FailureText.brief(cause);
