@@ -2,8 +2,6 @@ package pivm.assistant;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -16,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.create.DefaultStorage;
+import pivm.engine.kinds.guest.create.WizardFields;
 import pivm.engine.manager.edit.FirewallLikeness;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.order.Edit;
@@ -46,7 +45,6 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
   private static final String IMAGE = "image";
   private static final String NAMING =
       "Guests that assistants create are named auto-SERVICE-VMID: ";
-  private static final int USUAL_GIB = 32;
 
   /** Debian's packages for common services. */
   private static final Map<String, String> PACKAGES =
@@ -125,7 +123,13 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     set.putIfAbsent("hostname", AutoName.of(service, vmid));
     List<Edit> all = new ArrayList<>();
     if (!set.containsKey("template") && !defaults.containsKey("template")) {
-      FoundImage found = context.manager().image(set.getOrDefault(IMAGE, "debian-13"), type);
+      FoundImage found =
+          context
+              .manager()
+              .image(
+                  set.getOrDefault(IMAGE, "debian-13"),
+                  type,
+                  set.getOrDefault("node", defaults.get("node")));
       set.put("template", found.volume());
       if (found.declaration() != null) {
         all.add(image(found.declaration()));
@@ -235,7 +239,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
 
       // A cloud image's own disk has little free space.
       if (!storage.contains(":") && !template.contains(":iso/")) {
-        set.putIfAbsent("storage", storage + ":" + USUAL_GIB);
+        set.putIfAbsent("storage", storage + ":" + WizardFields.DISK_GIB);
       }
     }
     new NewGuestDefaults(defaults).of(type, template).forEach(set::putIfAbsent);
@@ -250,8 +254,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
    */
   private Map<String, String> defaults() {
     try {
-      Path file = GuestManifests.of(context.workspace()).main();
-      return Files.exists(file) ? NewGuestDefaults.in(Files.readString(file)).declared() : Map.of();
+      return GuestManifests.of(context.workspace()).defaults().declared();
     } catch (IOException unreadable) {
       throw new UncheckedIOException("the guest manifest can't be read", unreadable);
     }

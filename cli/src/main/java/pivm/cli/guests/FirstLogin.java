@@ -4,11 +4,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.boot.Logins;
+import pivm.engine.model.boot.SystemImage;
 import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -59,24 +62,52 @@ record FirstLogin(CommandCall call, ClusterManager manager, DesiredGuest entry) 
           + console;
     }
     String user = container ? "root" : hasFile(guest, FileRole.USER) ? null : guest.value("ciuser");
-    if (address == null) {
-      return reportsAddress(guest)
-          ? "It has no IP address yet. To check again: pivm guest show " + entry.vmid()
-          : "Without a guest agent, it doesn't report its address. Look in your DHCP server, or on its console:\n"
-              + console
-              + (user == null ? "" : "\nThen: ssh " + user + "@ADDRESS");
+    Optional<String> doubt = sshDoubt(guest);
+    if (address == null && !reportsAddress(guest)) {
+      String mac =
+          NetworkCard.of(guest.config()).stream()
+              .flatMap(card -> Stream.ofNullable(card.mac()))
+              .findFirst()
+              .map(one -> "for " + one + " ")
+              .orElse("");
+      return "Without a guest agent, it doesn't report its address. Look "
+          + mac
+          + "in your DHCP server, or on its console:\n"
+          + console
+          + (user == null ? "" : "\nThen: ssh " + user + "@ADDRESS")
+          + doubt.map(one -> "\n" + one + ".").orElse("");
+    }
+    String login = "ssh " + Objects.requireNonNullElse(user, "USER") + "@";
+    return (address == null
+            ? "It has no IP address yet. To check again: pivm guest show "
+                + entry.vmid()
+                + "\nThen: "
+                + login
+                + "ADDRESS"
+            : "\n" + login + address)
+        + doubt.map(one -> "\n" + one + ". Its console:\n" + console).orElse("");
+  }
+
+  /** Returns why ssh may not let the user in. */
+  private Optional<String> sshDoubt(ObservedGuest guest) {
+    if (entry.origin() instanceof Origin.ContainerTemplate(String volume)
+        && entry.setup() == null) {
+      if (SystemImage.of(volume).mayLackSsh()) {
+        return Optional.of("Its image may have no ssh server");
+      }
+      if (!entry.creation().containsKey("ssh-public-keys")) {
+        return Optional.of("Most images refuse root's password over ssh");
+      }
+    }
+    if (entry.origin() instanceof Origin.DiskImage(String volume)
+        && !SystemImage.of(volume).needsCloudInit()) {
+      return Optional.of("This login only works if its image has cloud-init");
     }
     boolean onlyPassword =
         guest.value("cipassword") != null
             && guest.value("sshkeys") == null
             && guest.value("cicustom") == null;
-    return "\nssh "
-        + Objects.requireNonNullElse(user, "USER")
-        + "@"
-        + address
-        + (onlyPassword
-            ? "\nMost images refuse passwords over ssh. Its console takes them:\n" + console
-            : "");
+    return onlyPassword ? Optional.of("Most images refuse passwords over ssh") : Optional.empty();
   }
 
   private static boolean hasFile(ObservedGuest guest, FileRole role) {

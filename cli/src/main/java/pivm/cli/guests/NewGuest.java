@@ -1,15 +1,12 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
@@ -51,7 +48,6 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.rule.AutoName;
-import pivm.engine.text.UserText;
 import pivm.engine.workers.collection.CollectionReading;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.GuestManifests;
@@ -70,7 +66,7 @@ import pivm.proxmox.json.Json;
  */
 final class NewGuest {
 
-  private static final List<String> KEYS = List.of("id_ed25519.pub", "id_ecdsa.pub", "id_rsa.pub");
+  private static final String VMID = "[1-9]\\d{2,8}";
 
   private final CommandCall call;
   private final @Nullable GitProposals git;
@@ -95,8 +91,9 @@ final class NewGuest {
     this.call = call;
     this.git = git;
     this.byAssistant = Actors.of(call.shell()) instanceof Actor.Assistant;
-    this.chosen = nameOrVmid.matches("[1-9]\\d{2,8}") ? Integer.parseInt(nameOrVmid) : 0;
-    String named = chosen == 0 ? nameOrVmid : take("hostname=.+");
+    boolean byVmid = nameOrVmid.matches(VMID);
+    this.chosen = chosenVmid(byVmid ? nameOrVmid : null);
+    String named = byVmid ? take("hostname=.+") : nameOrVmid;
     if (named == null) {
       throw call.parsed().usage("the new guest needs a name: add hostname=NAME");
     }
@@ -106,13 +103,22 @@ final class NewGuest {
     if (!name.matches("[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?")) {
       throw call.parsed().usage(name + " is neither a VMID nor a valid guest name");
     }
-    if (typed.stream().anyMatch(one -> one.matches("(?i)vmid=.*"))) {
-      throw call.parsed()
-          .usage(
-              "a guest that is added by name gets the next free VMID; to choose the VMID: pivm guest add VMID hostname="
-                  + name
-                  + " FIELD=VALUE…");
+  }
+
+  private int chosenVmid(@Nullable String first) {
+    String vmid = first;
+    for (String field; (field = take("(?i)vmid=.*")) != null; vmid = field) {
+      if (!field.matches(VMID)) {
+        throw call.parsed()
+            .usage(
+                "vmid must be a number from 100 to 999999999; leave it out for the next free one");
+      }
+      if (vmid != null && !vmid.equals(field)) {
+        throw call.parsed()
+            .usage("the new guest has two VMIDs, " + vmid + " and " + field + "; give only one");
+      }
     }
+    return vmid == null ? 0 : Integer.parseInt(vmid);
   }
 
   ExitCode make() throws IOException, InterruptedException {
@@ -165,7 +171,7 @@ final class NewGuest {
         }
         found = new FoundImage(source, null);
       } else if (image != null) {
-        found = manager.image(image, type);
+        found = manager.image(image, type, node(workspace));
       } else if (template != null) {
         found = new FoundImage(template, null);
       } else {
@@ -227,6 +233,7 @@ final class NewGuest {
     return declared.guests().stream()
         .filter(entry ->
             edited.contains(entry.vmid())
+                && (chosen == 0 || chosen == entry.vmid())
                 && seen.guest(entry.vmid()) == null
                 && AutoName.closest(name, entry.vmid()).equals(entry.hostname()))
         .map(DesiredGuest::vmid)
@@ -274,6 +281,15 @@ final class NewGuest {
     return fields;
   }
 
+  /** Returns null if the plan chooses the node. */
+  private @Nullable String node(Workspace workspace) throws IOException {
+    return fields().reversed().stream()
+        .filter(field -> field.matches("node=.+"))
+        .map(field -> field.substring("node=".length()))
+        .findFirst()
+        .orElse(GuestManifests.of(workspace).defaults().declared().get("node"));
+  }
+
   private ExitCode propose(GitProposals repository, int vmid, FoundImage found)
       throws IOException, InterruptedException {
     call.printProgress(
@@ -299,11 +315,7 @@ final class NewGuest {
     if (image.declaration() != null) {
       changes.add(ManifestChange.AddImage.of(image.declaration()));
     }
-    Path file = GuestManifests.of(workspace).main();
-    var defaults =
-        Files.exists(file)
-            ? NewGuestDefaults.in(Files.readString(file))
-            : new NewGuestDefaults(Map.of());
+    NewGuestDefaults defaults = GuestManifests.of(workspace).defaults();
     Json.Obj entry =
         Json.object()
             .put("type", type.manifestName())
@@ -314,9 +326,7 @@ final class NewGuest {
             .build();
     List<String> fields = new ArrayList<>();
     SequencedMap<String, String> usual = defaults.of(type, image.volume());
-    if (type == GuestType.LXC ? !NewGuestDefaults.isClone(image.volume()) : takesLogin(image)) {
-      addLogin(usual, defaults);
-    }
+    new DefaultLogin(call, type, image.volume(), fields(), defaults).addTo(usual);
     usual.forEach((field, value) -> fields.add(field + "=" + value));
     fields.addAll(fields());
     changes.add(new ManifestChange.AddGuest(entry, fields));
@@ -366,47 +376,6 @@ final class NewGuest {
             .take(floor, taken, TimeSource.system().now(), reservationTime);
     NextIdCommand.noteRange(call, vmid, NextIdCommand.lowest(manager.connection()));
     return vmid;
-  }
-
-  /** A file with user data replaces the entry's user and keys. */
-  private boolean takesLogin(FoundImage image) {
-    return NewGuestDefaults.usesCloudInit(image.volume())
-        && typed.stream()
-            .noneMatch(one ->
-                one.matches("cloud_init\\.(enable=false|user_data=.+)|.*cicustom=.*user=.*"));
-  }
-
-  private void addLogin(Map<String, String> fields, NewGuestDefaults defaults) throws IOException {
-    if (fields.containsKey("cloud_init.enable")) {
-      fields.put("cloud_init.user", "admin");
-    }
-    boolean declared =
-        (type == GuestType.LXC
-                ? Stream.of("ssh_keys")
-                : Stream.of(
-                    "ssh_keys", "cloud_init.sshkeys", "options.sshkeys", "cloud_init.user_data"))
-            .anyMatch(field -> given(field) || defaults.declared().containsKey(field));
-    String key = declared ? null : key();
-    if (key != null) {
-      fields.put(type == GuestType.LXC ? "ssh_keys" : "cloud_init.sshkeys", key);
-    }
-  }
-
-  private boolean given(String field) {
-    return fields().stream().anyMatch(one -> one.startsWith(field + "="));
-  }
-
-  private @Nullable String key() throws IOException {
-    Path home = Path.of(call.shell().environment().getOrDefault("HOME", ""));
-    for (String file : KEYS) {
-      Path key = home.resolve(".ssh").resolve(file);
-      if (Files.isReadable(key)) {
-        call.printProgress("Log in with your key " + key + ".");
-        return UserText.forUnix(UserText.decode(Files.readAllBytes(key), key.toString())).strip();
-      }
-    }
-
-    return null;
   }
 
   private ExitCode apply(int vmid, FoundImage image) throws InterruptedException {

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.ExitCode;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.workspace.SafeFile;
@@ -175,6 +177,67 @@ class BootableGuestsTest extends GuestFilesScene {
     assertThat(run(ADD + "--vm --image debian-13 cloud_init.network_data=net.yaml"))
         .doesNotContain("Consequences");
     assertThat(value("cicustom")).contains(TextDigest.of(text, 16));
+    assertInSync();
+  }
+
+  @Test
+  void aGuestThatIsAddedByNameCanChooseItsVmid() {
+    run("guest add new vmid=210 --image debian-13 state=stopped --yes");
+    run("guest clone new copy --vmid 215 --yes");
+    assertThat(value("hostname") + " " + setting(215, "hostname")).isEqualTo("new copy");
+    assertThat(said("guest add b vmid=210 --image debian-13".split(" "))).contains("is taken");
+    assertThat(said("guest add b vmid=7 --image debian-13".split(" "))).contains("from 100");
+    assertThat(said((ADD + "vmid=211 --image debian-13").split(" "))).contains("two VMIDs");
+  }
+
+  @Test
+  void anUnknownImageIsPromisedNoLoginAndKeepsItsSize() {
+    assertThat(run(ADD + "--vm --image " + image("local:import/nextcloud-31.qcow2")))
+        .contains("only works if its image has cloud-init", "ssh admin@", "Look for bc:24:11:")
+        .doesNotContain("Log in with");
+    assertThat(value("scsi0")).doesNotContain("size=32G");
+  }
+
+  @Test
+  void aContainerThatSshMayNotReachNamesItsConsole() {
+    assertThat(run(ADD + "--image alpine")).contains("no ssh server", "pivm guest console new");
+    assertThat(run("guest add keyed --image debian-13 --yes")).doesNotContain("console");
+    environment.put("WORD", "hunter22");
+    assertThat(run("guest add pw --image debian-13 ssh_keys= password.secret=env:WORD --yes"))
+        .contains("refuse root's password", "pivm guest console pw");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cores=1, scsi0, 32G",
+    "storage=ceph, scsi0, 32G",
+    "scsi1=ceph:5, scsi0, 32G",
+    "virtio0=ceph:12, virtio0, 12G"
+  })
+  void aCloudImageGoesToTheSystemDiskAndHasRoomThere(String field, String disk, String size) {
+    assertThat(run(ADD + "--vm --image debian-13 " + field)).doesNotContain("Consequences");
+    assertThat(value(disk)).contains("size=" + size);
+    assertThat(value("boot")).startsWith("order=" + disk);
+    assertInSync();
+  }
+
+  @Test
+  void aUefiCloneIsToldHowToMoveItsCloudInitDrive() {
+    run(ADD + "--vm --image debian-13 bios=ovmf machine=q35 ide2=ceph:cloudinit state=template");
+    String remedy = "ide2=null scsi30=ceph:cloudinit";
+    assertThat(run("guest clone new first --yes")).contains("drive on IDE; set " + remedy);
+    run("guest set first --apply --yes " + remedy);
+    run("undo --yes");
+    assertThat(run("guest clone new second vmid=212 --yes " + remedy)).doesNotContain("on IDE");
+    assertThat(setting(212, "scsi30")).contains("cloudinit");
+    assertInSync();
+  }
+
+  @Test
+  void anImageIsDownloadedToEachNodeThatAGuestAsksFor() {
+    run(ADD + "--image alpine state=stopped");
+    assertThat(run("guest add other --image alpine node=pve-2 state=stopped --yes"))
+        .contains("images/pve-2/");
     assertInSync();
   }
 }

@@ -471,11 +471,11 @@ public final class ClusterManager implements AutoCloseable {
    *
    * @throws PivmException if there is no such image, and none can be downloaded
    */
-  public FoundImage image(String word, GuestType type) {
+  public FoundImage image(String word, GuestType type, @Nullable String node) {
     String usual = workspace.settings().text(SettingKeys.IMAGE_STORAGE);
     return new ImageFinder(
             connection.proxmox(), connection.observer(), usual == null ? "local" : usual)
-        .find(word, type);
+        .find(word, type, node);
   }
 
   /** Returns the next free VMID, without reserving it. */

@@ -14,6 +14,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestEditor;
+import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.NamedGuests;
 import pivm.engine.model.manifest.read.ReadManifest;
@@ -158,5 +159,11 @@ public final class GuestManifests {
    */
   public static DesiredState desired(Workspace workspace, KnownKeys keys) {
     return ManifestFile.of(workspace, ResourceKinds.GUESTS).value(keys);
+  }
+
+  /** Returns the defaults of the manifest that new guests are added to. */
+  public NewGuestDefaults defaults() throws IOException {
+    Path file = main();
+    return NewGuestDefaults.in(Files.exists(file) ? Files.readString(file) : "[]");
   }
 }

@@ -28,7 +28,7 @@ record CloudInitCheck(
       withoutDrive();
     } else if (!OsType.isWindows(vm.value("ostype")) && !drives.image().isAppliance()) {
       // Windows and appliances read the drive with other programs, in other formats.
-      bus(drive.key());
+      bus(drive);
       files();
       if (!vm.guest().template()) {
         login();
@@ -56,16 +56,18 @@ record CloudInitCheck(
     return vm.origin() instanceof Origin.DiskImage && drives.image().needsCloudInit();
   }
 
-  private void bus(String key) {
+  private void bus(GuestDisk drive) {
     boolean missed =
-        vm.value("machine").contains("q35")
-            ? drives.image().lacksSata()
-            : vm.value("bios").equals("ovmf");
-    if (firstBoot && key.startsWith("ide") && missed) {
+        vm.value("bios").equals("ovmf")
+            || (vm.value("machine").contains("q35") && drives.image().lacksSata());
+    if (firstBoot && drive.key().startsWith("ide") && missed) {
       problems.accept(
-          "with UEFI or q35, cloud images often miss a cloud-init drive on IDE; set "
-              + key
-              + "=null and a free SCSI slot to STORAGE:cloudinit");
+          "with UEFI or q35, cloud images often miss a cloud-init drive on IDE; set %s=null %s=%s:cloudinit%s"
+              .formatted(
+                  drive.key(),
+                  VmDrives.CLOUD_INIT_SLOT,
+                  drive.volume().replaceFirst(":.*", ""),
+                  vm.has("scsihw") ? "" : " scsihw=virtio-scsi-single"));
     }
   }
 

@@ -27,6 +27,12 @@ record HardwareCheck(ResultingGuest vm, VmDrives drives, Consumer<String> proble
               + image
               + " to its system disk");
     }
+    if (drives.installer().isPresent()
+        && drives.hasOnlyDataDisks()
+        && drives.disks().allMatch(GuestDisk::isPath)) {
+      problems.accept(
+          "its installer can only install onto a disk of the node, and would erase that; declare storage for a system disk");
+    }
     if (drives.installer().isPresent() && drives.image().isMisfiledDisk()) {
       problems.accept(
           "its image is a disk, which doesn't boot from a CD drive; add it to the images as .qcow2 or .raw, as qemu-img info shows");

@@ -54,8 +54,20 @@ public record SystemImage(String name) {
   }
 
   /** True for a disk image that has no login until cloud-init makes one. */
-  boolean needsCloudInit() {
-    return !isAppliance() && has("cloud|debian|ubuntu|fedora|" + ENTERPRISE_LINUX);
+  public boolean needsCloudInit() {
+    return !isAppliance()
+        && !has("coreos")
+        && has("(?<!next|own)cloud|debian|ubuntu|fedora|" + ENTERPRISE_LINUX);
+  }
+
+  /** True for a distribution's cloud image, which is nearly full until its disk is enlarged. */
+  public boolean needsLargerDisk() {
+    return needsCloudInit() && has("(?<![a-z])cloud|generic");
+  }
+
+  /** Proxmox's templates named {@code default}, and OCI images, usually have no SSH server. */
+  public boolean mayLackSsh() {
+    return has("-default_|[.]tar$");
   }
 
   /** Proxmox files every {@code .img} among the ISO images, even Ubuntu's cloud images. */
@@ -68,9 +80,9 @@ public record SystemImage(String name) {
     return has("(?<![a-z])haos|hassos|home-?assistant");
   }
 
-  /** Debian's kernel for clouds has no driver for SATA, which q35 uses for IDE drives. */
+  /** The smallest cloud images boot without a driver for SATA, which q35 uses for IDE drives. */
   boolean lacksSata() {
-    return has("debian.*genericcloud");
+    return has("debian.*genericcloud|minimal-cloudimg");
   }
 
   /** Returns the level of x86-64 that the system needs; 0 if that is unknown. */

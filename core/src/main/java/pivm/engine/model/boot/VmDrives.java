@@ -13,6 +13,9 @@ import pivm.proxmox.GuestType;
 
 /** A VM's disks and CD drives, and the order in which it should boot from them. */
 public final class VmDrives {
+  /** The last SCSI slot, which leaves the usual ones to disks. */
+  public static final String CLOUD_INIT_SLOT = "scsi30";
+
   /**
    * The order in which Proxmox looks for a boot disk (qemu-server, src/PVE/QemuServer/Drive.pm).
    */
@@ -68,6 +71,13 @@ public final class VmDrives {
             Comparator.comparing(GuestDisk::isPath)
                 .thenComparing(one -> !one.key().equals("scsi0"))
                 .thenComparingInt(VmDrives::slot));
+  }
+
+  /** True if no disk is in a first slot or in the boot order, where a system would be. */
+  public boolean hasOnlyDataDisks() {
+    List<String> order = BootDevices.of(values.getOrDefault(BootDevices.KEY, ""));
+    return system().isPresent()
+        && disks().noneMatch(one -> slot(one) == 0 || order.contains(one.key()));
   }
 
   /** Returns the CD from which a new VM gets its system. */

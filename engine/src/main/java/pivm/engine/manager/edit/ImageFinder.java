@@ -51,9 +51,10 @@ public final class ImageFinder {
    * from Proxmox's list of container templates or from the distribution.
    *
    * @param word the beginning of its file name, the whole volume id, or an image in a registry
+   * @param guestNode the node that needs it; null for any
    * @throws PivmException if there is none
    */
-  public FoundImage find(String word, GuestType type) {
+  public FoundImage find(String word, GuestType type, @Nullable String guestNode) {
     if (word.startsWith(ImageReference.PREFIX)) {
       return new FoundImage(word, null);
     }
@@ -64,16 +65,24 @@ public final class ImageFinder {
           ExitCode.FAILED, word + " is an ISO image, which only a VM can start from; add --vm");
     }
     String content = installer ? "iso" : type == GuestType.LXC ? "vztmpl" : "import";
-    SortedSet<String> volumes = volumes(inventory, content);
-    String existing = volumes.contains(word) ? word : newest(word, volumes);
+    Inventory listed = listed(inventory, content);
+    SortedSet<String> volumes = volumes(listed, content, null);
+    String anywhere = newest(word, volumes);
+    String existing = newest(word, volumes(listed, content, guestNode));
     if (existing != null) {
       return new FoundImage(existing, null);
     }
-    String node = downloadNode(inventory);
+    String node = downloadNode(inventory, guestNode);
     FoundImage offered =
         type == GuestType.LXC
             ? template(word, node)
             : published(word.toLowerCase(Locale.ROOT), node);
+    if (anywhere != null) {
+      // The plan says which node lacks it.
+      return offered == null || !node.equals(guestNode)
+          ? new FoundImage(anywhere, null)
+          : offered.declaredAs(word + "-" + node);
+    }
     if (offered == null) {
       String near = NearestName.find(word, words(volumes, type, node));
       throw new PivmException(
@@ -94,7 +103,7 @@ public final class ImageFinder {
     return offered;
   }
 
-  private SortedSet<String> volumes(Inventory inventory, String content) {
+  private Inventory listed(Inventory inventory, String content) {
     var wanted = new TreeMap<String, SortedSet<String>>();
     for (Storage storage : inventory.storages().values()) {
       for (Node node : inventory.nodes().values()) {
@@ -103,19 +112,19 @@ public final class ImageFinder {
         }
       }
     }
+    return observer.details(inventory, PlanningNeeds.listed(wanted));
+  }
+
+  private static SortedSet<String> volumes(
+      Inventory listed, String content, @Nullable String node) {
     var found = new TreeSet<String>();
-    observer
-        .details(inventory, PlanningNeeds.listed(wanted))
-        .storages()
-        .values()
-        .forEach(storage ->
-            storage
-                .volumes()
-                .values()
-                .forEach(held ->
-                    held.values().stream()
-                        .filter(volume -> volume.content().equals(content))
-                        .forEach(volume -> found.add(volume.id()))));
+    for (Storage storage : listed.storages().values()) {
+      storage.volumes().entrySet().stream()
+          .filter(held -> node == null || storage.shared() || held.getKey().equals(node))
+          .flatMap(held -> held.getValue().values().stream())
+          .filter(volume -> volume.content().equals(content))
+          .forEach(volume -> found.add(volume.id()));
+    }
     return found;
   }
 
@@ -138,7 +147,7 @@ public final class ImageFinder {
   private static @Nullable String newest(String word, SortedSet<String> names) {
     String begin = word.toLowerCase(Locale.ROOT);
     return names.stream()
-        .filter(name -> file(name).toLowerCase(Locale.ROOT).startsWith(begin))
+        .filter(name -> name.equals(word) || file(name).toLowerCase(Locale.ROOT).startsWith(begin))
         .max(Comparator.comparing(ImageFinder::file, VersionOrder.NEWEST_LAST))
         .orElse(null);
   }
@@ -178,12 +187,15 @@ public final class ImageFinder {
         usual + ":import/" + image.file(), entry.put("type", "import").put("node", node).build());
   }
 
-  /** Selects the node on which to download an image that no node has yet. */
-  private static String downloadNode(Inventory inventory) {
+  /** Selects the node on which to download an image. */
+  private static String downloadNode(Inventory inventory, @Nullable String preferred) {
     List<Node> online = new ArrayList<>(inventory.nodes().values());
     online.removeIf(node -> !node.online());
     return online.stream()
-        .max(Comparator.comparingLong(ImageFinder::free).thenComparing(Node::name))
+        .max(
+            Comparator.comparing((Node node) -> node.name().equals(preferred))
+                .thenComparingLong(ImageFinder::free)
+                .thenComparing(Node::name))
         .map(Node::name)
         .orElseThrow(() -> new PivmException(ExitCode.FAILED, "No node is online."));
   }

@@ -162,7 +162,7 @@ public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
         || !Collections.disjoint(edit.fields(), List.of("url", "source_page"))) {
       return edit;
     }
-    FoundImage found = manager.image(edit.id(), type);
+    FoundImage found = manager.image(edit.id(), type, null);
     Json.Obj entry = found.declaration();
     if (entry == null) {
       throw ManifestTexts.refused(

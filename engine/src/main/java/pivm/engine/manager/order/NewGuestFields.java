@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -101,7 +102,14 @@ public final class NewGuestFields {
     if (guest == null || !areMissing()) {
       return added;
     }
-    Inventory seen = manager.connection().observer().observe(ObservationRequest.everything());
+    Inventory seen =
+        manager
+            .connection()
+            .observer()
+            .observe(
+                lacksGateway(guest)
+                    ? ObservationRequest.everything()
+                    : ObservationRequest.of(new TreeSet<>()));
     if (seen.guest(guest.vmid()) != null) {
       return added;
     }

@@ -92,8 +92,7 @@ class RefusedByProxmoxTest {
   @Test
   void aVmHasOneCloudInitDriveAtATime() throws Exception {
     String added = "'template': 300, 'options': {'ide0': 'local-lvm:cloudinit'";
-    assertThat(refusal("vm", 300, added.replace("300", "9000") + ", 'ide2': null}"))
-        .contains("besides ide2");
+    assertThat(refusal("vm", 300, added.replace("300", "9000") + "}")).contains("besides ide2");
     assertThat(refusal("vm", 310, added + "}")).contains("besides ide2");
     assertThat(finding("vm", added + ", 'ide1': 'local-lvm:cloudinit'}"))
         .contains("allows only one");

@@ -464,6 +464,9 @@ final class ConfigSteps {
   private void send(
       SortedMap<String, Setting> set, SortedSet<String> delete, ChangeEffect effect, long memory) {
     Balloon.removeFirst(desired, config, set, delete, chain);
+    if (!running) {
+      CloudInitDrive.removeFirst(desired, config, set, delete, chain);
+    }
     var boot = new BootOrder(desired, config);
     MarkedNote note = boot.note(set, delete);
     if (note != null) {

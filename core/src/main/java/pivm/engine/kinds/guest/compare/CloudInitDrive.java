@@ -2,11 +2,16 @@ package pivm.engine.kinds.guest.compare;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -36,6 +41,27 @@ public final class CloudInitDrive {
             .distinct()
             .filter(key -> !desired.settings().containsKey(key) && !desired.ignored().contains(key))
             .toList();
+  }
+
+  /**
+   * If a stopped VM's drive moves to another slot, gives its removal a step of its own, and takes
+   * that out of {@code delete}.
+   */
+  public static void removeFirst(
+      DesiredGuest vm,
+      GuestConfig config,
+      Map<String, Setting> set,
+      Set<String> delete,
+      StepChain chain) {
+    var old = new TreeSet<>(keys(config.values()));
+    old.retainAll(delete);
+    if (!old.isEmpty() && !keys(Setting.values(set)).isEmpty()) {
+      delete.removeAll(old);
+      chain.add(
+          "remove-cloud-init",
+          new Operation.Configure(vm.type(), vm.vmid(), new TreeMap<>(), old),
+          ChangeEffect.NONE);
+    }
   }
 
   /** Says that the entry both turns cloud-init off and declares its drive; null if it doesn't. */

@@ -3,6 +3,7 @@ package pivm.engine.kinds.guest.compare;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
@@ -123,13 +124,13 @@ public final class NewGuestSettings {
   }
 
   private static @Nullable String firstDiskStorage(SortedMap<String, Setting> settings) {
-    for (var entry : settings.entrySet()) {
-      if (entry.getValue() instanceof Setting.Value(String text)
-          && isBootDisk(entry.getKey(), text)) {
-        return DiskSetting.parse(GuestType.QEMU, entry.getKey(), text).storage();
-      }
-    }
-    return null;
+    return Setting.values(settings).entrySet().stream()
+        .filter(one -> isBootDisk(one.getKey(), one.getValue()))
+        .flatMap(one ->
+            Stream.ofNullable(
+                DiskSetting.parse(GuestType.QEMU, one.getKey(), one.getValue()).storage()))
+        .findFirst()
+        .orElse(null);
   }
 
   /**

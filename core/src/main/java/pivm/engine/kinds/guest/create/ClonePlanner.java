@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.change.StorageLanes;
 import pivm.engine.kinds.guest.compare.Balloon;
 import pivm.engine.kinds.guest.compare.BootOrder;
+import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.kinds.guest.compare.DiskFormats;
 import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.KeyDifference;
@@ -387,6 +388,7 @@ final class ClonePlanner {
       }
     }
     Balloon.removeFirst(guest, inherited, set, delete, chain);
+    CloudInitDrive.removeFirst(guest, inherited, set, delete, chain);
     if (!set.isEmpty() || !delete.isEmpty()) {
       new BootOrder(guest, inherited)
           .configure(

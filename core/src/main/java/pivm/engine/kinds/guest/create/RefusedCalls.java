@@ -154,7 +154,7 @@ final class RefusedCalls {
       for (String present : CloudInitDrive.keys(values)) {
         if (!present.equals(added)) {
           problems.add(
-              "%s would be a cloud-init drive besides %s, which Proxmox refuses; declare it as %2$s, or remove %2$s in an earlier run"
+              "%s would be a cloud-init drive besides %s, which Proxmox refuses; declare it as %2$s, or set %2$s=null while the VM is shut down"
                   .formatted(added, present));
         }
       }

@@ -138,7 +138,7 @@ final class StorageChecks {
     String others =
         storage.volumes().values().stream()
             .flatMap(volumes -> volumes.keySet().stream())
-            .filter(volume -> volume.startsWith(folder))
+            .filter(volume -> volume.startsWith(folder) && !volume.equals(template))
             .distinct()
             .sorted()
             .limit(5)

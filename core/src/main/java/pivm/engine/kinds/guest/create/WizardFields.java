@@ -10,6 +10,7 @@ import pivm.engine.model.boot.VmDrives;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.Size;
@@ -24,8 +25,8 @@ import pivm.proxmox.config.OsType;
  * are written into the entry, so that existing entries keep their meaning.
  */
 public final class WizardFields {
-  /** The last slot, which leaves the usual ones to disks. */
-  private static final String CLOUD_INIT_SLOT = "scsi30";
+  /** The size of the system disk in Proxmox's wizard. */
+  public static final int DISK_GIB = 32;
 
   private final DesiredGuest entry;
   private final Map<String, String> declared;
@@ -69,21 +70,24 @@ public final class WizardFields {
 
   private boolean needsStorage() {
     return NewGuestSettings.choosesStorage(entry)
-        ? uefi || needsScsiDrive() || drives.installer().isPresent()
-        : hasOnlyDataDisks();
+        ? uefi || needsScsiDrive() || needsDiskSize()
+        : lacksSystemDisk();
   }
 
-  /**
-   * An installer could only overwrite these. A passed disk in a first slot is meant for the system.
-   */
-  private boolean hasOnlyDataDisks() {
+  /** A template stays small, because a clone's disk can only grow. */
+  private boolean needsDiskSize() {
     return drives.installer().isPresent()
-        && !entry.settings().containsKey("scsi0")
-        && !entry.settings().containsKey(BootDevices.KEY)
-        && drives
-            .system()
-            .filter(disk -> disk.isPath() && !disk.key().matches("\\D+0"))
-            .isPresent();
+        || (isCloudImage()
+            && drives.image().needsLargerDisk()
+            && entry.power() != DesiredGuest.Power.TEMPLATE);
+  }
+
+  private boolean lacksSystemDisk() {
+    return !entry.settings().containsKey("scsi0") && drives.hasOnlyDataDisks() && !importsImage();
+  }
+
+  private boolean importsImage() {
+    return declared.values().stream().anyMatch(one -> one.contains("import-from="));
   }
 
   /** Returns the field for a system disk on a suitable storage; empty if none has room. */
@@ -97,7 +101,7 @@ public final class WizardFields {
   }
 
   private int diskGib() {
-    return windows11 ? 64 : 32;
+    return windows11 ? 64 : DISK_GIB;
   }
 
   private List<String> all() {
@@ -123,13 +127,26 @@ public final class WizardFields {
     if (!NewGuestSettings.choosesStorage(entry)) {
       drives.system().map(GuestDisk::storage).ifPresent(this::addDisks);
     }
+    addImport();
     return fields;
   }
 
+  /** Only scsi0 gets the image without being told. */
+  private void addImport() {
+    GuestDisk system = drives.system().orElse(null);
+    if (system != null
+        && entry.origin() instanceof Origin.DiskImage(String image)
+        && system.setting() instanceof DiskSetting.Allocate(String storage, Long bytes, var options)
+        && !drives.hasOnlyDataDisks()
+        && !importsImage()) {
+      fields.add(
+          FieldNames.assignment(
+              system.key() + "=" + new DiskSetting.Import(storage, bytes, image, options).text()));
+    }
+  }
+
   private void addDisks(String storage) {
-    if (drives.installer().isPresent()
-        && storage.equals(entry.defaultStorage())
-        && drives.system().filter(disk -> declared.containsKey(disk.key())).isEmpty()) {
+    if (needsDiskSize() && lacksSize(storage)) {
       fields.add("storage=" + storage + ":" + diskGib());
     }
     // The wizard always enrols the keys for Secure Boot, but many systems aren't signed.
@@ -140,8 +157,16 @@ public final class WizardFields {
       add("tpmstate0", storage + ":,version=v2.0");
     }
     if (needsScsiDrive()) {
-      add(CLOUD_INIT_SLOT, storage + ":cloudinit");
+      add(VmDrives.CLOUD_INIT_SLOT, storage + ":cloudinit");
     }
+  }
+
+  /** True if the entry or its defaults name only a storage for the system disk. */
+  private boolean lacksSize(String storage) {
+    String disk =
+        drives.system().map(one -> declared.get(one.key())).orElse(entry.defaultStorage());
+    return drives.system().filter(one -> one.key().equals("scsi0")).isPresent()
+        && (storage.equals(disk) || (storage + ":").equals(disk));
   }
 
   private boolean isCloudImage() {

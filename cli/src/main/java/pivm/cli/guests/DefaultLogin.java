@@ -1,0 +1,76 @@
+package pivm.cli.guests;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.CommandCall;
+import pivm.engine.model.boot.SystemImage;
+import pivm.engine.model.manifest.edit.NewGuestDefaults;
+import pivm.engine.text.UserText;
+import pivm.proxmox.GuestType;
+
+/**
+ * Gives a new guest the user's own SSH key, unless it has another.
+ *
+ * @param requested the fields that were typed or copied
+ */
+record DefaultLogin(
+    CommandCall call,
+    GuestType type,
+    String template,
+    List<String> requested,
+    NewGuestDefaults defaults) {
+  private static final List<String> KEYS =
+      List.of(
+          "id_ed25519.pub", "id_ecdsa.pub", "id_rsa.pub", "id_ed25519_sk.pub", "id_ecdsa_sk.pub");
+
+  void addTo(Map<String, String> fields) throws IOException {
+    boolean container = type == GuestType.LXC;
+    if (container ? NewGuestDefaults.isClone(template) : !getsProxmoxUserData()) {
+      return;
+    }
+    if (fields.containsKey("cloud_init.enable")) {
+      fields.put("cloud_init.user", "admin");
+    }
+    Stream<String> keyFields =
+        container
+            ? Stream.of("ssh_keys")
+            : Stream.of(
+                "ssh_keys", "cloud_init.sshkeys", "options.sshkeys", "cloud_init.user_data");
+    Path key = keyFields.anyMatch(this::isSet) ? null : ownKey();
+    if (key != null) {
+      call.printProgress(
+          (container || SystemImage.of(template).needsCloudInit()
+                  ? "Log"
+                  : "If its image has cloud-init, log")
+              + " in with your key "
+              + key
+              + ".");
+      fields.put(
+          container ? "ssh_keys" : "cloud_init.sshkeys",
+          UserText.forUnix(UserText.decode(Files.readAllBytes(key), key.toString())).strip());
+    }
+  }
+
+  /** A file with user data replaces the entry's user and keys. */
+  private boolean getsProxmoxUserData() {
+    return NewGuestDefaults.usesCloudInit(template)
+        && requested.stream()
+            .noneMatch(one ->
+                one.matches("cloud_init\\.(enable=false|user_data=.+)|.*cicustom=.*user=.*"));
+  }
+
+  private boolean isSet(String field) {
+    return defaults.declared().containsKey(field)
+        || requested.stream().anyMatch(one -> one.startsWith(field + "="));
+  }
+
+  private @Nullable Path ownKey() {
+    Path folder = Path.of(call.shell().environment().getOrDefault("HOME", ""), ".ssh");
+    return KEYS.stream().map(folder::resolve).filter(Files::isReadable).findFirst().orElse(null);
+  }
+}
