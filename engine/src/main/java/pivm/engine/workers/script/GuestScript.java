@@ -27,6 +27,12 @@ import pivm.proxmox.json.JsonText;
 public final class GuestScript {
   private static final Duration LONGEST = Duration.ofSeconds(60);
 
+  /**
+   * Sealing does its work within one call. In a VM it goes on after a timeout, so that a second
+   * attempt would only slow down the first.
+   */
+  private static final Duration LONGEST_SEAL = Duration.ofMinutes(5);
+
   /** Name of the upgrade script in a container's process list. */
   public static final String NAME = "pivm-patch";
 
@@ -54,13 +60,14 @@ public final class GuestScript {
   private final GuestType type;
   private final String name;
   private final Supplier<String> text;
+  private final Duration limit;
 
   /**
    * Returns a script with the given name and text, for tasks other than upgrades and setup. It runs
    * through a node's shell.
    */
   public static GuestScript of(NodeShell shell, GuestType type, String name, String text) {
-    return new GuestScript(shell, null, type, name, () -> text);
+    return new GuestScript(shell, null, type, name, () -> text, LONGEST);
   }
 
   private GuestScript(
@@ -68,31 +75,35 @@ public final class GuestScript {
       @Nullable AgentShell agent,
       GuestType type,
       String name,
-      Supplier<String> text) {
+      Supplier<String> text,
+      Duration limit) {
     this.agent = agent;
     this.shell = shell;
     this.type = type;
     this.name = name;
     this.text = text;
+    this.limit = limit;
   }
 
   public GuestScript(NodeShell shell) {
-    this(shell, null, GuestType.LXC, NAME, GuestScript::upgradeText);
+    this(shell, null, GuestType.LXC, NAME, GuestScript::upgradeText, LONGEST);
   }
 
   /** Returns the upgrade script for VMs. It runs through the API, so it only needs an API token. */
   public static GuestScript throughAgent(AgentShell agent) {
-    return new GuestScript(NodeShell.none(), agent, GuestType.QEMU, NAME, GuestScript::upgradeText);
+    return new GuestScript(
+        NodeShell.none(), agent, GuestType.QEMU, NAME, GuestScript::upgradeText, LONGEST);
   }
 
   /** Returns the script that sets up a new system. */
   public static GuestScript ofSetup(NodeShell shell, GuestType type) {
-    return new GuestScript(shell, null, type, SETUP_NAME, () -> Texts.SETUP);
+    return new GuestScript(shell, null, type, SETUP_NAME, () -> Texts.SETUP, LONGEST);
   }
 
   /** Returns the script that prepares a system for being cloned. */
   public static GuestScript ofSeal(NodeShell shell, GuestType type) {
-    return new GuestScript(shell, null, type, "pivm-seal", () -> read(List.of("seal")));
+    return new GuestScript(
+        shell, null, type, "pivm-seal", () -> read(List.of("seal")), LONGEST_SEAL);
   }
 
   GuestType type() {
@@ -132,7 +143,7 @@ public final class GuestScript {
     if (type == GuestType.LXC) {
       command.addAll(List.of("pct", "exec", guest));
     } else {
-      String timeout = Long.toString(LONGEST.toSeconds() - 10);
+      String timeout = Long.toString(limit.toSeconds() - 10);
       command.addAll(List.of("qm", "guest", "exec", guest, "--timeout", timeout));
       command.addAll(typed ? List.of("--pass-stdin", "1") : List.of());
     }
@@ -155,13 +166,13 @@ public final class GuestScript {
       throws IOException, InterruptedException {
     if (agent != null) {
       AgentShell.Result ran =
-          agent.run(new GuestLocation(type, vmid, node).path(), forAgent(words), LONGEST);
+          agent.run(new GuestLocation(type, vmid, node).path(), forAgent(words), limit);
       return output(
           "its guest agent",
           new NodeShell.Result((int) ran.exitCode(), ran.output(), ran.errors()));
     }
     String execCommand = (type == GuestType.LXC ? "pct exec " : "qm guest exec ") + vmid;
-    var task = new NodeShell.Task(command(vmid, input != null, words), input, LONGEST);
+    var task = new NodeShell.Task(command(vmid, input != null, words), input, limit);
     // A container's package manager would inherit the sandbox, which forbids setuid files.
     NodeShell.Result result =
         shell.run(node, type == GuestType.LXC ? task.needing(WriteAccess.SYSTEM) : task);
@@ -181,9 +192,9 @@ public final class GuestScript {
     return "script=" + AgentText.quoted(text()) + "\n" + line + " </dev/null\n";
   }
 
-  private static String output(String execCommand, NodeShell.Result result) throws IOException {
+  private String output(String execCommand, NodeShell.Result result) throws IOException {
     if (result.exitCode() == NodeShell.Result.TIMED_OUT) {
-      throw new IOException(execCommand + " did not respond within " + LONGEST.toSeconds() + " s");
+      throw new IOException(execCommand + " did not respond within " + limit.toSeconds() + " s");
     }
     if (!result.ok()) {
       String stderr = result.errors().strip();

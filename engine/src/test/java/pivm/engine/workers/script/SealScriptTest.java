@@ -80,4 +80,10 @@ final class SealScriptTest {
     assertThat(seal(GuestType.QEMU)).isEqualTo("clean\nsealed");
     assertThat(root.resolve(KEY)).doesNotExist();
   }
+
+  @Test
+  void aSlowVmGetsMinutesForIt() {
+    assertThat(GuestScript.ofSeal(NodeShell.none(), GuestType.QEMU).command(210, false))
+        .containsSequence("--timeout", "290");
+  }
 }
