@@ -47,6 +47,14 @@ class UntidyGuestWordsTest {
   }
 
   @Test
+  void aPendingChangeNamesAValueThatEqualsTheDefault() {
+    scene.simulation.cluster().addGuest(Kind.QEMU, 201, "pve-1", "name: db\nmemory: 512\n", true);
+    scene.api("PUT", "/nodes/pve-1/qemu/201/config", "memory=768");
+    assertThat(scene.run("guest reboot 201 --dry-run"))
+        .contains("memory 512 → 768 MiB (already pending)");
+  }
+
+  @Test
   void aFailedStartPointsToTheBindMounts() {
     container("mp0: /srv/media,mp=/media\n", false);
     Faults.in(scene.simulation.cluster())

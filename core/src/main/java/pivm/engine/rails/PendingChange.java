@@ -163,7 +163,12 @@ public record PendingChange(
     return names.isEmpty()
         ? List.of(field(key, from, to, effect))
         : names.stream()
-            .map(name -> field(path(known, name), before.get(name), after.get(name), effect))
+            .map(name ->
+                field(
+                    path(known, name),
+                    before.getOrDefault(name, written(known, from, name)),
+                    after.getOrDefault(name, written(known, to, name)),
+                    effect))
             .toList();
   }
 
@@ -174,6 +179,13 @@ public record PendingChange(
   private String path(GuestKey known, String part) {
     SubKey bare = known.defaultPart();
     return !known.numbered() && bare != null && bare.name().equals(part) ? key : key + "." + part;
+  }
+
+  /** Returns a key's main part even if it equals the default: 512 MiB of memory aren't "none". */
+  private @Nullable String written(GuestKey known, String value, String part) {
+    return path(known, part).equals(key)
+        ? PropertyString.parseLeniently(known, value).get(part)
+        : null;
   }
 
   private static Map<String, String> parts(GuestKey key, String value) {
