@@ -240,4 +240,10 @@ class BootableGuestsTest extends GuestFilesScene {
         .contains("images/pve-2/");
     assertInSync();
   }
+
+  @Test
+  void aKeyFromPuttyIsToldItsConversion() throws IOException {
+    write(".ssh/id_ed25519.pub", "---- BEGIN SSH2 PUBLIC KEY ----\r\nAAAA\r\n");
+    assertThat(said((ADD + "--image debian-13").split(" "))).contains("ssh-keygen -i");
+  }
 }

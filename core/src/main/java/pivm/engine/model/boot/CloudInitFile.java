@@ -1,6 +1,7 @@
 package pivm.engine.model.boot;
 
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,9 @@ final class CloudInitFile {
       Pattern.compile(
           "(?m)^[^#\\n]*(authorized[-_]keys|ssh[-_]import[-_]id|passw(or)?d|TrustedUserCAKeys|--ssh)");
 
+  /** Text from a web page may be indented with spaces that YAML takes for a part of the key. */
+  private static final Pattern PASTED_INDENT = Pattern.compile("(?m)^\\xA0");
+
   /** Enough for a network's addresses. Aliases can form a circle. */
   private static final int DEEPEST = 6;
 
@@ -43,6 +47,13 @@ final class CloudInitFile {
     }
     if (role.hasHeader() && !HEADER.matcher(content).lookingAt()) {
       problem = "its first line must be #cloud-config, or #!/bin/sh for a script";
+      return;
+    }
+    Matcher pasted = PASTED_INDENT.matcher(content);
+    if (pasted.find()) {
+      problem =
+          "replace the no-break spaces in line "
+              + content.substring(0, pasted.end()).lines().count();
       return;
     }
     try {

@@ -32,6 +32,9 @@ public final class PublicKey {
     if (text.contains("PRIVATE KEY")) {
       return "contains a private key; use the public key (*.pub)";
     }
+    if (text.contains("BEGIN SSH2 PUBLIC KEY")) {
+      return "contains a key as PuTTY saves it; convert it with: ssh-keygen -i -f FILE";
+    }
     if (PercentEncoding.looksEncoded(text) && text.contains("%20")) {
       return "contains a URL-encoded key; write it as it appears in the *.pub file, with spaces";
     }

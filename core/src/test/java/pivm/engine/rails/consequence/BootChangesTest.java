@@ -117,6 +117,7 @@ class BootChangesTest {
           vendor  | #cloud-config\\n---\\na: echo a\\na: [http://a:80/b]\\n... |
           vendor  | #cloud-config\\na: 1\\n---\\nb: 2 | correct line 3
           network | version: 2 |
+          network | ethernets:\\n\\240\\240eth0: {} | no-break spaces in line 2
           network | version: 2\\n  ethernets: {} | correct line 2
           user    | #cloud-config\\npackages: [vim] | keys and password have no effect
           """)
