@@ -21,7 +21,10 @@ public record VolumeCopy(
 
   private boolean swells(Storage to, String format) {
     Storage from = storages.get(source.storage);
-    if (mirrored == null || (!migrates && (from.hasFiles() || from.type().equals("rbd")))) {
+    // A qcow2 file's preallocated clusters count as data.
+    boolean showsHoles =
+        (from.hasFiles() && !source.format.equals("qcow2")) || from.type().equals("rbd");
+    if (mirrored == null || (!migrates && showsHoles)) {
       return false;
     }
     // ZFS compresses zeros away, and a thin logical volume can't punch holes.

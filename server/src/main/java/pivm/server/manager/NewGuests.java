@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -19,6 +18,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy.RamBasis;
 import pivm.engine.rails.NodeMemory;
+import pivm.engine.rails.space.StorageSpace;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.NewGuestView;
 import pivm.server.service.NewGuestView.Place;
@@ -98,19 +98,9 @@ final class NewGuests {
         .filter(Storage::enabled)
         .filter(one -> one.content().contains("rootdir") || one.content().contains("images"))
         .filter(one -> rights.has("/storage/" + one.id(), "Datastore.Audit"))
-        .map(one -> new Place(one.id(), free(one)))
+        .map(one -> new Place(one.id(), StorageSpace.mostFree(one).orElse(0)))
         .sorted(MOST_FREE_FIRST)
         .toList();
-  }
-
-  /** Returns the storage's free space on the node where it has the most. */
-  private static long free(Storage storage) {
-    return storage.use().values().stream()
-        .map(Storage.Use::available)
-        .filter(Objects::nonNull)
-        .mapToLong(Long::longValue)
-        .max()
-        .orElse(0);
   }
 
   private static List<Place> nodes(Inventory seen, AccessRights rights, RamBasis basis) {

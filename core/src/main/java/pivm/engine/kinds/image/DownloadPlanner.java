@@ -17,11 +17,13 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.space.DownloadedData;
+import pivm.engine.rails.space.SpaceClaim;
+import pivm.engine.rails.space.SpaceShortage;
+import pivm.engine.rails.space.StorageSpace;
 
 /** Plans the download of one declared image to one storage. */
 final class DownloadPlanner {
-  /** No image is smaller than this. */
-  private static final long SMALLEST = 1 << 20;
 
   private final DesiredImage image;
   private final OfferedFile offer;
@@ -77,7 +79,7 @@ final class DownloadPlanner {
         lanes);
   }
 
-  private ImageOperation operation() {
+  private ImageOperation.Fetch operation() {
     String storage = place.storage();
     return switch (image.source()) {
       case ImageSource.Template _, ImageSource.Templates _ ->
@@ -92,7 +94,7 @@ final class DownloadPlanner {
     };
   }
 
-  private ImageOperation transfer(boolean replaces, boolean approved) {
+  private ImageOperation.Fetch transfer(boolean replaces, boolean approved) {
     return new ImageOperation.Transfer(
         place.storage(), file.content(), file.name(), origin(), replaces, approved);
   }
@@ -129,9 +131,9 @@ final class DownloadPlanner {
   /**
    * Returns why the file can't be placed on the storage; null if no problem is found.
    *
-   * @param promised bytes needed for other files of the plan on this storage
+   * @param space what the plan's other images leave
    */
-  @Nullable String problem(Storage storage, long promised) {
+  @Nullable String problem(Storage storage, StorageSpace space) {
     if (!storage.content().contains(file.content())) {
       return "storage "
           + storage.id()
@@ -144,29 +146,15 @@ final class DownloadPlanner {
           + ","
           + file.content();
     }
-    Storage.Use use = storage.use().get(place.node());
-    Long free = use == null ? null : use.available();
-    Long size = offer.size();
-    if (size == null && use != null && use.active() && free != null && SMALLEST + promised > free) {
-      return file.name() + " does not fit on " + place + ": only " + room(free, promised);
-    }
-    if (free != null && size != null && size + promised > free) {
-      return file.name()
-          + " does not fit on "
-          + place
-          + ": it needs "
-          + DataAmounts.bytes(size)
-          + ", but only "
-          + room(free, promised);
-    }
-    return null;
+    return space.shortages(claims()).stream()
+        .filter(SpaceShortage::blocks)
+        .map(one -> "it " + one.finding() + "; " + one.remedy("storage"))
+        .findFirst()
+        .orElse(null);
   }
 
-  private static String room(long free, long promised) {
-    return DataAmounts.bytes(free)
-        + " are free"
-        + (promised == 0 ? "" : ", of which other images need " + DataAmounts.bytes(promised))
-        + "; free some space or use another storage";
+  List<SpaceClaim> claims() {
+    return DownloadedData.of(operation(), place.node());
   }
 
   /** The change as shown in the plan. */

@@ -1,7 +1,6 @@
 package pivm.engine.kinds.image;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +26,7 @@ import pivm.engine.model.plan.IncomingImages;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.space.StorageSpace;
 
 /** Collects the plan for all images during a single planning run. */
 final class ImageDraft {
@@ -49,7 +49,7 @@ final class ImageDraft {
   private final SortedMap<String, String> awaited = new TreeMap<>();
 
   /** Bytes needed for the files planned so far, by storage. */
-  private final Map<ImagePlace, Long> coming = new HashMap<>();
+  private final StorageSpace space;
 
   ImageDraft(
       DesiredImages declared,
@@ -61,6 +61,7 @@ final class ImageDraft {
     this.storage = storage;
     this.observation = observation;
     this.inventory = inventory;
+    this.space = new StorageSpace(inventory);
     this.uses = new ImageUses(desired, observation.uses());
   }
 
@@ -240,13 +241,12 @@ final class ImageDraft {
       ImagePlace place, ImageVersions entry, OfferedFile offer, DownloadPlanner fetching) {
     DesiredImage image = entry.image();
     Storage found = inventory.storage(place.storage());
-    long promised = coming.getOrDefault(place, 0L);
-    String problem = found == null ? null : fetching.problem(found, promised);
+    String problem = found == null ? null : fetching.problem(found, space);
     if (problem != null) {
       impossible(image, fetching.volume(), place, problem);
       return;
     }
-    coming.merge(place, offer.size() == null ? 0 : offer.size(), Long::sum);
+    space.take(fetching.claims());
     step(place, entry, fetching, fetching.fetchStep());
     changes.add(fetching.change(ChangeAction.CREATE, null));
     state(place, entry, offer, fetching, null, ImageState.State.MISSING, "");

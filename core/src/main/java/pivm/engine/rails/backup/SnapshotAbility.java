@@ -2,7 +2,6 @@ package pivm.engine.rails.backup;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
@@ -15,7 +14,9 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.OwnSnapshot;
-import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.space.SnapshotData;
+import pivm.engine.rails.space.SpaceShortage;
+import pivm.engine.rails.space.StorageSpace;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -31,13 +32,6 @@ import pivm.proxmox.config.GuestConfig;
  *     is possible
  */
 public record SnapshotAbility(List<String> obstacles) {
-  private static final long LVM_EXTENT = 4L << 20;
-
-  /** The room for growth that PIVM leaves if it takes a snapshot of its own accord, at most. */
-  private static final long SAFETY_RESERVE = 10L << 30;
-
-  /** The same for a snapshot that someone asked for. A full thin pool stops all its guests. */
-  private static final long REQUESTED_RESERVE = 1L << 30;
 
   public SnapshotAbility {
     obstacles = List.copyOf(obstacles);
@@ -58,26 +52,30 @@ public record SnapshotAbility(List<String> obstacles) {
 
   /** Checks volumes and free space for a safety snapshot. */
   static SnapshotAbility forSafety(ObservedGuest guest, Inventory inventory) {
+    SnapshotAbility volumes = ofUnshared(guest, inventory);
+    return !volumes.possible()
+        ? volumes
+        : new SnapshotAbility(
+            new StorageSpace(inventory)
+                .shortages(new SnapshotData(guest, inventory).needed(true)).stream()
+                    .map(SpaceShortage::figures)
+                    .toList());
+  }
+
+  private static SnapshotAbility ofUnshared(ObservedGuest guest, Inventory inventory) {
     SharedDisks.Sharing used = new SharedDisks(guest, inventory).inUse(_ -> true);
-    return used != null
-        ? new SnapshotAbility(List.of(used.use()))
-        : of(guest, inventory).withRoom(guest, inventory, SAFETY_RESERVE);
+    return used != null ? new SnapshotAbility(List.of(used.use())) : of(guest, inventory);
   }
 
   /**
-   * Checks volumes and free space for a step. If someone asked for the snapshot, Proxmox decides
-   * about the storages that PIVM can't see or doesn't know.
+   * Checks the volumes for a step. If someone asked for the snapshot, Proxmox decides about the
+   * storages that PIVM can't see or doesn't know.
    */
   public static SnapshotAbility forStep(
       Operation.TakeSnapshot take, ObservedGuest guest, Inventory inventory) {
     return OwnSnapshot.is(take.name(), take.description())
-        ? forSafety(guest, inventory)
-        : of(guest, inventory, disk -> isKnown(disk, inventory))
-            .withRoom(guest, inventory, REQUESTED_RESERVE);
-  }
-
-  private SnapshotAbility withRoom(ObservedGuest guest, Inventory inventory, long reserve) {
-    return possible() ? new SnapshotAbility(fullStorages(guest, inventory, reserve)) : this;
+        ? ofUnshared(guest, inventory)
+        : of(guest, inventory, disk -> isKnown(disk, inventory));
   }
 
   private static boolean isKnown(GuestDisk disk, Inventory inventory) {
@@ -182,67 +180,5 @@ public record SnapshotAbility(List<String> obstacles) {
     return SnapshotMethod.of(disk, inventory) != SnapshotMethod.NONE
         ? null
         : "is " + disk.format() + " on " + disk.storage() + " (" + storage.type() + ")";
-  }
-
-  /**
-   * Returns the guest's storages that don't have enough free space for a snapshot to grow.
-   *
-   * @return part of a sentence for each storage
-   */
-  private static List<String> fullStorages(ObservedGuest guest, Inventory inventory, long reserve) {
-    List<String> full = new ArrayList<>();
-    GuestDisk.of(guest).stream()
-        .map(GuestDisk::storage)
-        .distinct()
-        .forEach(id -> {
-          Storage storage = id == null ? null : inventory.storage(id);
-          Storage.Use use = storage == null ? null : storage.use().get(guest.node());
-          Long total = use == null ? null : use.total();
-          Long available = use == null ? null : use.available();
-          long needed =
-              total == null ? 0 : needed(id, Math.min(total / 20, reserve), guest, inventory);
-          if (available != null && available < needed) {
-            full.add(
-                id
-                    + " has "
-                    + SpelledNumbers.size(available)
-                    + " free, but a snapshot needs "
-                    + SpelledNumbers.size(needed));
-          }
-        });
-    return full;
-  }
-
-  /**
-   * Most snapshots are small at first, and grow with all data written afterwards. On LVM, each
-   * takes the disk's full size at once, plus qcow2's metadata (pve-storage,
-   * src/PVE/Storage/LVMPlugin.pm).
-   */
-  private static long needed(
-      @Nullable String storage, long reserve, ObservedGuest guest, Inventory inventory) {
-    long allocated = allocated(guest, inventory, disk -> Objects.equals(disk.storage(), storage));
-    // A snapshot can't outgrow its disks.
-    long most =
-        GuestDisk.of(guest).stream()
-            .filter(disk -> Objects.equals(disk.storage(), storage))
-            .mapToLong(disk -> Objects.requireNonNullElse(disk.size(), reserve))
-            .sum();
-    return allocated > 0 ? allocated : Math.min(reserve, most);
-  }
-
-  /** Returns the space that a snapshot of the guest takes at once, in bytes. */
-  public static long allocated(ObservedGuest guest, Inventory inventory) {
-    return allocated(guest, inventory, _ -> true);
-  }
-
-  private static long allocated(
-      ObservedGuest guest, Inventory inventory, Predicate<GuestDisk> which) {
-    return GuestDisk.of(guest).stream()
-        .filter(which)
-        .filter(disk -> SnapshotMethod.of(disk, inventory) == SnapshotMethod.LVM_CHAIN)
-        .map(GuestDisk::size)
-        .filter(Objects::nonNull)
-        .mapToLong(size -> size + size / 2048 + LVM_EXTENT)
-        .sum();
   }
 }

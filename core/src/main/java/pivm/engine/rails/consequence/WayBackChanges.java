@@ -5,11 +5,11 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SpelledNumbers;
-import pivm.engine.rails.backup.SnapshotAbility;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.rails.consequence.Consequence.Approval;
 import pivm.engine.rails.consequence.Consequence.Direction;
 import pivm.engine.rails.consequence.Consequence.Topic;
+import pivm.engine.rails.space.SnapshotData;
 
 /** Compares the snapshots that a guest can be rolled back to. */
 final class WayBackChanges {
@@ -22,7 +22,7 @@ final class WayBackChanges {
     if (was == null || before == null || after == null) {
       return;
     }
-    long taken = SnapshotAbility.allocated(guest.will(), guest.after().inventory());
+    long taken = new SnapshotData(guest.will(), guest.after().inventory()).allocated();
     if (taken > 0 && after.size() > before.size()) {
       guest.note(
           Topic.WAY_BACK,

@@ -11,6 +11,7 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.rails.DiskReach;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.space.Provisioning;
+import pivm.engine.rails.space.RestoredData;
 import pivm.engine.rails.space.SpaceNeed;
 import pivm.engine.rails.space.StorageSpace;
 import pivm.proxmox.GuestType;
@@ -147,7 +148,7 @@ record RestoreStorages(IntendedRestore restore, Inventory inventory) {
     SpaceNeed need = reserves ? SpaceNeed.exactly(bytes) : SpaceNeed.upTo(bytes);
     boolean besideOld =
         type == GuestType.LXC && restore.manner() == IntendedRestore.Manner.OVERWRITE;
-    long freed = freed(storage);
+    long freed = RestoredData.freed(restore, storage, inventory);
     boolean countsOnEstimate =
         !reserves && freed > 0 && !space.hasRoom(storage.id(), restore.node(), bytes);
     if (!besideOld || space.hasRoom(storage.id(), restore.node(), need.required())) {
@@ -179,20 +180,5 @@ record RestoreStorages(IntendedRestore restore, Inventory inventory) {
     } else {
       warnings.add(figures + ", so the restore fails if their data doesn't fit");
     }
-  }
-
-  /** Returns the size of the replaced guest's disks that are deleted from a storage. */
-  private long freed(Storage storage) {
-    ObservedGuest old = restore.replaced();
-    if (old == null || !(storage.shared() || old.node().equals(restore.node()))) {
-      return 0;
-    }
-    boolean keepsOthers =
-        old.type() == GuestType.QEMU && restore.manner() == IntendedRestore.Manner.OVERWRITE;
-    return GuestDisk.of(old).stream()
-        .filter(disk -> storage.id().equals(disk.storage()))
-        .filter(disk -> !keepsOthers || restore.saved().value(disk.key()) != null)
-        .mapToLong(disk -> Objects.requireNonNullElse(disk.size(), 0L))
-        .sum();
   }
 }

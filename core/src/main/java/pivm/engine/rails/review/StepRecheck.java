@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Plan;
@@ -235,13 +236,19 @@ final class StepRecheck {
   }
 
   /**
-   * Once this run has stopped or destroyed a guest, only a copy is still refused for lack of space.
-   * Other steps may as well be tried, since a storage can take a while to show what was freed. A
-   * restore over a guest is checked too, because its failure costs the guest's disks.
+   * Once this run has stopped or destroyed a guest, only a copy or a snapshot is still refused for
+   * lack of space. Other steps may as well be tried, since a storage can take a while to show what
+   * was freed. A restore over a guest is checked too, because its failure costs the guest's disks.
    */
   private boolean checksSpace(boolean down) {
     return switch (step.operation()) {
-      case Operation.MoveDisk _, Operation.Migrate _, Operation.Backup _ -> true;
+      case Operation.MoveDisk _,
+          Operation.Migrate _,
+          Operation.Backup _,
+          Operation.TakeSnapshot _ ->
+          true;
+      // Its worker checks this once it knows the unpacked size.
+      case ImageOperation _ -> false;
       case Operation.Create create when create.restores() && guest != null -> true;
       default ->
           !down

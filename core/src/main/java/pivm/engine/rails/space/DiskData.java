@@ -39,10 +39,10 @@ public record DiskData(ObservedGuest guest, GuestDisk disk, Inventory inventory)
 
   /** Returns what all volumes on its storage take; null if unknown. */
   @Nullable Long usedByAll() {
-    Storage storage = storage();
-    Storage.Use use = storage == null ? null : storage.use().get(guest.node());
-    Long total = use == null || !use.active() ? null : use.total();
-    Long free = use == null ? null : use.available();
+    var space = new StorageSpace(inventory);
+    String storage = String.valueOf(disk.storage());
+    Long total = space.total(storage, guest.node());
+    Long free = space.free(storage, guest.node());
     return total == null || free == null ? null : total - free;
   }
 

@@ -35,8 +35,11 @@ public final class Provisioning {
    * zero-initialized}). A migration sends them anyway (src/PVE/QemuMigrate.pm {@code phase2}).
    */
   static boolean showsEmptyBlocks(Storage storage, GuestDisk disk) {
-    return disk.format().equals("qcow2")
-        || storage.family().equals("dir")
+    if (disk.format().equals("qcow2")) {
+      // Proxmox preallocates the metadata by default, and QEMU then takes every block for data.
+      return "off".equals(storage.fields().get("preallocation"));
+    }
+    return (storage.family().equals("dir") && !reserves(storage, GuestType.QEMU))
         || (storage.type().equals("rbd") && !BooleanText.isOn(storage.fields().get("krbd")));
   }
 

@@ -6,18 +6,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.plan.Step;
 import pivm.engine.rails.restore.IntendedRestore;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /** The space that restored disks take. Nothing tells exactly how much data a backup unpacks to. */
 public final class RestoredData {
+  private static final String DISKS = "its restored disks";
+
   private RestoredData() {}
 
   /**
@@ -29,7 +32,7 @@ public final class RestoredData {
    */
   static List<SpaceClaim> least(
       GuestConfig restored,
-      String node,
+      Step step,
       Storage.@Nullable Volume backup,
       @Nullable ObservedGuest old,
       Inventory inventory) {
@@ -46,31 +49,68 @@ public final class RestoredData {
     sizes.forEach((id, size) -> {
       Storage storage = inventory.storage(id);
       boolean reserves = storage != null && Provisioning.reserves(storage, restored.type());
-      long freed =
-          overwritten(old, restored, id, inventory)
-              .mapToLong(data -> reserves ? data.size() : data.most())
-              .sum();
+      List<DiskData> deleted = deleted(old, restored, true, id, inventory);
+      long swollen =
+          storage != null && !reserves && step.restoresLive() ? swollen(restored, storage) : 0;
+      if (swollen > 0) {
+        long likely = deleted.stream().mapToLong(DiskData::likely).sum();
+        long known =
+            deleted.stream().mapToLong(one -> Objects.requireNonNullElse(one.used(), 0L)).sum();
+        var need = new SpaceNeed(Math.max(0, swollen - likely), Math.max(0, swollen - known));
+        claims.add(new SpaceClaim(DISKS, id, step.node(), need, 0, SpaceClaim.Swelling.ALWAYS));
+        return;
+      }
+      long freed = deleted.stream().mapToLong(data -> reserves ? data.size() : data.most()).sum();
       long more = (reserves ? size : Math.min(size, packed)) - freed;
       if (container) {
         // It gets its empty volumes while the old ones exist, and is removed if that fails.
         more = reserves ? size : Math.max(1, more);
       }
       if (more > 0) {
-        claims.add(new SpaceClaim("its restored disks", id, node, SpaceNeed.exactly(more), more));
+        claims.add(new SpaceClaim(DISKS, id, step.node(), SpaceNeed.exactly(more), more));
       }
     });
     return claims;
   }
 
-  /** A VM keeps the volumes that its backup has no disk for. */
-  private static Stream<DiskData> overwritten(
-      @Nullable ObservedGuest old, GuestConfig restored, String storage, Inventory inventory) {
+  /**
+   * Returns the size of the disks that a live restore fills. It streams every block, since a backup
+   * server reports no holes (qemu-server, src/PVE/QemuServer.pm {@code pbs_live_restore}).
+   */
+  private static long swollen(GuestConfig restored, Storage storage) {
+    return GuestDisk.of(restored).stream()
+        .filter(disk -> storage.id().equals(disk.storage()) && !DiskSetting.isFirmware(disk.key()))
+        .filter(disk -> Provisioning.ofZeros(disk, storage, disk.format()).isCertain())
+        .mapToLong(disk -> Objects.requireNonNullElse(disk.size(), 0L))
+        .sum();
+  }
+
+  /** Returns the nominal size of the replaced guest's disks that are deleted from a storage. */
+  public static long freed(IntendedRestore restore, Storage storage, Inventory inventory) {
+    ObservedGuest old = restore.replaced();
+    boolean overwrites = restore.manner() == IntendedRestore.Manner.OVERWRITE;
+    return old != null && (storage.shared() || old.node().equals(restore.node()))
+        ? deleted(old, restore.saved(), overwrites, storage.id(), inventory).stream()
+            .mapToLong(DiskData::size)
+            .sum()
+        : 0;
+  }
+
+  /** A VM that is overwritten keeps the volumes that its backup has no disk for. */
+  private static List<DiskData> deleted(
+      @Nullable ObservedGuest old,
+      GuestConfig restored,
+      boolean overwrites,
+      String storage,
+      Inventory inventory) {
     return old == null
-        ? Stream.empty()
+        ? List.of()
         : GuestDisk.of(old).stream()
             .filter(disk -> storage.equals(disk.storage()) && disk.belongsTo(old.vmid()))
-            .filter(disk -> old.type() == GuestType.LXC || restored.value(disk.key()) != null)
-            .map(disk -> new DiskData(old, disk, inventory));
+            .filter(disk ->
+                !overwrites || old.type() == GuestType.LXC || restored.value(disk.key()) != null)
+            .map(disk -> new DiskData(old, disk, inventory))
+            .toList();
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
@@ -51,7 +52,9 @@ public final class SpaceRail implements RailRule {
     var claims = new StepClaims(step, before, before.inventory());
     List<SpaceClaim> taken = claims.taken();
     var first = new TreeSet<String>();
-    for (SpaceShortage shortage : withoutFreed.shortages(taken)) {
+    for (SpaceShortage shortage :
+        withoutFreed.shortages(
+            step.operation() instanceof Operation.TakeSnapshot ? claims.needed() : taken)) {
       String pool = withFreed.pool(shortage.claims().getFirst());
       freed.stream()
           .filter(one -> shortage.blocks() && withFreed.pool(one.volume()).equals(pool))
@@ -69,23 +72,38 @@ public final class SpaceRail implements RailRule {
   private static List<Verdict> verdicts(StepClaims claims, StorageSpace space) {
     Step step = claims.step();
     List<Verdict> verdicts = new ArrayList<>();
-    for (SpaceShortage one : space.shortages(claims.taken())) {
+    for (SpaceShortage one : space.shortages(claims.needed())) {
       String subject = claims.before().subject(step);
-      String choice = step.operation() instanceof Operation.Migrate ? "node" : "storage";
-      verdicts.add(
-          one.blocks()
-              ? Verdict.blocked(rail(step), step.id(), subject, one.finding())
-                  .advising(one.remedy(choice))
-              : Verdict.caveat(rail(step), step.id(), subject, one.warning()));
+      if (one.blocks()) {
+        verdicts.add(
+            Verdict.blocked(rail(step), step.id(), subject, one.finding())
+                .advising(remedy(step, one)));
+      } else if (!(step.operation() instanceof Operation.TakeSnapshot)) {
+        // A snapshot's need is certain, so any doubt is an earlier step's.
+        verdicts.add(Verdict.caveat(rail(step), step.id(), subject, one.warning()));
+      }
     }
     return verdicts;
+  }
+
+  private static String remedy(Step step, SpaceShortage shortage) {
+    return switch (step.operation()) {
+      case Operation.Migrate _ -> shortage.remedy("node");
+      case Operation.TakeSnapshot take ->
+          OwnSnapshot.is(take.name(), take.description())
+              ? "free space there, or apply this change on its own"
+              : "free space there, or make a backup instead: pivm guest backup " + step.vmid();
+      case Operation.Create _ when shortage.swells() ->
+          "leave out --live, or free space there, or choose another storage";
+      default -> shortage.remedy("storage");
+    };
   }
 
   /** Returns the rail under which a step's lack of space is reported. */
   public static Rail rail(Step step) {
     return switch (step.operation()) {
       case Operation.Migrate _ -> Rail.MOVE;
-      case Operation.Backup _ -> Rail.SNAPSHOT;
+      case Operation.Backup _, Operation.TakeSnapshot _ -> Rail.SNAPSHOT;
       default -> Rail.SPACE;
     };
   }

@@ -43,6 +43,16 @@ public record SpaceShortage(
                 : " (while the VM runs, the empty blocks of " + swollen + " are written too)");
   }
 
+  /** Returns the figures as a reason that can stand on its own. */
+  public String figures() {
+    return "%s has %s free, but %s needs %s"
+        .formatted(
+            claims.getFirst().storage(),
+            SpelledNumbers.size(free),
+            names(_ -> true),
+            SpelledNumbers.size(StorageSpace.sum(claims).required()));
+  }
+
   /** Like {@link #finding}, for a shortage that doesn't block. */
   public String warning() {
     if (fit == StorageSpace.Fit.FITS) {
@@ -68,6 +78,10 @@ public record SpaceShortage(
               + ", or ";
     }
     return cure + "free space there, or choose another " + choice;
+  }
+
+  boolean swells() {
+    return claims.stream().anyMatch(one -> one.swelling().isCertain());
   }
 
   private boolean has(Swelling swelling) {

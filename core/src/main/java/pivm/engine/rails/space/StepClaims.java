@@ -13,10 +13,12 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.VolumeDeletion;
 import pivm.engine.model.plan.DueWork;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.backup.BackupSize;
 import pivm.engine.rails.move.MovedData;
@@ -35,6 +37,14 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
   /** An empty thin volume takes next to nothing, but a full storage can't create it. */
   private static final SpaceNeed EMPTY = SpaceNeed.exactly(1);
 
+  /** Returns what has to be free. The room that snapshots have to grow in serves all of them. */
+  List<SpaceClaim> needed() {
+    ObservedGuest guest = before.predicted(step.vmid());
+    return guest != null && step.operation() instanceof Operation.TakeSnapshot take
+        ? new SnapshotData(guest, listed).needed(OwnSnapshot.is(take.name(), take.description()))
+        : taken();
+  }
+
   List<SpaceClaim> taken() {
     ObservedGuest guest = before.predicted(step.vmid());
     return switch (step.operation()) {
@@ -49,6 +59,8 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
           DiskCopies.ofDiskMove(guest, move, isNew(guest), listed);
       case Operation.Migrate move when guest != null -> migrated(guest, move);
       case Operation.Backup backup when guest != null -> backedUp(guest, backup);
+      case Operation.TakeSnapshot _ when guest != null -> new SnapshotData(guest, listed).taken();
+      case ImageOperation.Fetch fetch -> DownloadedData.of(fetch, step.node());
       default -> List.of();
     };
   }
@@ -151,7 +163,7 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
     GuestConfig config = after == null ? null : after.config();
     return config == null
         ? List.of()
-        : RestoredData.least(config, step.node(), file(create.backup()), old, listed);
+        : RestoredData.least(config, step, file(create.backup()), old, listed);
   }
 
   private List<SpaceClaim> backedUp(ObservedGuest guest, Operation.Backup backup) {

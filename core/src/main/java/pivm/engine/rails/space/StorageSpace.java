@@ -5,7 +5,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +46,23 @@ public final class StorageSpace {
 
   /** Returns the bytes that may be used if a share has to stay free; null if they are unknown. */
   public @Nullable Long spare(String storage, String node, int percentFree) {
-    Storage.Use use = use(storage, node);
-    Long total = use == null ? null : use.total();
+    Long total = total(storage, node);
     Long free = free(storage, node);
     return total == null || free == null ? null : Math.max(0, free - total / 100 * percentFree);
+  }
+
+  /** Returns the free bytes on the node that has the most; empty if none tells. */
+  public static OptionalLong mostFree(Storage storage) {
+    return storage.use().values().stream()
+        .map(Storage.Use::available)
+        .filter(Objects::nonNull)
+        .mapToLong(Long::longValue)
+        .max();
+  }
+
+  @Nullable Long total(String storage, String node) {
+    Storage.Use use = use(storage, node);
+    return use == null ? null : use.total();
   }
 
   public Fit fit(String storage, String node, SpaceNeed need) {
@@ -80,7 +95,7 @@ public final class StorageSpace {
         long doubtful = fit == Fit.MAY_FIT ? earlier.most() - earlier.required() : 0;
         found.add(
             new SpaceShortage(
-                together, fit, Math.max(0, free - doubtful), earlier.most() >= Size.MIB));
+                together, fit, Math.max(0, free - doubtful), earlier.most() >= Size.KIB));
       }
     }
     return found;

@@ -102,7 +102,8 @@ class ImagePlannerTest extends ImagePlanScene {
         .contains("can't be stored as vztmpl");
     offer = offer.withContent(6000L, null);
     offer = new OfferedFile(offer.name(), offer.address(), "1.1", SUM, 6000L, null);
-    assertThat(obstacle(ENTRY + ", \"node\": \"pve-1\"}")).contains("does not fit on local");
+    assertThat(obstacle(ENTRY + ", \"node\": \"pve-1\"}"))
+        .contains("needs space in local on pve-1", "free space there");
     offer = new OfferedFile("os-1.1.qcow2", "https://h/os-1.1.qcow2", "1.1", SUM, 1L, null);
     assertThat(obstacle(ENTRY + ", \"node\": \"pve-1\"}"))
         .contains("doesn't allow import; to allow it: pvesm set local --content");
@@ -122,7 +123,7 @@ class ImagePlannerTest extends ImagePlanScene {
         .extracting(Obstacle::sentence)
         .singleElement()
         .asString()
-        .contains("does not fit on local on pve-1", "of which other images need");
+        .contains("in local on pve-1 for other.iso", "after the plan's earlier steps");
   }
 
   @Test

@@ -3,6 +3,7 @@ package pivm.engine.rails.review;
 import static org.assertj.core.api.Assertions.assertThat;
 import static pivm.proxmox.GuestType.QEMU;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,8 @@ import pivm.engine.model.inventory.AddressFacts;
 import pivm.engine.model.inventory.ClusterVotes;
 import pivm.engine.model.inventory.HaManager;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.NodePath;
+import pivm.engine.model.inventory.PathFacts;
 import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.GuestAttachment;
@@ -40,6 +43,19 @@ class RoutesToOneConfigTest {
   private static final String USUAL =
       "name=db memory=1024 boot=order=scsi0 net0=virtio,bridge=vmbr0 scsi0=ceph:vm-310-disk-0,size=8G";
 
+  private static final PathFacts PATHS =
+      new PathFacts(
+          Map.of(
+              new PathFacts.Place("pve-1", "/dev/gone"),
+              new NodePath(NodePath.Type.MISSING),
+              new PathFacts.Place("pve-1", "/dev/parport9"),
+              new NodePath(NodePath.Type.MISSING),
+              new PathFacts.Place("pve-1", "/dev/ttyUSB9"),
+              new NodePath(NodePath.Type.MISSING),
+              new PathFacts.Place("pve-1", "/dev/there"),
+              new NodePath(NodePath.Type.DEVICE)),
+          Map.of());
+
   enum Route {
     EDIT,
     CLONE,
@@ -61,6 +77,9 @@ class RoutesToOneConfigTest {
           none       |                                      | net0=virtio,bridge=vmbr9                         | START        | can no longer start: pve-1 has no bridge vmbr9
           none       |                                      | cores=64                                         | START        | it has 64 CPUs
           none       | net0=virtio,bridge=vmbr9             |                                                  | START        | can start again
+          none       | scsi1=/dev/gone,backup=0             | scsi1=/dev/there,backup=0                        | START        | can start again
+          none       |                                      | serial0=/dev/ttyUSB9                             | START        | /dev/ttyUSB9 doesn't exist on pve-1
+          none       |                                      | parallel0=/dev/parport9                          | START        | /dev/parport9 doesn't exist on pve-1
           none       |                                      | ostype=win11                                     | BOOT         | doesn't boot on the CPU type kvm64
           none       |                                      | boot=order=ide2                                  | BOOT         | lacks the system disk scsi0
           none       | scsi1=ceph:vm-310-disk-1,backup=0    | scsi1=ceph:vm-310-disk-1,size=8G                 | BACKUP_DISKS | scsi1 is now included
@@ -124,6 +143,53 @@ class RoutesToOneConfigTest {
         .contains("has no bridge vmbr9", "leave out --live");
   }
 
+  /** Each storage has 500 GiB free. A rollback makes no volumes. */
+  @ParameterizedTest
+  @CsvSource({"thick, 400, false", "thick, 600, true", "thin, 600, false", "zfs, 600, false"})
+  void allRoutesNeedTheSameSpaceForANewDisk(String storage, int gib, boolean blocked) {
+    for (Route route : EnumSet.complementOf(EnumSet.of(Route.ROLLBACK))) {
+      boolean copied = route == Route.CLONE || route == Route.RESTORE;
+      var after =
+          config("scsi1=" + storage + (copied ? ":vm-310-disk-1,size=" + gib + "G" : ":" + gib));
+      World world = world(route, "none", config(null), after).preflight(VMID);
+
+      assertThat(review(world, "none", after).verdicts())
+          .as("%s", route)
+          .filteredOn(Verdict::isBlocked)
+          .extracting(Verdict::rail)
+          .filteredOn(Rail.SPACE::equals)
+          .hasSize(blocked ? 1 : 0);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"thin, blocked.*empty blocks.*leave out --live.*", "zfs, ''"})
+  void aLiveRestoreFillsAThinDiskLikeALiveMove(String storage, String verdict) {
+    World world = world(Route.RESTORE, "none", config(null), config(null)).preflight(VMID);
+    world.steps.add(world.steps.removeLast().with(restore("live-restore=1")));
+
+    ReviewedPlan reviewed =
+        review(world, "none", config("scsi0=" + storage + ":vm-310-disk-0,size=600G"));
+
+    assertThat(World.said(reviewed, Rail.SPACE, "310/restore")).matches(verdict);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void noRouteStartsAGuestWhosePathIsGone(Route route) {
+    var after = config("serial0=/dev/gone" + (route == Route.RECREATION ? " scsi0=ceph:8" : ""));
+    World world = world(route, "none", config(null), after).preflight(VMID);
+    world.step("start", new Operation.Start(QEMU, VMID), world.steps.getLast().id());
+
+    ReviewedPlan reviewed = review(world, "none", after);
+
+    assertThat(World.ids(reviewed.runnable())).doesNotContain("310/start");
+    assertThat(reviewed.verdicts())
+        .filteredOn(Verdict::isBlocked)
+        .asString()
+        .contains("/dev/gone doesn't exist on pve-1");
+  }
+
   private static ReviewedPlan review(World world, String tie, SortedMap<String, String> saved) {
     ReviewRequest plain = world.request();
     return Rails.review(
@@ -161,6 +227,7 @@ class RoutesToOneConfigTest {
             .node("pve-3", 64, 4)
             .storage("ceph", "rbd", true, "images")
             .storage("thin", "lvmthin", "images")
+            .storage("thick", "lvm", "images")
             .storage("zfs", "zfspool", "images")
             .storage("tank", "zfspool", "images")
             .only("tank", "pve-1")
@@ -217,7 +284,7 @@ class RoutesToOneConfigTest {
         new HaManager("pve-2", true, false, false, false, World.set(), World.set(), Set.of());
     var job = new ReplicationJob("310-0", VMID, "pve-2", true, false, null);
     read =
-        read.withHosting(read.hosting().withVotes(votes).withHa(manager))
+        read.withHosting(read.hosting().withVotes(votes).withHa(manager).withPaths(PATHS))
             .withCluster(
                 read.cluster().withReplication(tie.equals("replicated") ? List.of(job) : List.of()))
             .withObjects(

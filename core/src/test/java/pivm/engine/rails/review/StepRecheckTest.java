@@ -108,7 +108,7 @@ class StepRecheckTest {
     assertThat(again(reviewed, world, "310/snapshot"))
         .singleElement()
         .asString()
-        .contains("can no longer be snapshotted: thin has 1 GiB free");
+        .contains("in thin", "for a snapshot, but only 1 GiB is free");
 
     World moved = world("scsi0: local:310/vm-310-disk-0.raw,size=8G");
     assertThat(again(reviewed, moved, "310/snapshot"))

@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.AddressFacts;
 import pivm.engine.model.inventory.ClusterObjects;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.DueWork;
 import pivm.engine.rails.FreshReadings;
@@ -244,5 +245,45 @@ class SpaceRailTest {
     assertThat(recheck(reviewed)).isEmpty();
     free("pool", "a", 50);
     assertThat(recheck(reviewed)).extracting(Verdict::rail).containsExactly(Rail.SPACE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"raw,''", "qcow2,blocked.*empty blocks.*"})
+  void aLiveCopyOfAQcow2FileSwellsToo(String format, String verdict) {
+    storage("old", "dir");
+    storage("new", "lvmthin");
+    world.vm(200, "big", "a", true, "scsi0: old:200/vm-200-disk-0." + format + ",size=1200G");
+    world.step("move", new Operation.MoveDisk(QEMU, 200, "scsi0", "new", null));
+    assertThat(said("200/move")).matches(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lvm,.qcow2,900,true", "lvmthin,'',1,false"})
+  void snapshotsAddUpIfTheyAreCopies(String type, String suffix, long free, boolean blocked) {
+    storage("pool", type);
+    free("pool", "a", free);
+    for (int vmid : List.of(200, 201)) {
+      world.vm(
+          vmid,
+          "vm" + vmid,
+          "a",
+          false,
+          "scsi0: pool:vm-" + vmid + "-disk-0" + suffix + ",size=500G");
+      world.step("snapshot", new Operation.TakeSnapshot(QEMU, vmid, "mine", ""));
+    }
+    assertThat(world.review().verdicts().stream().filter(Verdict::isBlocked).map(Verdict::step))
+        .isEqualTo(blocked ? List.of("201/snapshot") : List.of());
+  }
+
+  @Test
+  void aDownloadLeavesLessForThePlansGuests() {
+    storage("pool", "dir");
+    free("pool", "a", 6);
+    var origin =
+        new ImageOperation.Origin("os", "", "https://example.org/a", null, "", null, 6 * GIB);
+    world.step("fetch", new ImageOperation.Download("pool", "import", "a.qcow2", origin));
+    create(200, "pool:8");
+    assertThat(said("200/create"))
+        .matches("blocked.*nothing is free after the plan's earlier steps.*");
   }
 }

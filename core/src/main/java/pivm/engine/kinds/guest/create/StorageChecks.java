@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -15,6 +14,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Obstacle;
+import pivm.engine.rails.space.StorageSpace;
 import pivm.proxmox.GuestType;
 
 /** Checks that the storages named in a guest's manifest exist and can hold the guest. */
@@ -170,13 +170,7 @@ final class StorageChecks {
   }
 
   private static String free(Storage storage) {
-    long most =
-        storage.use().values().stream()
-            .map(Storage.Use::available)
-            .filter(Objects::nonNull)
-            .mapToLong(Long::longValue)
-            .max()
-            .orElse(-1);
+    long most = StorageSpace.mostFree(storage).orElse(-1);
     return most < 0
         ? ""
         : String.format(Locale.ROOT, " (%.1f GiB free)", most / (double) (1L << 30));
