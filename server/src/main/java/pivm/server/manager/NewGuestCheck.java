@@ -19,7 +19,8 @@ import pivm.server.service.EntryEditRequest;
  */
 final class NewGuestCheck {
   private static final Pattern TYPED =
-      Pattern.compile("(hostname|memory|cores|storage|net0|ssh_keys)=");
+      Pattern.compile(
+          "(hostname|memory|cores|storage|net0|ssh_keys|cloud_init[.](ipconfig0|sshkeys))=");
   private static final Pattern CHOSEN = Pattern.compile("(type|template)=");
   private static final int LOWEST_VMID = 100;
 

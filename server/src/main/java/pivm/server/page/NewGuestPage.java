@@ -41,7 +41,7 @@ public final class NewGuestPage {
         {}{}
         <p><label for="storage">Storage</label><select id="storage" name="storage">{}</select></p>
         {}
-        <p><label for="node">Node</label><select id="node" name="node"><option value="">automatic: most free memory</option>{}</select></p>
+        <p class="wide-field"><label for="node">Node</label><select id="node" name="node"><option value="">automatic: most free memory</option>{}</select></p>
         <p><label for="bridge">Network</label><select id="bridge" name="bridge">{}</select></p>
         {}{}{}
         <p class="wide-field"><label for="key">SSH public key for the first login</label><input id="key" name="key" value="{}" placeholder="ssh-ed25519 …"></p>
@@ -65,20 +65,31 @@ public final class NewGuestPage {
         places("node", seen.nodes()),
         Html.all(seen.bridges().stream().map(one -> option("bridge", one, one)).toList()),
         text("vlan", "VLAN", "", new Html(" inputmode=\"numeric\" placeholder=\"none\"")),
-        text("address", "Address/length", "", new Html(" placeholder=\"DHCP\"")),
-        text("gateway", "Gateway", "", new Html(" placeholder=\"automatic\"")),
+        text(
+            "address", "IP address", "", new Html(" placeholder=\"DHCP\""), "such as 10.0.0.53/24"),
+        text(
+            "gateway",
+            "Gateway",
+            "",
+            new Html(" placeholder=\"automatic\""),
+            "for a static address"),
         sent.getOrDefault("key", ""));
   }
 
   private Html text(String name, String title, String usual, Html more) {
+    return text(name, title, usual, more, "");
+  }
+
+  private Html text(String name, String title, String usual, Html more, String hint) {
     return Html.of(
-        "<p><label for=\"{}\">{}</label><input id=\"{}\" name=\"{}\" value=\"{}\"{}></p>",
+        "<p><label for=\"{}\">{}</label><input id=\"{}\" name=\"{}\" value=\"{}\"{}>{}</p>",
         name,
         title,
         name,
         name,
         sent.getOrDefault(name, usual),
-        more);
+        more,
+        Html.when(!hint.isEmpty(), Html.of("<small>{}</small>", hint)));
   }
 
   private Html group(String title, List<String> volumes) {

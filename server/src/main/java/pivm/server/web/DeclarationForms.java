@@ -1,10 +1,8 @@
 package pivm.server.web;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.server.page.DatacenterPage;
 import pivm.server.page.DraftPreview;
 import pivm.server.page.EditPage;
@@ -160,7 +158,7 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
       case "job" ->
           new EntryEditRequest(
               Kind.JOIN_JOB, 0, List.of("backup_job=" + form.text("job")), title, form.text("of"));
-      case "add" -> new EntryEditRequest(Kind.ADD, vmid, added(form), title);
+      case "add" -> new EntryEditRequest(Kind.ADD, vmid, NewGuestForm.fields(form), title);
       case "place" ->
           new EntryEditRequest(Kind.PLACE, vmid, List.of("node=" + form.text("with")), title);
       case "as-it-runs" -> new EntryEditRequest(Kind.AS_IT_RUNS, vmid, List.of(), title);
@@ -172,72 +170,5 @@ record DeclarationForms(ClusterService service, LoggedInUser visitor, PageFrame 
       case "ignore" -> new EntryEditRequest(Kind.IGNORE, vmid, List.of(), title);
       default -> throw new AccessRefused(false, "There is no such change. Nothing was proposed.");
     };
-  }
-
-  private static List<String> added(FormData form) {
-    String template = form.text("template");
-    if (template.matches("(lxc|vm)/\\d+")) {
-      return cloned(form, template.split("/", 2));
-    }
-    boolean container = template.contains(":vztmpl/");
-    // A cloud image has no installer, so the login credentials must be set here.
-    boolean cloud = NewGuestDefaults.usesCloudInit(template);
-    String address = address(form);
-    if (!container && !cloud && !form.text("address").isBlank()) {
-      throw new AccessRefused(
-          false, "This image asks for its address itself, so leave the address empty.");
-    }
-    String tag = form.text("vlan").isBlank() ? "" : ",tag=" + form.text("vlan").strip();
-    String bridge = "bridge=" + form.text("bridge") + tag;
-    List<String> fields = new ArrayList<>();
-    fields.add("type=" + (container ? "lxc" : "vm"));
-    put(fields, "hostname", form.text("hostname"));
-    put(fields, "template", template);
-    put(fields, "memory", form.text("memory"));
-    put(fields, "cores", form.text("cores"));
-    if (!form.text("storage").isEmpty() && !form.text("disk").isBlank()) {
-      put(fields, "storage", form.text("storage") + ":" + form.text("disk").strip());
-    }
-    put(fields, "net0", container ? "name=eth0," + bridge + "," + address : "virtio," + bridge);
-    put(fields, "node", form.text("node"));
-    fields.add("state=running");
-    if (container) {
-      // Without this setting, systemd delays each login by 25 seconds.
-      fields.add("options.features=nesting=1");
-      put(fields, "ssh_keys", form.text("key"));
-    } else if (cloud) {
-      fields.add("cloud_init.enable=true");
-      fields.add("cloud_init.user=admin");
-      fields.add("cloud_init.ipconfig0=" + address);
-      put(fields, "cloud_init.sshkeys", form.text("key"));
-    }
-    return fields;
-  }
-
-  private static String address(FormData form) {
-    String address = form.text("address").strip();
-    String gateway = form.text("gateway").strip();
-    return address.isEmpty()
-        ? "ip=dhcp"
-        : "ip=" + address + (gateway.isEmpty() ? "" : ",gw=" + gateway);
-  }
-
-  private static void put(List<String> fields, String name, String value) {
-    if (!value.isBlank()) {
-      fields.add(name + "=" + value.strip());
-    }
-  }
-
-  /**
-   * A clone keeps its template's sizes and network, so the form's are ignored.
-   *
-   * @param source the template's type and VMID
-   */
-  private static List<String> cloned(FormData form, String[] source) {
-    List<String> fields = new ArrayList<>(List.of("type=" + source[0], "template=" + source[1]));
-    put(fields, "hostname", form.text("hostname"));
-    put(fields, "node", form.text("node"));
-    fields.add("state=running");
-    return fields;
   }
 }
