@@ -348,7 +348,7 @@ class SafeRestoreTest {
       String plan = scene.run("guest restore 100");
       assertThat(scene.run("guest restore 100 --json"))
           .containsPattern(
-              "overwrite with a backup vm 100[^\"]*you would have no way back[^\"]*usb3");
+              "restore from a backup vm 100[^\"]*you would have no way back[^\"]*usb3");
       assertThat(plan).contains("would have no way back", "usb3");
       assertThat(scene.run(RestoreScene.confirming("guest restore 100", plan)))
           .endsWith("exit DONE");

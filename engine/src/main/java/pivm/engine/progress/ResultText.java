@@ -24,6 +24,9 @@ final class ResultText {
       if (done.getLast() instanceof Operation.Destroy) {
         return "created and removed again";
       }
+      if (any(done, one -> one instanceof Operation.Create create && create.restores())) {
+        return "restored";
+      }
       return destroyed ? "re-created" : "created";
     }
     if (destroyed) {

@@ -89,13 +89,16 @@ public final class DestructiveActions {
                       true)
                   .about(before.isRestored(step)));
       case Operation.Create create when create.overwrites() ->
-          one(Kind.DESTROY, "overwrite with a backup");
+          List.of(new DestructiveAction(Kind.DESTROY, "restore from a backup", true));
       case Operation.Stop _ -> running ? one(Kind.STOP, "power off immediately") : List.of();
       case Operation.Shutdown _ ->
           !running
               ? List.of()
               : before.startsAgain(step)
-                  ? obvious(Kind.RESTART, "restart", forced(step.operation(), before))
+                  ? obvious(
+                      Kind.RESTART,
+                      before.isRestored(step) ? "shut down" : "restart",
+                      forced(step.operation(), before))
                   : obvious(Kind.SHUTDOWN, "shut down", forced(step.operation(), before));
       case Operation.Reboot _ ->
           running ? obvious(Kind.RESTART, "restart", forced(step.operation(), before)) : List.of();

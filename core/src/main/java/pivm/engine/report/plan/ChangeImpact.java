@@ -18,6 +18,8 @@ import pivm.proxmox.GuestType;
 public enum ChangeImpact {
   DESTROYED(PlanSign.DESTROYS, "destroyed", "destroy"),
   RECREATED(PlanSign.DESTROYS, "re-created", "re-create"),
+  /** A backup replaces the guest. */
+  RESTORED(PlanSign.DESTROYS, "restored", "restore"),
   STOPS(PlanSign.DISTURBS, "stops", "stop"),
   RESTARTS(PlanSign.DISTURBS, "restarts", "restart"),
   /** The guest restarts if its upgrade needs that, or fails and is rolled back. */
@@ -60,7 +62,7 @@ public enum ChangeImpact {
 
   /** The first word of a line in a pipe. Scripts look for it, so it can't be reworded. */
   public String word() {
-    return word;
+    return this == RESTORED ? RECREATED.word : word;
   }
 
   /** The words before a name: {@code destroy}. */
@@ -75,7 +77,7 @@ public enum ChangeImpact {
 
   private boolean isPassive() {
     return switch (this) {
-      case DESTROYED, RECREATED, CREATED, FETCHED, EMPTIED, ROLLED_BACK, CHANGED -> true;
+      case DESTROYED, RECREATED, RESTORED, CREATED, FETCHED, EMPTIED, ROLLED_BACK, CHANGED -> true;
       case LIVE,
           PARTLY_LIVE,
           STOPS,
@@ -108,7 +110,8 @@ public enum ChangeImpact {
    */
   String predicate(boolean several) {
     return switch (this) {
-      case DESTROYED, RECREATED, CREATED, FETCHED, EMPTIED, ROLLED_BACK -> "will be " + word;
+      case DESTROYED, RECREATED, RESTORED, CREATED, FETCHED, EMPTIED, ROLLED_BACK ->
+          "will be " + word;
       case LIVE, PARTLY_LIVE, CHANGED -> several ? "change" : "changes";
       case STOPS, RESTARTS, PAUSES, WAITS, STARTS, BROUGHT_BACK -> several ? verb : word;
       case MAY_RESTART -> verb;
@@ -117,7 +120,7 @@ public enum ChangeImpact {
   }
 
   boolean destroys() {
-    return this == DESTROYED || this == RECREATED;
+    return this == DESTROYED || this == RECREATED || this == RESTORED;
   }
 
   /**
@@ -125,7 +128,10 @@ public enum ChangeImpact {
    */
   static ChangeImpact of(Change change, List<StepLine> steps) {
     return switch (change.action()) {
-      case DESTROY -> any(steps, Operation::makesGuest) ? RECREATED : DESTROYED;
+      case DESTROY ->
+          steps.stream().anyMatch(line -> line.step().restores())
+              ? RESTORED
+              : any(steps, Operation::makesGuest) ? RECREATED : DESTROYED;
       case CREATE ->
           switch (change.kind().made()) {
             case CREATED -> CREATED;

@@ -13,7 +13,16 @@ import pivm.engine.report.plan.PlanGroup.Category;
 /** Writes the first line of a plan, which summarizes the plan in numbers. */
 final class PlanHeadline {
   private static final List<String> VERBS =
-      List.of("create", "download", "run", "change", "start", "stop", "re-create", "destroy");
+      List.of(
+          "create",
+          "download",
+          "run",
+          "change",
+          "start",
+          "stop",
+          "restore",
+          "re-create",
+          "destroy");
 
   /**
    * @param lines a line for each object
@@ -145,7 +154,7 @@ final class PlanHeadline {
 
   private static String verb(ChangeImpact impact) {
     return switch (impact) {
-      case CREATED, FETCHED, STARTS, STOPS, RECREATED, DESTROYED -> impact.verb();
+      case CREATED, FETCHED, STARTS, STOPS, RESTORED, RECREATED, DESTROYED -> impact.verb();
       case REHEARSED -> "run";
       default -> "change";
     };

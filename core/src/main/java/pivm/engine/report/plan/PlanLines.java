@@ -330,7 +330,7 @@ public final class PlanLines {
                     && !write.hasCall()))) {
       before(steps, StepState.ASKS).ifPresent(name -> notes.add("Only after " + name + "."));
     }
-    if (happening.destroys() && isOfBackup(change)) {
+    if (happening == ChangeImpact.RESTORED) {
       notes.add("It is restored from a backup. All data written since that backup is lost.");
     }
     if (check != null) {
