@@ -3,11 +3,9 @@ package pivm.engine.kinds.guest.restore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -17,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.change.FileNotes;
-import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ImageMark;
@@ -35,16 +32,11 @@ import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.plan.Advice;
-import pivm.engine.model.plan.Change;
-import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.MarkedNote;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanBasis;
@@ -52,7 +44,6 @@ import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.backup.LastBackup;
 import pivm.engine.rails.backup.SnapshotReplication;
 import pivm.engine.rails.prediction.PredictedState;
@@ -246,10 +237,11 @@ public final class RecreationPlanner {
         old != null && old.ha() != null && HighAvailability.NONE.equals(entry.compared().ha());
     var carryover =
         new Carryover(old, successor(creationSteps), leavesHa ? ties.withoutHa() : ties, inventory);
+    var change = new RecreationChange(vmid, steps, inventory);
     List<String> notes =
         Stream.of(
                 foreign.notes(),
-                losses(entry, old, ties),
+                change.losses(entry, old, ties),
                 KeptRawLines.notes(entry, old, ties),
                 FileNotes.of(steps, inventory).stream().map(MarkedNote::text).toList(),
                 carryover.notes(),
@@ -259,7 +251,7 @@ public final class RecreationPlanner {
             .flatMap(List::stream)
             .toList();
     return Planner.assemble(
-        List.of(change(entry, creation.changes(), old, dataDisks, notes)),
+        List.of(change.of(entry, creation.changes(), old, dataDisks, notes)),
         carryover.added(vmid, steps),
         List.of(),
         inventory.unknown(),
@@ -282,30 +274,6 @@ public final class RecreationPlanner {
     return refused(
         "its data disks are on %s, but its manifest specifies node %s; change the node to %1$s first"
             .formatted(home, entry.node()));
-  }
-
-  /** Names what the new guest lacks or gains. Only a clone gets raw lines: those of its source. */
-  private List<String> losses(DesiredGuest entry, @Nullable ObservedGuest old, FormerTies ties) {
-    ObservedGuest next = PredictedState.after(inventory, steps, Instant.EPOCH).guest(vmid);
-    GuestConfig config = next == null ? null : next.config();
-    if (old == null || config == null) {
-      return List.of();
-    }
-    var settings = new LostSettings(old, config);
-    List<String> raw = ties.rawLines().apply(old);
-    ObservedGuest source =
-        entry.origin() instanceof Origin.Clone clone ? inventory.guest(clone.source()) : null;
-    if (source == null) {
-      return settings.byRecreation(entry, raw);
-    }
-    List<String> inherited = ties.rawLines().apply(source);
-    return Stream.concat(
-            settings
-                .byRecreation(
-                    entry, raw.stream().filter(line -> !inherited.contains(line)).toList())
-                .stream(),
-            settings.fromSource(entry, source, raw, inherited).stream())
-        .toList();
   }
 
   /** An import leaves out the values with passwords, so only the guest itself has them. */
@@ -592,73 +560,8 @@ public final class RecreationPlanner {
     return new Operation.Create(create.type(), create.vmid(), parameters);
   }
 
-  private Change change(
-      DesiredGuest entry,
-      List<Change> creationChanges,
-      @Nullable ObservedGuest old,
-      Map<String, DiskSetting.Attach> dataDisks,
-      List<String> furtherNotes) {
-    List<FieldChange> fields = new ArrayList<>();
-    if (old != null) {
-      for (FieldChange disk : GuestRemoval.disks(old)) {
-        if (!dataDisks.containsKey(disk.path())) {
-          fields.add(disk);
-        }
-      }
-    }
-    List<String> notes = new ArrayList<>();
-    dataDisks.forEach(
-        (key, disk) -> notes.add(key + " (" + disk.volume() + ") is kept with its data"));
-
-    notes.addAll(LostSettings.unusedDisks(fields));
-    if (old != null
-        && entry.pool() != null
-        && !entry.pool().isEmpty()
-        && !entry.pool().equals(old.pool())) {
-      notes.add("it joins the pool " + entry.pool());
-    }
-    if (old != null) {
-      notes.addAll(joinsHa(old));
-    }
-    if (old != null && old.running() && entry.power() == DesiredGuest.Power.STOPPED) {
-      notes.add("it is left stopped, as its entry says");
-    }
-    notes.addAll(furtherNotes);
-
-    Set<String> shown = Set.copyOf(dataDisks.keySet());
-    creationChanges.forEach(change ->
-        change.fields().stream()
-            .filter(field -> !shown.contains(field.path()))
-            .forEach(fields::add));
-    return new Change(
-        ObjectKind.GUESTS,
-        old == null ? entry.asSubject() : old.asSubject(),
-        creationChanges.getFirst().node(),
-        old == null ? ChangeAction.CREATE : ChangeAction.DESTROY,
-        "asked",
-        fields,
-        notes);
-  }
-
   private static boolean prepares(Step step) {
     return step.operation() instanceof ContainerImageOperation.PullImage
         || step.operation() instanceof GuestFileOperation.PutFile;
-  }
-
-  /** Names the parts of HA that the old guest doesn't belong to. */
-  private List<String> joinsHa(ObservedGuest old) {
-    Set<String> rules = inventory.cluster().haRulesOf(OperationCalls.serviceId(old.type(), vmid));
-    var joined = new LinkedHashSet<String>();
-    for (Step step : steps) {
-      if (step.operation() instanceof Operation.SetHa && old.ha() == null) {
-        joined.add("HA");
-      } else if (step.operation() instanceof Operation.JoinHaRule join
-          && !rules.contains(join.rule())) {
-        joined.add("the HA rule " + join.rule());
-      }
-    }
-    return joined.isEmpty()
-        ? List.of()
-        : List.of("it joins " + SpelledNumbers.list(List.copyOf(joined)));
   }
 }
