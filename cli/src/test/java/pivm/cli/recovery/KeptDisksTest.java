@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import pivm.cli.fixture.RestoreScene;
 import pivm.simulator.SimulatedCluster;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.config.Kind;
 import pivm.simulator.shape.Shape;
 import pivm.simulator.state.Volume;
@@ -163,6 +164,48 @@ class KeptDisksTest {
       scene.api("PUT", keeper, "delete=unused0");
       assertThat(scene.approved("resume --yes")).endsWith("exit DONE");
       assertWhole(scene, "wanted");
+    }
+  }
+
+  @Test
+  void theContainerRunsAgainIfItsKeeperCannotBeCreated() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      backedUp(scene, Kind.LXC);
+      scene
+          .simulation
+          .cluster()
+          .intercept((call, answer) ->
+              call.isWrite() && call.path().endsWith("/lxc")
+                  ? SimResponse.empty(400, "bad template")
+                  : answer.apply(call));
+      assertThat(scene.approved("guest restore 300 --start"))
+          .contains("bad template", "300/start-again");
+      assertWhole(scene, "broken");
+    }
+  }
+
+  @Test
+  void aDiskThatCouldNotReturnToAReplicatedContainerBlocks() throws IOException {
+    try (var scene = new RestoreScene(Shape.ZFS, folder, "VM.Replicate")) {
+      scene.api("POST", "/storage", "storage=data", "type=dir", "path=/data", "content=rootdir");
+      scene.api("PUT", "/nodes/pve-2/lxc/103/config", "mp0=data:1,mp=/data,replicate=0");
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+      assertThat(scene.run("guest restore 103"))
+          .contains("remove the replication job 103-0")
+          .endsWith("exit BLOCKED");
+    }
+  }
+
+  @Test
+  void keepingADiskTakesThePrivilegeToAllocateOnItsStorage() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.api("POST", "/storage", "storage=data", "type=dir", "path=/data", "content=rootdir");
+      scene.api("PUT", "/nodes/pve-1/lxc/101/config", "mp0=data:1,mp=/data");
+      scene.api("PUT", "/access/acl", "path=/storage/data", "users=ops@pve", "roles=PVEAuditor");
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+      assertThat(scene.run("guest restore 101"))
+          .contains("Datastore.AllocateSpace on /storage/data")
+          .endsWith("exit NOT_PERMITTED");
     }
   }
 

@@ -25,6 +25,7 @@ final class BackupOutages {
   /** A guest that has been off for longer is probably meant to be. */
   private static final Duration RESUMED_WITHIN = Duration.ofDays(1);
 
+  private final List<Step> steps;
   private final List<StepId> plan;
   private final RunParts parts;
   private final BasisTracker basis;
@@ -35,6 +36,7 @@ final class BackupOutages {
    */
   BackupOutages(List<Step> plan, RunParts parts, BasisTracker basis, @Nullable History history) {
     this.plan = plan.stream().map(Step::stepId).toList();
+    this.steps = plan;
     this.parts = parts;
     this.basis = basis;
     this.history = history;
@@ -75,10 +77,38 @@ final class BackupOutages {
         && step.id().equals(RestartSteps.backupAfterShutdown(step.vmid(), plan));
   }
 
-  /** True if a guest has to be started again, because the backup that it is off for wasn't made. */
-  boolean wasInVain(Step step, StepStatus result) {
-    return (RestartSteps.NOT_BACKED_UP.contains(result) && keepsGuestDown(step))
-        || (result == StepStatus.FAILED && WithoutBackup.skips(step) && wasLeftOff(step.vmid()));
+  /**
+   * Tells if a step's result leaves a guest off in vain: its backup wasn't made, or the work ended
+   * before its disks were touched.
+   *
+   * @return the backup that the guest is off for; null if no guest has to be started again
+   */
+  @Nullable Step inVain(Step step, StepStatus result) {
+    if (step.operation() instanceof Operation.Backup) {
+      return (RestartSteps.NOT_BACKED_UP.contains(result) && keepsGuestDown(step))
+              || (result == StepStatus.FAILED
+                  && WithoutBackup.skips(step)
+                  && wasLeftOff(step.vmid()))
+          ? step
+          : null;
+    }
+    return result == StepStatus.FAILED && onlyPrepares(step) ? backupBefore(step) : null;
+  }
+
+  /** Returns the backup of a guest that is off, if only preparations lie between it and a step. */
+  private @Nullable Step backupBefore(Step step) {
+    List<Step> earlier = steps.stream().filter(one -> step.after().contains(one.id())).toList();
+    if (earlier.size() != 1) {
+      return null;
+    }
+    Step last = earlier.getFirst();
+    return keepsGuestDown(last) ? last : onlyPrepares(last) ? backupBefore(last) : null;
+  }
+
+  /** True for a snapshot's deletion, and for the creation of a guest that is to keep disks. */
+  private static boolean onlyPrepares(Step step) {
+    return step.operation() instanceof Operation.DeleteSnapshot
+        || (step.operation() instanceof Operation.Create && !step.restores());
   }
 
   /** True if an interrupted run has shut a guest down for a backup, and it is untouched since. */

@@ -92,13 +92,10 @@ final class StepRunner {
     return result;
   }
 
-  /**
-   * Starts a guest again if it was shut down for a backup that has failed; otherwise returns null.
-   */
+  /** Starts a guest again if it was shut down in vain; otherwise returns null. */
   @Nullable StepResult startAgain(Step step, StepResult result) {
-    return outages.wasInVain(step, result.status())
-        ? run(RestartSteps.afterBackup(step), List.of())
-        : null;
+    Step backup = outages.inVain(step, result.status());
+    return backup == null ? null : run(RestartSteps.afterBackup(backup), List.of());
   }
 
   /** Adds the run to the description of a safety snapshot; a plan can be run more than once. */

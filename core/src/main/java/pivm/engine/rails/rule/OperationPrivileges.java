@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
@@ -64,6 +65,13 @@ final class OperationPrivileges {
       case Operation.HandOver handOver -> {
         all.add(RequiredPrivileges.on(guest, "hand over its disks", "VM.Config.Disk"));
         all.add(RequiredPrivileges.on("/vms/" + handOver.to(), "give it a disk", "VM.Config.Disk"));
+        Stream.ofNullable(before.inventory().guest(step.vmid()))
+            .flatMap(giver -> GuestDisk.of(giver).stream())
+            .filter(disk -> disk.key().equals(handOver.disk()) && disk.storage() != null)
+            .forEach(disk ->
+                all.add(
+                    RequiredPrivileges.on(
+                        "/storage/" + disk.storage(), "hand over a disk there", SPACE)));
       }
       case Operation.TakeSnapshot _, Operation.DeleteSnapshot _ ->
           all.add(RequiredPrivileges.on(guest, "take and remove its snapshots", "VM.Snapshot"));

@@ -17,7 +17,9 @@ import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
@@ -240,6 +242,18 @@ final class KeptDisks {
           + container.node()
           + " has no container template; download any, or restore it as a new guest with --as next";
     }
+    // Neither replicate=0 nor a shared storage helps (pve-container, src/PVE/API2/LXC.pm
+    // move_volume).
+    for (ReplicationJob replication : inventory.cluster().replicationOf(vmid)) {
+      for (GuestDisk disk : parked.values()) {
+        Storage storage = inventory.storage(String.valueOf(disk.storage()));
+        if (storage != null && !storage.type().equals("zfspool")) {
+          return lead
+              + "Proxmox gives no volume on %s back to a replicated container; remove the replication job %s for the time of the restore, or restore it as a new guest with --as next"
+                  .formatted(storage.id(), replication.id());
+        }
+      }
+    }
     List<Snapshot> snapshots = container.snapshots();
     String job =
         snapshots == null || snapshots.isEmpty()
@@ -332,6 +346,12 @@ final class KeptDisks {
                     + " ("
                     + disk.volume()
                     + ") is not in this backup, and is kept with its present data"));
+    if (!parked.isEmpty()) {
+      notes.add(
+          "its volumes may swap names; afterwards, check any share or script on the node that names one (pivm guest show "
+              + vmid
+              + ")");
+    }
     if (keeper != null) {
       notes.add(KeeperSteps.note(keeper, parked.keySet()));
     }
