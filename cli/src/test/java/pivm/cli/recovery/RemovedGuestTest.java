@@ -68,7 +68,20 @@ class RemovedGuestTest {
                 "leaves out /srv/media and *.iso, so any files there are lost",
                 "/etc/vzdump.conf on pve-1");
       }
+      assertThat(scene.run("guest restore 101 --commands")).contains("--stdexcludes 0");
       assertThat(scene.run("guest restore 100")).doesNotContain("vzdump.conf");
+    }
+  }
+
+  @Test
+  void aBackupWithTheSameNameAndMacAddressIsNotDoubted() throws IOException {
+    try (var scene = new RestoreScene(Shape.ZFS, folder)) {
+      scene.run("import 101");
+      assertThat(scene.run("guest remove 101 --dry-run"))
+          .contains("Last backup")
+          .doesNotContain("earlier guest");
+      scene.set(101, "net0", "name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:00:09");
+      assertThat(scene.run("guest remove 101 --dry-run")).contains("earlier guest");
     }
   }
 

@@ -198,6 +198,16 @@ class SafetyBackupTest {
   }
 
   @Test
+  void aSmallPassedDiskIsBackedUpLikeAnyOther() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.set(100, "scsi1", "/dev/disk/by-id/usb-STICK,size=8G");
+      scene.run("import 100");
+      assertThat(scene.run("guest set 100 memory=5000 --apply --yes"))
+          .contains("✓ 100/backup", "✓ 100/configure");
+    }
+  }
+
+  @Test
   void anEditWhoseBackupHasFailedIsFinishedOnlyOnce() throws IOException {
     try (var scene = new RestoreScene(Shape.HOMELAB, folder)) {
       scene.set(102, "cores", "1");

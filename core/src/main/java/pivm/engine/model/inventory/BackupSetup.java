@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backupserver.Datastore;
 import pivm.engine.model.backupserver.ServerState;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * The backup jobs of a cluster, and the nodes' settings that affect them.
@@ -14,11 +15,13 @@ import pivm.engine.model.backupserver.ServerState;
  * @param jobs null if they can't be read
  * @param nodes the settings by node; nodes that were not read have no entry
  * @param servers the last reading of each backup server that has a recent one
+ * @param saved the configurations in the backups that were read, by volume
  */
 public record BackupSetup(
     @Nullable List<BackupJob> jobs,
     Map<String, NodeDefaults> nodes,
-    Map<Datastore, ServerState> servers) {
+    Map<Datastore, ServerState> servers,
+    Map<String, GuestConfig> saved) {
 
   /**
    * What applies on a node unless a job says otherwise. Each part is null if it is unknown.
@@ -43,7 +46,7 @@ public record BackupSetup(
   }
 
   public static BackupSetup of(@Nullable List<BackupJob> jobs) {
-    return new BackupSetup(jobs, Map.of(), Map.of());
+    return new BackupSetup(jobs, Map.of(), Map.of(), Map.of());
   }
 
   /** Returns null if there is no such job, or if the jobs can't be read. */
@@ -88,15 +91,19 @@ public record BackupSetup(
   }
 
   public BackupSetup withJobs(@Nullable List<BackupJob> others) {
-    return new BackupSetup(others, nodes, servers);
+    return new BackupSetup(others, nodes, servers, saved);
   }
 
   public BackupSetup withNodes(Map<String, NodeDefaults> read) {
-    return new BackupSetup(jobs, read, servers);
+    return new BackupSetup(jobs, read, servers, saved);
   }
 
   public BackupSetup withServers(Map<Datastore, ServerState> read) {
-    return new BackupSetup(jobs, nodes, read);
+    return new BackupSetup(jobs, nodes, read, saved);
+  }
+
+  public BackupSetup withSaved(Map<String, GuestConfig> read) {
+    return new BackupSetup(jobs, nodes, servers, read);
   }
 
   /** Returns null unless the storage is on a backup server that was read. */

@@ -2,6 +2,7 @@ package pivm.engine.rails.backup;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
@@ -13,6 +14,7 @@ import pivm.engine.rails.restore.UsableBackups;
 import pivm.engine.rails.space.DiskData;
 import pivm.engine.rails.space.SpaceNeed;
 import pivm.proxmox.config.ByteSize;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
@@ -36,30 +38,66 @@ public record BackupSize(SpaceNeed need, String text) {
       return limit;
     }
     Storage target = inventory.storage(backup.storage());
+    Storage.Volume last = target == null ? null : precedent(target, guest, inventory);
+    if (target == null || last == null) {
+      return limit;
+    }
+    SpaceNeed added = SpaceNeed.exactly(0);
+    List<GuestDisk> lacking = lacking(last, guest, inventory);
+    for (GuestDisk disk : lacking) {
+      added =
+          added.plus(
+              Objects.requireNonNullElse(data(new DiskData(guest, disk, inventory)), UNKNOWN.need));
+    }
+    String more =
+        lacking.isEmpty()
+            ? ""
+            : ", and up to "
+                + SpelledNumbers.size(added.most())
+                + " for "
+                + SpelledNumbers.list(lacking.stream().map(GuestDisk::key).toList());
+    if (target.isBackupServer() && last.id().startsWith(target.id() + ":")) {
+      // Proxmox doesn't tell how much the last one added.
+      return new BackupSize(
+          SpaceNeed.exactly(Math.min(limit.need.most(), LEAST_ROOM)).plus(added),
+          "only what has changed since its last backup there" + more);
+    }
+    SpaceNeed grown = SpaceNeed.exactly(last.size() + last.size() / 4).plus(added);
+    return limit.equals(UNKNOWN) || grown.most() < limit.need.most()
+        ? new BackupSize(grown, "about " + SpelledNumbers.size(last.size()) + more)
+        : limit;
+  }
+
+  /** Returns the backup from which the size of the next one on a storage follows; null for none. */
+  public static Storage.@Nullable Volume precedent(
+      Storage target, ObservedGuest guest, Inventory inventory) {
     Instant since = guest.config() == null ? null : GuestAge.creationTime(guest.config());
     List<Storage.Volume> earlier =
         KnownBackups.of(guest.vmid(), inventory)
-            .filter(one -> one.usableBackup() && BackupName.mayHold(guest.type(), one.id()))
+            .filter(one -> BackupName.mayHold(guest.type(), one.id()))
             .filter(one -> since == null || one.created() >= since.getEpochSecond())
             .toList();
-    if (target != null
-        && target.isBackupServer()
-        && KnownBackups.on(target, guest.vmid(), guest.node()).anyMatch(earlier::contains)) {
-      // Proxmox doesn't tell how much the last one added.
-      return new BackupSize(
-          SpaceNeed.exactly(Math.min(limit.need.most(), LEAST_ROOM)),
-          "only what has changed since its last backup there");
-    }
+    Storage.Volume there =
+        UsableBackups.newest(
+            KnownBackups.on(target, guest.vmid(), guest.node()).filter(earlier::contains));
     // A backup server lists a VM's backup with the sizes of its disks.
-    Storage.Volume last =
-        UsableBackups.newest(earlier.stream().filter(one -> !one.format().equals("pbs-vm")));
-    if (last == null) {
-      return limit;
+    return target.isBackupServer() && there != null
+        ? there
+        : UsableBackups.newest(earlier.stream().filter(one -> !one.format().equals("pbs-vm")));
+  }
+
+  /** Returns the disks that have been added to the guest's backups since an earlier one. */
+  private static List<GuestDisk> lacking(
+      Storage.Volume earlier, ObservedGuest guest, Inventory inventory) {
+    GuestConfig saved = inventory.cluster().backups().saved().get(earlier.id());
+    if (saved == null) {
+      return List.of();
     }
-    long grown = last.size() + last.size() / 4;
-    return limit.equals(UNKNOWN) || grown < limit.need.most()
-        ? new BackupSize(SpaceNeed.exactly(grown), "about " + SpelledNumbers.size(last.size()))
-        : limit;
+    List<String> held =
+        GuestDisk.of(saved).stream().filter(GuestDisk::inBackup).map(GuestDisk::key).toList();
+    return GuestDisk.of(guest).stream()
+        .filter(disk -> disk.inBackup() && !held.contains(disk.key()))
+        .toList();
   }
 
   private static BackupSize upperLimit(

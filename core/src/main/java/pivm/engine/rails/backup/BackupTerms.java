@@ -114,7 +114,10 @@ public record BackupTerms(
             : ". The backup doesn't contain "
                 + SpelledNumbers.list(lacking)
                 + ", which Proxmox leaves out")
-        + excludedByNode();
+        + excludedByNode()
+        + (JobOptions.lacksTmpdir(backup, guest, inventory)
+            ? ". Only root may use its job's tmpdir; if the backup fails without it, set it in /etc/vzdump.conf"
+            : "");
   }
 
   /**

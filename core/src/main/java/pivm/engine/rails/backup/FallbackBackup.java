@@ -25,6 +25,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /** The backup used when no snapshot is possible: a recent one made by PIVM, or a new one. */
 sealed interface FallbackBackup {
+  /** The bytes of passed disks that a backup copies for a change: as much as a system disk has. */
+  long MOST_PASSED = 64L << 30;
 
   /** A recent backup that can still be used. */
   record Recent(String volume, Duration age) implements FallbackBackup {}
@@ -85,7 +87,11 @@ sealed interface FallbackBackup {
         GuestDisk.of(guest).stream()
             .filter(disk -> guest.type() == GuestType.QEMU && disk.isPath() && disk.inBackup())
             .toList();
-    if (!passed.isEmpty()) {
+    if (passed.stream()
+            .mapToLong(
+                disk -> Objects.requireNonNullElse(BackupSize.nominal(disk), MOST_PASSED + 1))
+            .sum()
+        > MOST_PASSED) {
       return withPassedDisks(passed, guest.vmid());
     }
     List<Storage.Volume> older =

@@ -18,13 +18,15 @@ import pivm.proxmox.GuestType;
  */
 final class JobOptions {
   private static final String EXCLUDE = "exclude-path";
+  private static final String TMPDIR = "tmpdir";
   private static final String FLEECING = "fleecing";
   private static final Pattern FLEECING_STORAGE = Pattern.compile("storage=([^,]+)");
 
   private JobOptions() {}
 
   /**
-   * Returns the options of the job that backs the guest up to a storage; empty if there is none.
+   * Returns the options of the job that backs the guest up to a storage, without the exclusions if
+   * it is the last backup of some data.
    */
   static SortedMap<String, String> of(
       ObservedGuest guest, Storage storage, BackupPurpose purpose, Inventory inventory) {
@@ -38,6 +40,7 @@ final class JobOptions {
         .removeIf(option ->
             !switch (option.getKey()) {
               case "bwlimit", "ionice", "performance" -> inventory.rights().has("/", "Sys.Modify");
+              case TMPDIR -> container && inventory.rights().everything();
               case FLEECING ->
                   !container
                       && guest.running()
@@ -49,7 +52,19 @@ final class JobOptions {
             });
     // The inventory joins the paths with commas. Any other comma may be a part of a name.
     options.computeIfPresent(EXCLUDE, (_, paths) -> paths.replaceAll(",(?=[/*])", "\n"));
+    if (container && purpose.precedesLoss()) {
+      // Otherwise /tmp and /var/tmp are left out.
+      options.put("stdexcludes", "0");
+    }
     return options;
+  }
+
+  /** True if a container's job has a folder for temporary files that a backup can't use. */
+  static boolean lacksTmpdir(Operation.Backup backup, ObservedGuest guest, Inventory inventory) {
+    return guest.type() == GuestType.LXC
+        && !inventory.rights().everything()
+        && GuestJobs.of(inventory, guest).on(backup.storage()).jobs().stream()
+            .anyMatch(job -> job.fields().containsKey(TMPDIR));
   }
 
   private static boolean canFleece(String value, String node, Inventory inventory) {

@@ -6,7 +6,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.ConntrackState;
@@ -22,7 +21,6 @@ import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.rails.consequence.AccessComparison;
 import pivm.engine.rails.consequence.ConsequenceNeeds;
 import pivm.engine.rails.rule.VersionRail;
-import pivm.proxmox.GuestType;
 
 /** Reads what the consequences of a plan depend on, and nothing if the plan has no steps. */
 final class ConsequenceFacts {
@@ -61,10 +59,7 @@ final class ConsequenceFacts {
       use(NodeDefaultsReading.completed(context.proxmox(), inventory, nodes, false));
       inventory = observer.details(inventory, needs.backups());
     }
-    List<String> backingUp = nodesOfContainerBackups();
-    if (!backingUp.isEmpty()) {
-      inventory = NodeDefaultsReading.completed(context.proxmox(), inventory, backingUp, false);
-    }
+    inventory = BackupFacts.completed(context.proxmox(), steps, inventory);
     PlanningNeeds replicas = needs.replicas();
     if (!replicas.isEmpty()) {
       inventory = observer.details(inventory, replicas);
@@ -97,22 +92,6 @@ final class ConsequenceFacts {
             .collect(Collectors.toSet());
     return guests.stream()
         .filter(guest -> judged.contains(guest.vmid()) || (!made && guest.byHa()))
-        .toList();
-  }
-
-  /** Returns the unread nodes where a container's backup is planned, or will be offered. */
-  private List<String> nodesOfContainerBackups() {
-    return steps.stream()
-        .map(Step::operation)
-        .filter(one ->
-            one.destroysGuest()
-                || one instanceof Operation.DeleteVolume
-                || one instanceof Operation.Backup)
-        .flatMap(one -> Stream.ofNullable(inventory.guest(one.vmid())))
-        .filter(guest -> guest.type() == GuestType.LXC)
-        .map(ObservedGuest::node)
-        .distinct()
-        .filter(node -> inventory.cluster().backups().on(node).excludedPaths() == null)
         .toList();
   }
 

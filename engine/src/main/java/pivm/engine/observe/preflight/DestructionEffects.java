@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Reading;
@@ -88,26 +89,33 @@ final class DestructionEffects {
               .orElseThrow();
       backups.set(
           0,
-          new Preflight.Backup(
-              last.volume(),
-              last.taken(),
-              last.certain(),
-              problem(
-                  VolumeReading.of(row),
-                  holders.getOrDefault(last.volume(), guest.node()),
-                  inventory)));
+          opened(
+              last,
+              VolumeReading.of(row),
+              holders.getOrDefault(last.volume(), guest.node()),
+              inventory));
     }
     return backups.isEmpty() && !refused.isEmpty()
         ? Reading.unreadable("backups can't be read on " + String.join(", ", refused))
         : Reading.of(List.copyOf(backups));
   }
 
-  /** Returns why the user couldn't restore a backup once the guest is gone; null if they could. */
-  private @Nullable String problem(Storage.Volume backup, String node, Inventory inventory) {
+  /** Adds what a backup's configuration tells: whose it is, and if the user could restore it. */
+  private Preflight.Backup opened(
+      Preflight.Backup listed, Storage.Volume backup, String node, Inventory inventory) {
     GuestConfig saved = SavedConfig.in(proxmox, backup.id(), guest.type(), node);
-    return saved == null
-        ? IntendedRestore.unusable(backup, null, inventory)
-        : problem(IntendedRestore.afterLoss(saved, node, guest), inventory);
+    // The name alone proves nothing, so it must not stand in for a MAC address or UUID.
+    boolean same =
+        saved != null
+            && guest.name().equals(saved.name())
+            && GuestIdentity.of(guest).equals(GuestIdentity.of(guest.type(), saved, ""));
+    return new Preflight.Backup(
+        listed.volume(),
+        listed.taken(),
+        listed.certain() || same,
+        saved == null
+            ? IntendedRestore.unusable(backup, null, inventory)
+            : problem(IntendedRestore.afterLoss(saved, node, guest), inventory));
   }
 
   /**
