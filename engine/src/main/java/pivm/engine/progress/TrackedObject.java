@@ -256,7 +256,10 @@ final class TrackedObject {
     return new RunSummary.Line(
         item.name(),
         word,
-        PrintableText.text(result.message()) + spared() + stopped(step, result),
+        PrintableText.text(result.message())
+            + spared()
+            + stopped(step, result)
+            + hung(step, result),
         true,
         result.log());
   }
@@ -268,6 +271,16 @@ final class TrackedObject {
   private String spared() {
     return item.steps().stream().anyMatch(step -> step.operation().destroysGuest()) && !destroying
         ? "; it was not destroyed"
+        : "";
+  }
+
+  /** A guest that is to be restored or removed is often too broken to shut down. */
+  private String hung(@Nullable Step step, StepResult result) {
+    return step != null
+            && step.operation() instanceof Operation.Shutdown
+            && result.status() == StepStatus.FAILED
+            && !spared().isEmpty()
+        ? ". If it hangs, power it off before you try again: pivm guest stop " + step.vmid()
         : "";
   }
 

@@ -17,7 +17,7 @@ public final class KnownBackups {
   }
 
   /** Returns the backups of a VMID that a node sees on one storage. */
-  static Stream<Storage.Volume> on(Storage storage, int vmid, String node) {
+  public static Stream<Storage.Volume> on(Storage storage, int vmid, String node) {
     return storage.volumes().entrySet().stream()
         .filter(held -> storage.shared() || held.getKey().equals(node))
         .flatMap(held -> held.getValue().values().stream())

@@ -1,9 +1,9 @@
 package pivm.engine.kinds.guest.restore;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -32,6 +32,6 @@ record BackupOrigin(GuestConfig saved, ObservedGuest old) {
   }
 
   private static String name(GuestConfig config) {
-    return config.values().getOrDefault(config.type() == GuestType.QEMU ? "name" : "hostname", "");
+    return Objects.requireNonNullElse(config.name(), "");
   }
 }

@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.BackupPurpose;
@@ -143,6 +145,28 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
         : "live restore requires a Proxmox Backup Server, and "
             + storage()
             + " is not one; leave out --live";
+  }
+
+  /** Returns why the backup can't be read once a guest is off; null if it can. */
+  @Nullable String servedBy(ObservedGuest guest, Inventory inventory) {
+    var dependencies = Dependencies.of(inventory);
+    Storage holder = inventory.storage(storage());
+    if (!guest.running() || holder == null || !dependencies.isOwnShare(guest, holder)) {
+      return null;
+    }
+    Storage.Volume other =
+        UsableBackups.newest(
+            inventory.storages().values().stream()
+                .filter(one -> !dependencies.isOwnShare(guest, one))
+                .flatMap(one -> KnownBackups.on(one, guest.vmid(), node))
+                .filter(one -> isWanted(one, guest.vmid(), guest.type(), RestoreOptions.LATEST)));
+    return "it serves the storage %s itself, so %s can't be read once it is shut down; restore it as a new guest with --as next, or %s"
+        .formatted(
+            storage(),
+            volume.id(),
+            other == null
+                ? "copy that backup to another storage, and choose the copy with --backup"
+                : "use its latest backup elsewhere: --backup " + other.id());
   }
 
   /** Says how to use a backup that the guest's own node can't read. */

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -18,13 +17,11 @@ import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
-import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
@@ -120,6 +117,9 @@ public record RestorePlanner(
     if (problem == null && choices.isLive()) {
       problem = found.notLive(kind, inventory);
     }
+    if (problem == null && old != null) {
+      problem = found.servedBy(old, inventory);
+    }
     if (problem != null || saved == null) {
       return refused(Objects.requireNonNull(problem), desired, inventory);
     }
@@ -209,7 +209,7 @@ public record RestorePlanner(
     if (origin != null && origin.otherName() != null) {
       notes.add("in that backup, the guest is named " + origin.otherName());
     }
-    survivingDisks(inventory).ifPresent(notes::add);
+    RestoredDisks.surviving(vmid, inventory).ifPresent(notes::add);
     if (old != null) {
       notes.addAll(new LostSettings(old, kept.result()).byRestore(ties.rawLines().apply(old)));
     }
@@ -268,24 +268,6 @@ public record RestorePlanner(
             && inventory.rights().needsPool(vmid, declared, "VM.Allocate", "VM.PowerMgmt")
         ? declared
         : former;
-  }
-
-  /** A guest that has only lost its configuration has newer data than any backup. */
-  private Optional<String> survivingDisks(Inventory inventory) {
-    List<String> disks =
-        inventory.storages().values().stream()
-            .flatMap(storage -> storage.volumes().values().stream())
-            .flatMap(held -> held.values().stream())
-            .filter(one -> one.isDiskOf(vmid))
-            .map(Storage.Volume::id)
-            .distinct()
-            .toList();
-    return inventory.guest(vmid) != null || disks.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "a restore doesn't use its surviving "
-                + SpelledNumbers.list(disks)
-                + "; if only its configuration is lost, take that from a kit (docs/guides/kit.md)");
   }
 
   private static GuestConfig without(Set<String> keys, GuestConfig saved) {
@@ -442,77 +424,9 @@ public record RestorePlanner(
 
   /** Returns a plan that explains why no backup matches the options. */
   Plan withoutBackup(@Nullable GuestType type, DesiredState desired, Inventory inventory) {
-    return refused(missing(type, subject(desired, inventory), inventory), inventory);
-  }
-
-  private Obstacle missing(@Nullable GuestType type, Subject subject, Inventory inventory) {
-    String node = choices.node();
-    if (node != null && !inventory.online(node)) {
-      return new Obstacle(
-          subject,
-          inventory.node(node) != null
-              ? node + " is offline"
-              : "there is no node "
-                  + node
-                  + "; the cluster has "
-                  + String.join(", ", inventory.nodes().keySet()));
-    }
-    FoundBackup otherBackup = FoundBackup.of(vmid, type, choices, null, inventory);
-    if (otherBackup != null && node != null) {
-      return new Obstacle(
-          subject,
-          node
-              + " can't read "
-              + otherBackup.volume().id()
-              + "; restore it on "
-              + otherBackup.node());
-    }
-    if (otherBackup != null) {
-      return new Obstacle(subject, "its backup " + otherBackup.elsewhere());
-    }
-    List<String> flawed = FoundBackup.flawed(vmid, choices, Long.MIN_VALUE, inventory);
-    Storage.Volume safety = FoundBackup.beforeRestore(vmid, type, inventory);
-    if (safety != null
-        && choices.backup() == null
-        && FoundBackup.of(vmid, type, RestoreOptions.LATEST, null, inventory) == null) {
-      return new Obstacle(
-          subject,
-          "it has no usable backup except a safety backup from before an earlier restore"
-              + (flawed.isEmpty() ? "" : "; " + flawed.getFirst()),
-          Advice.command(
-              "to restore the safety backup",
-              "pivm guest restore "
-                  + vmid
-                  + " --backup "
-                  + safety.id()
-                  + (choices.as() == null ? "" : " --as next")));
-    }
-    if (!flawed.isEmpty()) {
-      return new Obstacle(subject, "it has no usable backup: " + flawed.getFirst());
-    }
-    if (choices.until() != null
-        && FoundBackup.of(vmid, type, RestoreOptions.LATEST, null, inventory) != null) {
-      return new Obstacle(
-          subject,
-          "it has no backup from that date or earlier",
-          Advice.command("to list its backups", "pivm guest show " + vmid));
-    }
-    if (!inventory.rights().has("/vms/" + vmid, "VM.Backup")) {
-      return new Obstacle(
-          subject,
-          "reading its backups requires VM.Backup on /vms/"
-              + vmid
-              + (inventory.guest(vmid) == null
-                  ? ", and a pool grants nothing on a guest that is gone"
-                  : ""),
-          Advice.of("have that granted, or ask an administrator to restore it"));
-    }
-    return new Obstacle(
-        subject,
-        choices.backup() == null
-            ? "no backup of it was found on any visible storage; choose one with --backup"
-                + survivingDisks(inventory).map("; "::concat).orElse("")
-            : "its backup " + choices.backup() + " was not found on any visible storage");
+    return refused(
+        new MissingBackup(vmid, choices, inventory).obstacle(type, subject(desired, inventory)),
+        inventory);
   }
 
   Plan refused(String why, DesiredState desired, Inventory inventory) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,9 +15,11 @@ import pivm.engine.kinds.guest.compare.DiskParameter;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.restore.IntendedRestore;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -215,5 +218,23 @@ record RestoredDisks(SortedMap<String, Setting> parameters, Map<String, String> 
               more.put(disk.key(), allocation(disk, storages.getOrDefault(disk.key(), "local"))));
     }
     return with(more);
+  }
+
+  /** A guest that has only lost its configuration has newer data than any backup. */
+  static Optional<String> surviving(int vmid, Inventory inventory) {
+    List<String> disks =
+        inventory.storages().values().stream()
+            .flatMap(storage -> storage.volumes().values().stream())
+            .flatMap(held -> held.values().stream())
+            .filter(one -> one.isDiskOf(vmid))
+            .map(Storage.Volume::id)
+            .distinct()
+            .toList();
+    return inventory.guest(vmid) != null || disks.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "a restore doesn't use its surviving "
+                + SpelledNumbers.list(disks)
+                + "; if only its configuration is lost, take that from a kit (docs/guides/kit.md)");
   }
 }
