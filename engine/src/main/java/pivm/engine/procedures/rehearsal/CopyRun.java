@@ -28,6 +28,7 @@ import pivm.engine.workers.health.HealthDiagnosis;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.tasklog.TaskFailure;
 
 /** Restores, starts and checks the copy of one guest. */
 final class CopyRun {
@@ -109,7 +110,7 @@ final class CopyRun {
     TaskEnd restored = send(new Operation.Create(member.type(), member.copy(), parameters));
     restoring = Duration.between(began, context.now());
     if (!restored.ok()) {
-      return failed("its backup can't be restored", taskOutput(restored));
+      return failed("its backup can't be restored: " + cause(restored), taskOutput(restored));
     }
     began = context.now();
     InsideCheck.Result checkResult = start();
@@ -167,6 +168,10 @@ final class CopyRun {
           result(RehearsalResult.Outcome.STARTED, checkResult.reason(), checkResult.output());
       case FAILS -> failed(checkResult.reason(), checkResult.output());
     };
+  }
+
+  private static String cause(TaskEnd task) {
+    return plain(TaskFailure.of(TaskFailure.withoutCause(task.exitStatus()), task.log()).summary());
   }
 
   private static List<String> taskOutput(TaskEnd task) {

@@ -138,7 +138,9 @@ class RehearsalTest {
 
     assertThat(world.rehearse().succeeded()).isFalse();
 
-    assertThat(world.result(201).reason()).isEqualTo("its backup can't be restored");
+    assertThat(world.result(201).reason())
+        .startsWith("its backup can't be restored: ")
+        .contains("Unexpected EOF");
     assertThat(world.result(201).output()).contains("tar: Unexpected EOF in archive");
     assertThat(world.result(201).proven()).isEqualTo(proven);
     assertThat(world.result(202).reason()).isEqualTo("it depends on db, which didn't come back up");
