@@ -197,6 +197,21 @@ class SafetyBackupTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"memory=5000", "scsi0.size=70G"})
+  void aPassedDiskIsLeftOutBeforeTheBackupForAnotherChange(String change) throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.set(100, "scsi1", "/dev/disk/by-id/ata-SIMULATED_SIM1B,size=976762584K");
+      scene.run("import 100");
+      scene.run("guest set 100 scsi1.backup=0 " + change);
+      scene.becomeRoot();
+
+      assertThat(scene.approved("apply 100"))
+          .containsSubsequence("✓ 100/leave-out-disks", "✓ 100/backup", "✓ 100/")
+          .doesNotContain("✗");
+    }
+  }
+
   @Test
   void aSmallPassedDiskIsBackedUpLikeAnyOther() throws IOException {
     try (var scene = new RestoreScene(Shape.SINGLE, folder)) {

@@ -41,6 +41,11 @@ public record Step(
   public static final String DEVICE_CHECK = "check-devices";
 
   /**
+   * The name of the step that takes passed disks out of a VM's backups before its safety backup.
+   */
+  public static final String LEAVE_OUT = "leave-out-disks";
+
+  /**
    * The name of the step that gives a restored or re-created guest the volumes that outlast the old
    * one.
    */

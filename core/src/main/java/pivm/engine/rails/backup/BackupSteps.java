@@ -49,6 +49,12 @@ final class BackupSteps {
    * @param runs true if the guest runs when the changes begin
    */
   void add(String why, boolean runs) {
+    ObservedGuest smaller = PassedDisks.afterLeavingOut(guest, changes.getFirst());
+    if (smaller != null && changes.size() > 1) {
+      new BackupSteps(smaller, changes.subList(1, changes.size()), request, safeguards)
+          .add(why, runs);
+      return;
+    }
     var touched = new TreeSet<String>();
     changes.forEach(step -> touched.addAll(atRisk(step)));
     Step first = changes.getFirst();

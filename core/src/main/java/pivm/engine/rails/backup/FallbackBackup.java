@@ -25,9 +25,6 @@ import pivm.proxmox.config.GuestConfig;
 
 /** The backup used when no snapshot is possible: a recent one made by PIVM, or a new one. */
 sealed interface FallbackBackup {
-  /** The bytes of passed disks that a backup copies for a change: as much as a system disk has. */
-  long MOST_PASSED = 64L << 30;
-
   /** A recent backup that can still be used. */
   record Recent(String volume, Duration age) implements FallbackBackup {}
 
@@ -83,15 +80,8 @@ sealed interface FallbackBackup {
     if (recent != null) {
       return recent;
     }
-    List<GuestDisk> passed =
-        GuestDisk.of(guest).stream()
-            .filter(disk -> guest.type() == GuestType.QEMU && disk.isPath() && disk.inBackup())
-            .toList();
-    if (passed.stream()
-            .mapToLong(
-                disk -> Objects.requireNonNullElse(BackupSize.nominal(disk), MOST_PASSED + 1))
-            .sum()
-        > MOST_PASSED) {
+    List<GuestDisk> passed = PassedDisks.tooLarge(guest);
+    if (!passed.isEmpty()) {
       return withPassedDisks(passed, guest.vmid());
     }
     List<Storage.Volume> older =
@@ -102,7 +92,6 @@ sealed interface FallbackBackup {
         guest, OwnBackups.notes(guest, meaning, purpose), BackupStorages.of(node, request), older);
   }
 
-  /** No change is worth the hours that it takes to read the disks of a NAS. */
   private static None withPassedDisks(List<GuestDisk> disks, int vmid) {
     List<String> names = new ArrayList<>();
     var command = new StringBuilder("pivm guest set " + vmid);

@@ -121,15 +121,16 @@ public final class SmallEdit {
         && change.delete().isEmpty()
         && change.revert().isEmpty()
         && change.set().entrySet().stream()
-            .allMatch(one -> {
-              String key = one.getKey();
-              String old = guest.value(key);
-              return old != null
-                  && GuestDisk.isDisk(guest.type(), key)
-                  && one.getValue() instanceof Setting.Value(String text)
-                  && apartFromBackup(GuestDisk.read(guest.type(), key, old))
-                      .equals(apartFromBackup(GuestDisk.read(guest.type(), key, text)));
-            });
+            .allMatch(one -> onlySelects(guest, one.getKey(), one.getValue()));
+  }
+
+  static boolean onlySelects(ObservedGuest guest, String key, Setting setting) {
+    String old = guest.value(key);
+    return old != null
+        && GuestDisk.isDisk(guest.type(), key)
+        && setting instanceof Setting.Value(String text)
+        && apartFromBackup(GuestDisk.read(guest.type(), key, old))
+            .equals(apartFromBackup(GuestDisk.read(guest.type(), key, text)));
   }
 
   private static List<?> apartFromBackup(GuestDisk disk) {

@@ -34,6 +34,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.DiskReach;
+import pivm.engine.rails.backup.PassedDisks;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.schema.ApplyRule;
@@ -104,8 +105,9 @@ final class ConfigSteps {
    * @param runs true if the guest will be running by then
    * @param stopped true if the guest was stopped for changes that require it
    */
-  void change(List<KeyDifference> differences, boolean runs, boolean stopped) {
+  void change(List<KeyDifference> all, boolean runs, boolean stopped) {
     running = runs;
+    List<KeyDifference> differences = leaveOutPassedDisks(all);
     grow(differences, true);
     SortedMap<String, Setting> last = setAndDelete(differences);
     grow(differences, false);
@@ -151,6 +153,39 @@ final class ConfigSteps {
   }
 
   /**
+   * Sets {@code backup=0} on large passed disks ahead of other changes, whose safety backup would
+   * otherwise copy them. Returns the differences that are left.
+   */
+  private List<KeyDifference> leaveOutPassedDisks(List<KeyDifference> differences) {
+    ObservedGuest guest = inventory.guest(desired.vmid());
+    var disks = new TreeMap<String, Setting>();
+    List<KeyDifference> others = new ArrayList<>();
+    for (KeyDifference one : differences) {
+      if (guest != null
+          && one instanceof KeyDifference.Set set
+          && PassedDisks.leavesOut(guest, set.key(), set.setting())) {
+        disks.put(set.key(), set.setting());
+      } else {
+        others.add(one);
+      }
+    }
+    if (disks.isEmpty() || needNoStep(others)) {
+      return differences;
+    }
+    chain.add(
+        Step.LEAVE_OUT,
+        new Operation.Configure(desired.type(), desired.vmid(), disks, new TreeSet<>()),
+        running ? ChangeEffect.LIVE : ChangeEffect.NONE);
+    return others;
+  }
+
+  private static boolean needNoStep(List<KeyDifference> differences) {
+    return differences.stream()
+        .allMatch(
+            one -> one instanceof KeyDifference.Waiting || one instanceof KeyDifference.Reported);
+  }
+
+  /**
    * Sends a container's name again if nothing else is sent before its restart. Proxmox then looks
    * for its devices, so one that is gone fails this step, and not the start (pve-container,
    * src/PVE/LXC.pm {@code update_lxc_config}).
@@ -163,9 +198,7 @@ final class ConfigSteps {
         && config.values().keySet().stream().anyMatch(device)
         && config.pending().keySet().stream().noneMatch(device)
         && inventory.rights().has("/vms/" + desired.vmid(), "VM.Config.Network")
-        && differences.stream()
-            .allMatch(one ->
-                one instanceof KeyDifference.Waiting || one instanceof KeyDifference.Reported)) {
+        && needNoStep(differences)) {
       var same = new TreeMap<>(Map.of("hostname", Setting.of(name)));
       chain.add(
           Step.DEVICE_CHECK,
