@@ -9,6 +9,7 @@ import pivm.engine.kinds.guest.compare.NewGuestSettings;
 import pivm.engine.model.boot.VmDrives;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Origin;
@@ -16,6 +17,8 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.Size;
 import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.model.operation.BootDevices;
+import pivm.engine.rails.space.Provisioning;
+import pivm.engine.rails.space.StorageSpace;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.OsType;
 
@@ -92,12 +95,24 @@ public final class WizardFields {
 
   /** Returns the field for a system disk on a suitable storage; empty if none has room. */
   public static Optional<String> storage(DesiredGuest entry, Inventory inventory) {
-    int gib = new WizardFields(entry).diskGib();
+    var wizard = new WizardFields(entry);
     return Optional.ofNullable(entry.defaultStorage())
         .or(() ->
             Optional.ofNullable(
                 DefaultStorage.of(entry, NewGuestSettings.DEFAULT_GIB * Size.GIB, inventory)))
-        .map(id -> "storage=" + (id.matches(".*:.+") ? id : id.replace(":", "") + ":" + gib));
+        .map(id ->
+            "storage=" + (id.matches(".*:.+") ? id : wizard.disk(id.replace(":", ""), inventory)));
+  }
+
+  /** A storage that reserves a disk's whole size may only have room for a small one. */
+  private String disk(String id, Inventory inventory) {
+    Storage storage = inventory.storage(id);
+    boolean tight =
+        !windows11
+            && storage != null
+            && Provisioning.reserves(storage, GuestType.QEMU)
+            && StorageSpace.mostFree(storage).orElse(Long.MAX_VALUE) < 2 * DISK_GIB * Size.GIB;
+    return id + ":" + (tight ? NewGuestSettings.DEFAULT_GIB : diskGib());
   }
 
   private int diskGib() {
