@@ -48,7 +48,7 @@ final class ImageDraft {
   private final List<IncomingImages.File> incoming = new ArrayList<>();
   private final SortedMap<String, String> awaited = new TreeMap<>();
 
-  /** Bytes needed for the files planned so far, by storage. */
+  /** What the files planned so far leave free. */
   private final StorageSpace space;
 
   ImageDraft(

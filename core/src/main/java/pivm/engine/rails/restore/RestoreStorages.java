@@ -9,11 +9,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.rails.DiskReach;
-import pivm.engine.rails.SpelledNumbers;
-import pivm.engine.rails.space.Provisioning;
-import pivm.engine.rails.space.RestoredData;
-import pivm.engine.rails.space.SpaceNeed;
-import pivm.engine.rails.space.StorageSpace;
+import pivm.engine.rails.space.RestoreRoom;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -49,7 +45,7 @@ record RestoreStorages(IntendedRestore restore, Inventory inventory) {
           if (unusable != null) {
             problems.add(unusable + CHOOSE);
           } else if (storage != null) {
-            room(storage, bytes, problems, warnings);
+            new RestoreRoom(restore, inventory).check(storage, bytes, problems, warnings);
           }
         });
   }
@@ -139,46 +135,5 @@ record RestoreStorages(IntendedRestore restore, Inventory inventory) {
     }
     Storage.Use use = storage.use().get(node);
     return use == null || use.active() ? null : none + " (it is not active)";
-  }
-
-  private void room(Storage storage, long bytes, List<String> problems, List<String> warnings) {
-    var space = new StorageSpace(inventory);
-    GuestType type = restore.saved().type();
-    boolean reserves = Provisioning.reserves(storage, type);
-    SpaceNeed need = reserves ? SpaceNeed.exactly(bytes) : SpaceNeed.upTo(bytes);
-    boolean besideOld =
-        type == GuestType.LXC && restore.manner() == IntendedRestore.Manner.OVERWRITE;
-    long freed = RestoredData.freed(restore, storage, inventory);
-    boolean countsOnEstimate =
-        !reserves && freed > 0 && !space.hasRoom(storage.id(), restore.node(), bytes);
-    if (!besideOld || space.hasRoom(storage.id(), restore.node(), need.required())) {
-      space.release(storage.id(), restore.node(), freed);
-    }
-    StorageSpace.Fit fit = space.fit(storage.id(), restore.node(), need);
-    Long room = space.free(storage.id(), restore.node());
-    if (countsOnEstimate && fit != StorageSpace.Fit.TOO_SMALL) {
-      warnings.add(
-          storage.id()
-              + " has less free space than the "
-              + SpelledNumbers.size(bytes)
-              + " of its disks, and what the old ones free on a thin storage is only an estimate;"
-              + " if the data doesn't fit, the restore fails after the old disks are deleted;"
-              + " to be sure, free some space, or choose another storage with --storage");
-      return;
-    }
-    if (room == null || fit == StorageSpace.Fit.FITS) {
-      return;
-    }
-    String figures =
-        storage.id()
-            + " has room for "
-            + SpelledNumbers.size(room)
-            + ", and its disks have "
-            + SpelledNumbers.size(bytes);
-    if (fit == StorageSpace.Fit.TOO_SMALL) {
-      problems.add(figures + "; free some space, or choose another storage with --storage");
-    } else {
-      warnings.add(figures + ", so the restore fails if their data doesn't fit");
-    }
   }
 }

@@ -86,7 +86,7 @@ public final class RestoredData {
   }
 
   /** Returns the nominal size of the replaced guest's disks that are deleted from a storage. */
-  public static long freed(IntendedRestore restore, Storage storage, Inventory inventory) {
+  static long freed(IntendedRestore restore, Storage storage, Inventory inventory) {
     ObservedGuest old = restore.replaced();
     boolean overwrites = restore.manner() == IntendedRestore.Manner.OVERWRITE;
     return old != null && (storage.shared() || old.node().equals(restore.node()))
