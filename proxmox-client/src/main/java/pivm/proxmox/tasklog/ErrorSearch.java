@@ -22,7 +22,8 @@ final class ErrorSearch {
   private static final Pattern UNSIGNED =
       Pattern.compile("^E: The repository (?:'(\\S+))?.* is (?:not|no longer) signed");
   private static final Pattern ZFS_HINT = Pattern.compile("^use '-|^\\S+/\\S+$");
-  private static final Pattern GOES_ON = Pattern.compile(":$|^Err:\\d.*(?:Release|Packages)$");
+  static final Pattern GOES_ON =
+      Pattern.compile(":$|Parameter verification failed\\.$|^Err:\\d.*(?:Release|Packages)$");
 
   private ErrorSearch() {}
 
@@ -99,7 +100,7 @@ final class ErrorSearch {
         .toList();
   }
 
-  /** A message that ends with a colon, or names a file that apt lacks, goes on in the next line. */
+  /** Adds the next line to a message that goes on there, such as one that ends with a colon. */
   static LogLine continued(LogLine line, List<LogLine> log) {
     int next = line.has(GOES_ON) ? log.indexOf(line) + 1 : log.size();
     return next == log.size() || log.get(next).has(LogPhrases.CLEAN_UP)

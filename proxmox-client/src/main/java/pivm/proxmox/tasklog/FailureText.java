@@ -55,6 +55,8 @@ final class FailureText {
           new Rewrite("^tar: \\./.*(: [^:]+)$", "tar: …$1"),
           new Rewrite("^(rsync: [^\"(]*)[\"(].*(: [^:]+)$", "$1…$2"),
           new Rewrite("((?:error at|entry|extract\\w*|file|directory) )\"(?!/).*\"", "$1…"),
+          // A storage's plugin passes on its server's whole answer.
+          new Rewrite(": \\[?\\{(?:\".*?)??\"message\": ?\"([^\"]*)\".*", ": $1"),
           // These quote a container's files (pve-container, src/PVE/LXC/Setup).
           new Rewrite(
               "(?i)((?:unsupported|unknown|unrecognized|unable to parse)[\\w ]{0,30}? (?:version|release|distribution))(?! '?[\\d.]{1,12}'?$).+",

@@ -63,12 +63,14 @@ final class LogPhrases {
   /** Reads like an error, but Proxmox goes on after it. */
   static final Pattern HARMLESS =
       anyOf(
-          "\\bwarn(?:ing)?[:\\]]|^W(?:ARN)?\\b|^(?:N|note|notice|hint|Ign|Hit|Get):|: info:",
+          "(?<!^mount )\\bwarn(?:ing)?[:\\]]|^W(?:ARN)?\\b|^(?:N|note|notice|hint|Ign|Hit|Get):|: info:",
           "^(?:lxc-start \\S+ \\S+ )?(?:TRACE|DEBUG|INFO|NOTICE|WARN) ",
           "\\bignor(?:ing|ed)\\b|\\bskip(?:ping|ped)?\\b|anyway|fall(?:ing)? ?back|unexpected ostype|deprecated",
           "retrying|trying (?:again|to continue)|\\(optional\\)|non-fatal|may be slow|^please |^see ",
           "^(?:#|@|--|run: |starting new backup job|(?:VM|CT) Name|Failed at |restore vma archive)",
           "^(?:in|ex)clud(?:e|ing) |^Use of uninitialized|^(?:perl|locale): |cannot change locale",
+          // LXC tries a newer system call first.
+          "^Function not implemented - Failed to open",
           // Devices that can't be reset work all the same.
           "/reset'|reset PCI device|cannot reset device|no available reset",
           "cannot read device rom|option ROM contents|terminating on signal|no efidisk",
@@ -103,7 +105,7 @@ final class LogPhrases {
    * Errors of a clean-up that isn't announced. They only count if that program is the closing one.
    */
   static final Pattern REMOVAL =
-      anyOf("\\b(?:umount|lvremove|cannot destroy|cannot unmount|rbd rm)\\b");
+      anyOf("\\b(?:umount|lvremove|(?:cannot|zfs) destroy|cannot unmount|rbd rm)\\b");
 
   /** The failure of an administrator's script. Those of backups get their phase as an argument. */
   static final Pattern HOOK =

@@ -62,7 +62,7 @@ public record TaskFailure(String closing, String cause) {
 
   /** The exit status lacks a message that is very long, or has several lines. */
   private static String closing(String status, List<LogLine> log) {
-    if (!NO_RESULT.contains(status) && !status.endsWith(":")) {
+    if (!NO_RESULT.contains(status) && !ErrorSearch.GOES_ON.matcher(status).find()) {
       return status;
     }
     String logged =
