@@ -122,7 +122,7 @@ services() {
   elif has s6-rc; then
     s6-rc -a list 2>/dev/null
   fi
-  containers
+  containers "${1-}"
   return 0
 }
 
@@ -139,6 +139,8 @@ containers() (
   if [ -n "$running" ] && $limit docker ps --format '{{.Status}}' | grep -q '^Up .*second'; then
     sleep 20
     running=$(started_containers | grep -xF "$running")
+    # An upgrade isn't to blame for one that has been crashing all along.
+    [ "$1" != before ] || running=$(echo "$running" | grep '^[0-2]@')
   fi
   echo "$running" | cut -d ' ' -f 2- |
     sed -nE 's/(\.[a-z0-9]{25} .*| always| unless-stopped)$//; s/ (no|on-failure)?$/:manual/; s,^false /,docker:,p'
@@ -146,7 +148,7 @@ containers() (
 
 started_containers() {
   $limit docker ps -q --filter status=running | $limit xargs -r docker inspect \
-    --format '{{.State.StartedAt}} {{.HostConfig.AutoRemove}} {{.Name}} {{.HostConfig.RestartPolicy.Name}}'
+    --format '{{.RestartCount}}@{{.State.StartedAt}} {{.HostConfig.AutoRemove}} {{.Name}} {{.HostConfig.RestartPolicy.Name}}'
 }
 
 # A health check may be any command; its last line is what people are told.

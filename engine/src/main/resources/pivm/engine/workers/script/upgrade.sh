@@ -115,7 +115,7 @@ run() {
   told "name $(field PRETTY_NAME)"
   [ "$manager" != none ] ||
     finish unsupported "its system ($(field PRETTY_NAME)) has none of apt, dnf, apk, pacman, zypper"
-  services >"$dir/services.before"
+  services before >"$dir/services.before"
   if [ -n "$check" ] && ! health "$check" >"$dir/health.said"; then
     finish unhealthy "nothing was done, since its health check fails already, $(ailment)"
   fi

@@ -201,7 +201,7 @@ class GuestScriptTest {
             folder.resolve("docker"),
             """
             #!/bin/sh
-            if [ "$1" = ps ]; then echo Up 3 seconds; else sed "s/^/noon /; s,noon\\(.*\\) crashes,$$\\1," "${0%/*}/running"; fi
+            if [ "$1" = ps ]; then echo Up 3 seconds; else sed "s/^/0@noon /; /flaky/s/^0/9/; s,noon\\(.*\\) crashes,$$\\1," "${0%/*}/running"; fi
             """);
     assertThat(docker.toFile().setExecutable(true)).isTrue();
     String script =
@@ -212,8 +212,8 @@ class GuestScriptTest {
             printf dockerd >/proc/$$/comm
             sleep() { :; }
             systemctl() { :; }
-            printf '%s\\n' 'false /wiki always' 'false /trial no' 'false /db unless-stopped' 'true /job no' 'false /loop always' 'false /web.1.aaaaaaaaaaaaaaaaaaaaaaaaa no' >"$dir/running"
-            services >"$dir/services.before"
+            printf '%s\\n' 'false /wiki always' 'false /trial no' 'false /db unless-stopped' 'true /job no' 'false /flaky always' 'false /loop always' 'false /web.1.aaaaaaaaaaaaaaaaaaaaaaaaa no' >"$dir/running"
+            services before >"$dir/services.before"
             printf '%s\\n' 'false /db unless-stopped' 'false /loop always crashes' 'false /web.1.bbbbbbbbbbbbbbbbbbbbbbbbb no' >"$dir/running"
             down
             """;
