@@ -35,11 +35,17 @@ public record PathCheck(Inventory inventory, String node) {
     if (found == null || !found.isKnown() || !item.isPath()) {
       return null;
     }
+    boolean folder =
+        found.type() == NodePath.Type.FOLDER || found.type() == NodePath.Type.LINKED_FOLDER;
     String fault = null;
     if (found.type() == NodePath.Type.MISSING) {
       fault = " doesn't exist on ";
     } else if (isDevice(item) && found.type() != NodePath.Type.DEVICE) {
       fault = " is not a device on ";
+    } else if (item.target().equals(folder ? "file" : "dir")) {
+      fault = " needs create=" + (folder ? "dir" : "file") + " on ";
+    } else if (folder && GuestDisk.isDisk(GuestType.LXC, item.key()) && !isFolder(item)) {
+      fault = " would be mounted as a disk, but is a folder on ";
     } else if (isFolder(item) && found.type() != NodePath.Type.FOLDER) {
       fault =
           found.type() == NodePath.Type.LINKED_FOLDER
@@ -53,7 +59,7 @@ public record PathCheck(Inventory inventory, String node) {
   public String remedy(Item item) {
     String correct = "correct the path in " + item.setting();
     return has(item)
-        ? correct
+        ? (item.target().isEmpty() ? correct : "correct that " + item.setting())
         : correct
             + (item.name().startsWith("/dev/")
                 ? ", or connect the device"

@@ -42,6 +42,10 @@ public record StartNeeds(
 
   private static final Pattern OPTIONAL = Pattern.compile("[\\s,]optional(?![^\\s,])");
 
+  /** A container's /dev is empty at each start. Elsewhere, the right target may exist already. */
+  private static final Pattern BIND_TARGET =
+      Pattern.compile("^\\s+dev/(?=.*[\\s,]r?bind\\b).*[\\s,]create=(dir|file)\\b");
+
   private static final Pattern SUBVOLUME = Pattern.compile("[:/]subvol-|\\.subvol$");
 
   /** The kinds of things. */
@@ -69,10 +73,11 @@ public record StartNeeds(
    * @param key the key in the configuration
    * @param name the storage, volume ID, bridge, mapping ({@code pci/gpu}) or device
    * @param subvolume true for a container's volume that is a folder, not an image
+   * @param target what a raw mount creates to mount it on: {@code dir}, {@code file} or nothing
    */
-  public record Item(Kind sort, String key, String name, boolean subvolume) {
+  public record Item(Kind sort, String key, String name, boolean subvolume, String target) {
     public Item(Kind sort, String key, String name) {
-      this(sort, key, name, false);
+      this(sort, key, name, false, "");
     }
 
     /** Returns the storage of a disk or ISO image. */
@@ -198,7 +203,14 @@ public record StartNeeds(
             new Item(
                 OPTIONAL.matcher(found.group(2)).find() ? Kind.OPTIONAL_PATH : Kind.HOST_DEVICE,
                 GuestConfig.RAW,
-                found.group(1).replace("\\040", " ")))
+                found.group(1).replace("\\040", " "),
+                false,
+                BIND_TARGET
+                    .matcher(found.group(2))
+                    .results()
+                    .map(one -> one.group(1))
+                    .findFirst()
+                    .orElse("")))
         .filter(
             item -> !EVERYWHERE.matcher(item.name()).matches() && !item.name().equals("/dev/net"))
         .forEach(items::add);
@@ -241,7 +253,8 @@ public record StartNeeds(
         left ? Kind.UNREPLICATED_DISK : Kind.DISK,
         key,
         storage,
-        type == GuestType.LXC && SUBVOLUME.matcher(setting.volume()).find());
+        type == GuestType.LXC && SUBVOLUME.matcher(setting.volume()).find(),
+        "");
   }
 
   /** A VM still starts if an unmapped USB device is missing, so such a device isn't required. */

@@ -33,6 +33,12 @@ class PathCheckTest {
           lxc: lxc.mount.entry: /x\\040y x none bind    | /x y | MISSING       | a | NO
           lxc: lxc.mount.entry: /x x none bind,optional | /x   | MISSING       | a | YES
           lxc: lxc.mount.entry: /x x none optional,bind | /x   | MISSING       | b | UNKNOWN
+          mp0: /dev/dri,mp=/m | /dev/dri | FOLDER | a | NO
+          mp0: /dev/sdb,mp=/m | /dev/sdb | DEVICE | a | YES
+          lxc: lxc.mount.entry: /dev/x dev/x none bind,create=file | /dev/x | FOLDER | a | NO
+          lxc: lxc.mount.entry: /dev/x dev/x none bind,create=dir  | /dev/x | DEVICE | a | NO
+          lxc: lxc.mount.entry: /dev/x dev/x none bind,create=dir  | /dev/x | FOLDER | a | YES
+          lxc: lxc.mount.entry: /x mnt none bind,create=file       | /x     | FOLDER | a | YES
           """)
   void aPathMustBeWhatItsSettingNeeds(
       String line, String path, NodePath.Type found, String node, StartCheck.Answer expected) {
