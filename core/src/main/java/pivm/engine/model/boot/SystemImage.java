@@ -10,7 +10,8 @@ import pivm.engine.model.outage.CpuTypes;
  * @param name in lower case; empty if the image is unknown
  */
 public record SystemImage(String name) {
-  private static final String ENTERPRISE_LINUX = "(rhel|rocky|alma|centos|oracle)\\D*(x86_64-)?";
+  private static final String ENTERPRISE_LINUX =
+      "(rhel|rocky|alma|centos|oracle|^ol(?=\\d+u))\\D*(x86_64-)?";
 
   public static SystemImage of(String volume) {
     return new SystemImage(volume.substring(volume.indexOf('/') + 1).toLowerCase(Locale.ROOT));

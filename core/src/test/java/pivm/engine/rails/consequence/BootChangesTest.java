@@ -71,6 +71,7 @@ class BootChangesTest {
           """
           iso/debian.iso             | 'cores': 1 |
           iso/debian.iso             | 'options': {'ide0': 'local:iso/x.iso,media=cdrom'} | lacks the installer in ide2
+          iso/OL10U0_x86_64.iso      | 'cpu': 'x86-64-v2-AES' | x86-64-v3
           iso/truenas.iso            | 'options': {'sata0': 'ceph:8', 'scsi1': '/dev/sdb'} | 'boot=order=sata0;ide2'
           iso/debian.iso             | 'options': {'boot': 'order=ide2'} |
           iso/truenas.iso            | 'options': {'scsi1': '/dev/sdb'} | would erase that
