@@ -122,7 +122,7 @@ public final class ValueText {
     if (change.kind().equals(HostOperation.KIND) && to != null) {
       return to;
     }
-    if (field.path().equals("snapshot")) {
+    if (field.path().equals("snapshot") || (field.path().equals("backup") && from == null)) {
       return PrintableText.line(field.text());
     }
     if (field.path().equals("state") && "now".equals(from)) {
