@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -167,8 +168,9 @@ class KeptDisksTest {
     }
   }
 
-  @Test
-  void theContainerRunsAgainIfItsKeeperCannotBeCreated() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"--start", "--without-backup"})
+  void theContainerRunsAgainIfItsKeeperCannotBeCreated(String option) throws IOException {
     try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
       backedUp(scene, Kind.LXC);
       scene
@@ -178,9 +180,29 @@ class KeptDisksTest {
               call.isWrite() && call.path().endsWith("/lxc")
                   ? SimResponse.empty(400, "bad template")
                   : answer.apply(call));
-      assertThat(scene.approved("guest restore 300 --start"))
+      assertThat(scene.approved("guest restore 300 " + option))
           .contains("bad template", "300/start-again");
       assertWhole(scene, "broken");
+    }
+  }
+
+  @Test
+  void theContainerRunsAgainIfTheFirstHandOverIsRefused() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      backedUp(scene, Kind.LXC);
+      var refuses = new AtomicBoolean(true);
+      scene
+          .simulation
+          .cluster()
+          .intercept((call, answer) ->
+              refuses.get() && call.path().endsWith("/move_volume")
+                  ? SimResponse.empty(400, "bad volume")
+                  : answer.apply(call));
+      assertThat(scene.approved("guest restore 300 --start")).contains("✓ 300/start-again");
+
+      refuses.set(false);
+      assertThat(scene.approved("guest restore 300 --start")).endsWith("exit DONE");
+      assertWhole(scene, "wanted");
     }
   }
 

@@ -22,7 +22,8 @@ class RemovedGuestTest {
     try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
       addAndRemove(scene, 300, "notes");
       addAndRemove(scene, 300, "later");
-      assertThat(scene.run("guest restore note --yes")).contains("There is no guest note,");
+      assertThat(scene.run("guest restore note --yes"))
+          .contains("There is no guest note,", "weren't searched");
       assertThat(scene.run("guest restore later --dry-run")).contains("vzdump-lxc-300");
 
       assertThat(scene.run("guest restore notes --yes")).endsWith("exit DONE");

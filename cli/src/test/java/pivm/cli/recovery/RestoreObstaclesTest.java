@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.fixture.RestoreScene;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.shape.Shape;
+import pivm.simulator.state.Guest;
 
 /** If Proxmox can restore a guest, a person can do it with PIVM. */
 class RestoreObstaclesTest {
@@ -93,6 +98,78 @@ class RestoreObstaclesTest {
       assertThat(scene.run("guest restore 100 --live"))
           .contains("scsi3 is excluded", "leave out --live")
           .endsWith("exit BLOCKED");
+    }
+  }
+
+  @Test
+  void aShareIsRecognizedByTheAddressThatOnlyTheAgentReports() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      String address =
+          scene
+              .api("GET", "/nodes/pve-1/qemu/100/agent/network-get-interfaces")
+              .replaceFirst("(?s).*\\b((?!127)\\d+(\\.\\d+){3}).*", "$1");
+      assertThat(scene.config(100)).doesNotContain(address);
+      scene.api(
+          "POST",
+          "/storage",
+          "storage=share",
+          "type=nfs",
+          "server=" + address,
+          "export=/backups",
+          "content=backup");
+      scene
+          .simulation
+          .cluster()
+          .change(
+              cluster -> cluster.backupJobs().values().forEach(job -> job.put("storage", "share")));
+      scene.simulation.cluster().addBackup(100, "share", Duration.ZERO);
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+
+      String refused = scene.run("guest restore 100");
+
+      assertThat(refused).contains("serves the storage share itself");
+      assertThat(
+              scene.run(
+                  "guest restore 100 " + refused.replaceFirst(".*(--backup \\S+zst).*", "$1")))
+          .contains("It is backed up to")
+          .doesNotContain("backed up to share");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GET .*/extractconfig", "POST .*/qemu"})
+  void anIntactGuestRunsAgainIfACallIsRefusedAfterItsShutdown(String refused) throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      var off = new AtomicBoolean();
+      scene
+          .simulation
+          .cluster()
+          .intercept((call, answer) -> {
+            off.compareAndSet(false, call.path().endsWith("/shutdown"));
+            return off.get() && (call.method() + " " + call.path()).matches(refused)
+                ? SimResponse.empty(500, "storage 'usb-disk' is not online")
+                : answer.apply(call);
+          });
+
+      assertThat(scene.approved("guest restore 100 --without-backup"))
+          .contains("it was not destroyed", "it is running again")
+          .doesNotEndWith("exit DONE");
+      assertThat(scene.<Boolean>guest(100, Guest::isRunning)).isTrue();
+    }
+  }
+
+  @Test
+  void aReplicaThatCannotBeDeletedIsReportedWithItsDanger() throws IOException {
+    try (var scene = new RestoreScene(Shape.ZFS, folder, "Datastore.Allocate")) {
+      scene
+          .simulation
+          .cluster()
+          .intercept((call, answer) ->
+              call.isWrite() && call.path().startsWith("/nodes/pve-2/storage/")
+                  ? SimResponse.empty(595, "No route to host")
+                  : answer.apply(call));
+      assertThat(scene.approved("guest restore 100"))
+          .contains("may be swapped", "on pve-2: pvesm free local-zfs:vm-100-disk-0");
     }
   }
 }

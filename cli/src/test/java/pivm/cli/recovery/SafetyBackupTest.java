@@ -137,7 +137,7 @@ class SafetyBackupTest {
       assertThat(runs(scene, 100)).isFalse();
 
       assertThat(scene.run("resume"))
-          .contains("guest 100, whose backup has failed, was started again");
+          .contains("guest 100, which was off for work that has failed, was started again");
       assertThat(runs(scene, 100)).isTrue();
       assertThat(scene.approved("resume --without-backup")).endsWith("exit DONE");
     }

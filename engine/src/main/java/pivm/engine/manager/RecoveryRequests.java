@@ -136,7 +136,8 @@ record RecoveryRequests(
         guest -> AttachmentReader.of(parts.context().proxmox(), guest),
         parts.unfinishedRestores().of(vmid),
         guest -> ConfigReading.rawLines(parts.context().proxmox(), guest),
-        parts.context().connection().user());
+        parts.context().connection().user(),
+        parts.context().preflights()::servers);
   }
 
   /**

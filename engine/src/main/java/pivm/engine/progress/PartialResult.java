@@ -183,8 +183,7 @@ record PartialResult(
     if (undoable.isEmpty()
         || isRunningAgain()
         || results.stream()
-            .anyMatch(
-                one -> one.done() && one.step().equals(RestartSteps.startAfterBackup(vmid)))) {
+            .anyMatch(one -> one.done() && one.step().equals(RestartSteps.startAgainId(vmid)))) {
       return "";
     }
     return undoable.stream().allMatch(Operation::stopsGuest)

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepIds;
@@ -76,7 +77,7 @@ public final class RunProgress {
     items.add(tracked);
     item.steps().forEach(step -> ofStep.put(step.id(), tracked));
     item.steps().stream()
-        .filter(WithoutBackup::skips)
+        .filter(step -> WithoutBackup.skips(step) || step.operation() instanceof Operation.Shutdown)
         .forEach(step -> ofStep.put(tracked.expectStartAfter(step), tracked));
     return tracked;
   }

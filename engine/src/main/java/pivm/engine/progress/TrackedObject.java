@@ -64,9 +64,9 @@ final class TrackedObject {
     }
   }
 
-  /** Prepares for the start that follows if a backup fails, and returns its id. */
-  String expectStartAfter(Step backup) {
-    Step start = RestartSteps.afterBackup(backup);
+  /** Prepares for the start that follows if the guest is off in vain, and returns its id. */
+  String expectStartAfter(Step call) {
+    Step start = RestartSteps.startAgain(call);
     steps.put(start.id(), start);
     return start.id();
   }
@@ -95,6 +95,8 @@ final class TrackedObject {
     running.put(
         start.step(), new Running(item.name(), PrintableText.line(doing), null, "", start.at()));
     destroying |= step != null && step.operation().destroysGuest();
+    // Only an intact guest is started again.
+    destroying &= step == null || !RestartSteps.startsAgain(step);
     if (step != null && down == null && Downtime.begins(step.operation())) {
       down = start.at();
     }
@@ -220,7 +222,7 @@ final class TrackedObject {
         .filter(result ->
             !result.done()
                 && steps.containsKey(result.step())
-                && RestartSteps.followsBackup(steps.get(result.step())))
+                && RestartSteps.startsAgain(steps.get(result.step())))
         .forEach(result -> lines.add(left(result)));
     if (changed()) {
       lines.addAll(

@@ -17,7 +17,7 @@ import pivm.engine.run.progress.RunRecorder;
 import pivm.engine.run.settle.RestartSettlement;
 import pivm.proxmox.ProxmoxException;
 
-/** Limits the time that a guest is off for its safety backup. */
+/** Limits the time that a guest is off for its safety backup, or for work that has failed. */
 final class BackupOutages {
   /** How long a backup itself waits for its turn, by default. */
   private static final Duration LOCK_WAIT = Duration.ofHours(3);
@@ -25,7 +25,7 @@ final class BackupOutages {
   /** A guest that has been off for longer is probably meant to be. */
   private static final Duration RESUMED_WITHIN = Duration.ofDays(1);
 
-  private final List<Step> steps;
+  private final List<Step> shutdowns;
   private final List<StepId> plan;
   private final RunParts parts;
   private final BasisTracker basis;
@@ -36,7 +36,8 @@ final class BackupOutages {
    */
   BackupOutages(List<Step> plan, RunParts parts, BasisTracker basis, @Nullable History history) {
     this.plan = plan.stream().map(Step::stepId).toList();
-    this.steps = plan;
+    this.shutdowns =
+        plan.stream().filter(one -> one.operation() instanceof Operation.Shutdown).toList();
     this.parts = parts;
     this.basis = basis;
     this.history = history;
@@ -78,37 +79,25 @@ final class BackupOutages {
   }
 
   /**
-   * Tells if a step's result leaves a guest off in vain: its backup wasn't made, or the work ended
-   * before its disks were touched.
+   * Returns the start of a guest that a step's result leaves off in vain; null if there is none.
    *
-   * @return the backup that the guest is off for; null if no guest has to be started again
+   * @param accepted true if Proxmox may have begun to carry the step out
    */
-  @Nullable Step inVain(Step step, StepStatus result) {
-    if (step.operation() instanceof Operation.Backup) {
-      return (RestartSteps.NOT_BACKED_UP.contains(result) && keepsGuestDown(step))
-              || (result == StepStatus.FAILED
-                  && WithoutBackup.skips(step)
-                  && wasLeftOff(step.vmid()))
-          ? step
-          : null;
+  @Nullable Step startAfter(Step step, StepStatus result, boolean accepted) {
+    if (result == StepStatus.FAILED
+        && step.operation() instanceof Operation.Backup
+        && WithoutBackup.skips(step)
+        && wasLeftOff(step.vmid())) {
+      return RestartSteps.startAgain(step);
     }
-    return result == StepStatus.FAILED && onlyPrepares(step) ? backupBefore(step) : null;
-  }
-
-  /** Returns the backup of a guest that is off, if only preparations lie between it and a step. */
-  private @Nullable Step backupBefore(Step step) {
-    List<Step> earlier = steps.stream().filter(one -> step.after().contains(one.id())).toList();
-    if (earlier.size() != 1) {
-      return null;
-    }
-    Step last = earlier.getFirst();
-    return keepsGuestDown(last) ? last : onlyPrepares(last) ? backupBefore(last) : null;
-  }
-
-  /** True for a snapshot's deletion, and for the creation of a guest that is to keep disks. */
-  private static boolean onlyPrepares(Step step) {
-    return step.operation() instanceof Operation.DeleteSnapshot
-        || (step.operation() instanceof Operation.Create && !step.restores());
+    StepId id = step.stepId();
+    return shutdowns.stream()
+        .filter(one -> basis.hasShutDown(one.vmid()))
+        .filter(one -> RestartSteps.endsInVain(one.vmid(), id, result, accepted))
+        .filter(one -> RestartSteps.whileIntact(one.vmid(), plan).contains(id))
+        .map(RestartSteps::startAgain)
+        .findFirst()
+        .orElse(null);
   }
 
   /** True if an interrupted run has shut a guest down for a backup, and it is untouched since. */

@@ -50,8 +50,8 @@ import pivm.proxmox.Upid;
 /**
  * Determines the results of steps that were in progress when a run was killed or abandoned. It
  * doesn't repeat any of these steps; the next plan will include any work that remains. The
- * exception is a guest that was shut down for a restart, or for a backup that has failed: it is
- * started again, because no later plan would start it.
+ * exception is a guest that was shut down for a restart, or for work that has failed: it is started
+ * again, because no later plan would start it.
  */
 public final class RunResumer {
 
@@ -326,7 +326,7 @@ public final class RunResumer {
       return started.with(
           (intent.step().equals(RestartSteps.start(start.vmid()))
                   ? "container " + start.vmid() + ", which that run had shut down for a restart, "
-                  : "guest " + start.vmid() + ", whose backup has failed, ")
+                  : "guest " + start.vmid() + ", which was off for work that has failed, ")
               + (started.decision().equals("done") ? "was started again" : "is still stopped"));
     }
 

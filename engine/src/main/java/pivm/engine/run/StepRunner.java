@@ -55,7 +55,7 @@ final class StepRunner {
             case Operation.Call call ->
                 StepFailures.interpreted(
                     call,
-                    (RestartSteps.followsBackup(step) ? restarts : calls)
+                    (RestartSteps.startsAgain(step) ? restarts : calls)
                         .run(new StepAttempts(step, naming(call), CallOptions.USUAL)),
                     context.connection().observer());
             case Work work -> works.run(step, work, unmet);
@@ -70,7 +70,7 @@ final class StepRunner {
           StepAttempt.unsettled(
               end.message()
                   + "; the "
-                  + (RestartSteps.followsBackup(step) ? "guest" : "container")
+                  + (RestartSteps.startsAgain(step) ? "guest" : "container")
                   + " is stopped: pivm resume starts it");
     }
     String difference =
@@ -94,8 +94,10 @@ final class StepRunner {
 
   /** Starts a guest again if it was shut down in vain; otherwise returns null. */
   @Nullable StepResult startAgain(Step step, StepResult result) {
-    Step backup = outages.inVain(step, result.status());
-    return backup == null ? null : run(RestartSteps.afterBackup(backup), List.of());
+    // A command on a node names no task, but prints the task's log.
+    boolean accepted = recorder.mayHaveTask(step) || !result.log().isEmpty();
+    Step start = outages.startAfter(step, result.status(), accepted);
+    return start == null ? null : run(start, List.of());
   }
 
   /** Adds the run to the description of a safety snapshot; a plan can be run more than once. */

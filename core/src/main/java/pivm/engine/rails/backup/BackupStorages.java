@@ -36,8 +36,8 @@ record BackupStorages(
         WithdrawnStorages.of(node, request));
   }
 
-  static BackupStorages of(String node, Inventory inventory, RailPolicy policy) {
-    return new BackupStorages(node, Dependencies.of(inventory), policy.backupStorage(), Set.of());
+  static BackupStorages of(String node, Dependencies served, RailPolicy policy) {
+    return new BackupStorages(node, served, policy.backupStorage(), Set.of());
   }
 
   Inventory inventory() {

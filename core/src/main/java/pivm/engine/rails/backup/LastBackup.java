@@ -3,6 +3,7 @@ package pivm.engine.rails.backup;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -20,22 +21,22 @@ import pivm.engine.rails.ReviewRequest;
 public record LastBackup(Operation.@Nullable Backup operation, String refusal) {
 
   /** Plans the backup made after a guest's shutdown, before it is replaced. */
-  public static LastBackup of(ObservedGuest guest, Inventory inventory, RailPolicy policy) {
+  public static LastBackup of(ObservedGuest guest, Dependencies served, RailPolicy policy) {
     return unlessSkipped(
-        BackupPurpose.notesBefore("it was replaced", guest), guest, inventory, policy);
+        BackupPurpose.notesBefore("it was replaced", guest), guest, served, policy);
   }
 
   /** Plans the backup made after a guest's shutdown, before it is replaced by an older backup. */
   public static LastBackup beforeRestore(
-      ObservedGuest guest, Inventory inventory, RailPolicy policy) {
-    return unlessSkipped(BackupPurpose.notesBeforeRestore(guest), guest, inventory, policy);
+      ObservedGuest guest, Dependencies served, RailPolicy policy) {
+    return unlessSkipped(BackupPurpose.notesBeforeRestore(guest), guest, served, policy);
   }
 
   private static LastBackup unlessSkipped(
-      String notes, ObservedGuest guest, Inventory inventory, RailPolicy policy) {
+      String notes, ObservedGuest guest, Dependencies served, RailPolicy policy) {
     return policy.withoutBackup()
         ? new LastBackup(null, "")
-        : with(notes, guest.afterStop(), BackupStorages.of(guest.node(), inventory, policy));
+        : with(notes, guest.afterStop(), BackupStorages.of(guest.node(), served, policy));
   }
 
   /** Plans the backup made before any other destructive action. */

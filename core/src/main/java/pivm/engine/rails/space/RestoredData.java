@@ -53,10 +53,10 @@ public final class RestoredData {
       long swollen =
           storage != null && !reserves && step.restoresLive() ? swollen(restored, storage) : 0;
       if (swollen > 0) {
-        long likely = deleted.stream().mapToLong(DiskData::likely).sum();
+        // A guess at what the old disks free could fill the pool for all of its guests.
         long known =
             deleted.stream().mapToLong(one -> Objects.requireNonNullElse(one.used(), 0L)).sum();
-        var need = new SpaceNeed(Math.max(0, swollen - likely), Math.max(0, swollen - known));
+        var need = SpaceNeed.exactly(Math.max(0, swollen - known));
         claims.add(new SpaceClaim(DISKS, id, step.node(), need, 0, SpaceClaim.Swelling.ALWAYS));
         return;
       }

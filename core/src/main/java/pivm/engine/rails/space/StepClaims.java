@@ -93,10 +93,16 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
     return freed;
   }
 
-  /** A guest isn't destroyed in the mere hope that a full pool then takes its replacement. */
+  /**
+   * A guest isn't destroyed in the mere hope that a full pool then takes its replacement, or that
+   * any pool takes a live restore, which fills its disks.
+   */
   private long thinData(DiskData data, Storage storage) {
     boolean full = !new StorageSpace(listed).hasRoom(storage.id(), data.guest().node(), 1);
-    return full && data.used() == null ? 0 : data.most();
+    boolean live =
+        before.plan().steps().stream()
+            .anyMatch(one -> one.vmid() == step.vmid() && one.restoresLive());
+    return (full || live) && data.used() == null ? 0 : data.most();
   }
 
   private static List<GuestDisk> disk(GuestConfig config, String key) {

@@ -22,6 +22,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodePath;
 import pivm.engine.model.inventory.PathFacts;
 import pivm.engine.model.inventory.ReplicationJob;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.GuestAttachment;
 import pivm.engine.model.operation.Operation;
@@ -172,6 +173,19 @@ class RoutesToOneConfigTest {
         review(world, "none", config("scsi0=" + storage + ":vm-310-disk-0,size=600G"));
 
     assertThat(World.said(reviewed, Rail.SPACE, "310/restore")).matches(verdict);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RESTORE", "RECREATION"})
+  void aLiveRestoreDoesNotCountOnDataThatNobodyMeasured(Route route) {
+    String disk = "thin:vm-310-disk-0";
+    var config = config("scsi0=" + disk + ",size=600G");
+    World world = world(route, "none", config, config).preflight(VMID);
+    world.volume("pve-1", new Storage.Volume(disk, "images", VMID, 600L << 30, "raw", 0));
+    world.steps.add(world.steps.removeLast().with(restore("live-restore=1")));
+
+    assertThat(World.said(review(world, "none", config), Rail.SPACE, world.steps.getLast().id()))
+        .matches("blocked.*leave out --live.*");
   }
 
   @ParameterizedTest

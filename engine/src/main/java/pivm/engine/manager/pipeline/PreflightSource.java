@@ -2,6 +2,7 @@ package pivm.engine.manager.pipeline;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.preflight.PreflightReader;
@@ -28,6 +29,11 @@ public interface PreflightSource {
     return checks;
   }
 
+  /** Reads only which known servers are a running guest; empty if this source can't tell. */
+  default Set<String> servers(ObservedGuest guest, Inventory inventory) {
+    return Set.of();
+  }
+
   static PreflightSource of(PreflightReader reader) {
     return new PreflightSource() {
       @Override
@@ -39,6 +45,11 @@ public interface PreflightSource {
       public List<Preflight> running(List<ObservedGuest> guests, Inventory inventory)
           throws InterruptedException {
         return reader.running(guests);
+      }
+
+      @Override
+      public Set<String> servers(ObservedGuest guest, Inventory inventory) {
+        return reader.servers(guest, inventory);
       }
     };
   }

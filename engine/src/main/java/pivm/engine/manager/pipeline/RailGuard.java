@@ -66,6 +66,10 @@ final class RailGuard implements StepGuard {
 
   @Override
   public List<Verdict> check(Step step, String node, @Nullable ObservedGuest guest) {
+    Verdict unreadable = BackupRecheck.before(step, reviewed.plan(), context.proxmox());
+    if (unreadable != null) {
+      return List.of(unreadable);
+    }
     Step change = changeProtectedBy(step);
     if (change != null) {
       List<Verdict> ahead =

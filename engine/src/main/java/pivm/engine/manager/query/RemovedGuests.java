@@ -89,7 +89,9 @@ public record RemovedGuests(ClusterManager manager) {
       throw refusal(
           "There is no guest " + name + ", and no matching backup was found",
           Stream.of(
-              "To list all guests: pivm guest list", "To list all backups: pivm backup list"));
+              "Backups without that name in their notes weren't searched, except the latest of each unused VMID.",
+              "To list all guests: pivm guest list",
+              "To list all backups: pivm backup list"));
     }
     Stream<String> commands = found.stream().map(one -> command(one, options, seen));
     if (found.size() > 1) {

@@ -78,11 +78,7 @@ public final class PreflightReader {
     Services services = running ? services(guest) : Services.NONE;
     var effects = new DestructionEffects(proxmox, this::ask, guest);
     Reading<List<String>> addresses = running ? addresses(guest) : Reading.of(List.of());
-    Set<String> reported =
-        addresses instanceof Reading.Known(var knownAddresses)
-            ? Set.copyOf(knownAddresses)
-            : Set.of();
-    GuestRole role = roles.of(guest, inventory, reported);
+    GuestRole role = role(guest, inventory, addresses);
     return new Preflight(
         guest.type(),
         guest.vmid(),
@@ -111,6 +107,18 @@ public final class PreflightReader {
         null,
         effects.jobPlaces(),
         Objects.requireNonNullElse(WayBack.of(guest.vmid(), inventory), List.of()));
+  }
+
+  /** Returns the known servers, such as those of storages, that are a running guest. */
+  public Set<String> servers(ObservedGuest guest, Inventory inventory) {
+    return role(guest, inventory, addresses(guest)).servers();
+  }
+
+  private GuestRole role(
+      ObservedGuest guest, Inventory inventory, Reading<List<String>> addresses) {
+    Set<String> reported =
+        addresses instanceof Reading.Known(var known) ? Set.copyOf(known) : Set.of();
+    return roles.of(guest, inventory, reported);
   }
 
   /** Collects only the uptime and services of running guests, of several at a time. */

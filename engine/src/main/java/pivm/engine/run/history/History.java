@@ -195,7 +195,7 @@ public final class History {
             !RestartSteps.begins(one.step(), one.operation())
                 ? "guest "
                     + one.operation().vmid()
-                    + " was shut down for a backup that has failed: pivm resume starts it"
+                    + " was shut down for work that has failed: pivm resume starts it"
                 : "container "
                     + one.operation().vmid()
                     + " was shut down for a restart, but the run ended before the container was started again: pivm resume starts it")

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.DrainOperation;
@@ -18,6 +19,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepIds;
+import pivm.engine.model.plan.StepStatus;
 
 /**
  * A past run, read from its journal.
@@ -173,15 +175,24 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
     return open;
   }
 
-  /** True for a shutdown whose backup has failed. */
+  /** True for a shutdown after which the work has ended, with the guest intact. */
   private boolean wasInVain(Operation sent, Map<String, StepRecord> steps) {
     JournalRecord.RunStarted start = sent instanceof Operation.Shutdown ? started() : null;
-    StepRecord backup =
-        start == null
-            ? null
-            : steps.get(RestartSteps.backupAfterShutdown(sent.vmid(), start.steps()));
-    return backup != null
-        && RestartSteps.NOT_BACKED_UP.stream().anyMatch(one -> backup.ended(one.word()));
+    return start != null
+        && RestartSteps.whileIntact(sent.vmid(), start.steps()).stream()
+            .flatMap(id -> Stream.ofNullable(steps.get(id.text())))
+            .anyMatch(step -> endedInVain(sent.vmid(), step));
+  }
+
+  private static boolean endedInVain(int vmid, StepRecord step) {
+    JournalRecord.Outcome end = step.outcome();
+    boolean accepted =
+        !step.upids().isEmpty()
+            || !step.settled().isEmpty()
+            || (end != null && !end.log().isEmpty());
+    return Stream.of(StepStatus.values())
+        .filter(result -> step.ended(result.word()))
+        .anyMatch(result -> RestartSteps.endsInVain(vmid, step.id(), result, accepted));
   }
 
   private static boolean isMissing(@Nullable StepRecord start) {

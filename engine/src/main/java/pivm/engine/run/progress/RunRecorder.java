@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class RunRecorder {
   private final TimeSource time;
   private final Map<String, String> waits = new ConcurrentHashMap<>();
   private final Map<String, CreatedBackup> backups = new ConcurrentHashMap<>();
+  private final Set<String> withTask = ConcurrentHashMap.newKeySet();
 
   public RunRecorder(Journal journal, RunEventListener listener, TimeSource time) {
 
@@ -43,6 +45,16 @@ public final class RunRecorder {
 
   public void write(JournalRecord journalRecord) {
     journal.write(journalRecord);
+    switch (journalRecord) {
+      case JournalRecord.TaskKnown task -> withTask.add(task.step());
+      case JournalRecord.Settled settled -> withTask.add(settled.step());
+      default -> {}
+    }
+  }
+
+  /** True if Proxmox has named a task for a step, or if its response was lost. */
+  public boolean mayHaveTask(Step step) {
+    return withTask.contains(step.id());
   }
 
   public synchronized void publish(RunEvent event) {

@@ -17,8 +17,8 @@ import pivm.proxmox.Upid;
 
 /**
  * Decides if a guest must be started again after an interrupted run shut it down for a restart, or
- * for a backup that has failed. The guest isn't started if someone else has changed its state in
- * the meantime.
+ * for work that has failed. The guest isn't started if someone else has changed its state in the
+ * meantime.
  */
 public final class RestartSettlement {
 

@@ -12,6 +12,7 @@ import pivm.engine.run.work.Wait;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.json.Json;
@@ -24,26 +25,35 @@ record ReplicaRenewal(RenewReplica operation, AttachmentCalls calls, WorkContext
 
   private static final Duration PAUSE = Duration.ofSeconds(3);
 
+  private static final String RISK =
+      "neither you nor HA should start the guest from that replica, whose disks are outdated and may be swapped";
+
   WorkEnd run() {
     GuestAttachment job = operation.job();
     // On the guest's own node, these names may belong to the disks that it uses.
     boolean stale = !operation.stale().isEmpty() && !job.field("target").equals(calls.node());
     if (operation.means() == Means.BY_HAND) {
-      context.log(
-          "WARN: the replication job "
-              + job.id()
-              + " fails until root deletes the old replica on "
-              + job.field("target")
-              + ": "
-              + operation.stale().stream()
-                  .map(id -> "pvesm free " + id)
-                  .collect(Collectors.joining("; ")));
+      if (!stale) {
+        return WorkEnd.done("no old replica is known on another node");
+      }
+      context.log("WARN: " + removalAdvice());
       return WorkEnd.done("the old replica is still there");
     }
     if (stale && operation.means() != Means.NEW_JOB) {
-      String failure = deleteVolumes();
+      String failure;
+      try {
+        failure = deleteVolumes();
+      } catch (ProxmoxException.Refused | ProxmoxException.NodeUnreachable refused) {
+        failure = String.valueOf(refused.getMessage());
+      }
       if (failure != null) {
-        return WorkEnd.failed("the old replica could not be deleted: " + failure);
+        return WorkEnd.failed(
+            "the old replica could not be deleted: "
+                + failure
+                + "; "
+                + RISK
+                + "; "
+                + removalAdvice());
       }
     } else if (stale) {
       if (present() == null) {
@@ -54,7 +64,8 @@ record ReplicaRenewal(RenewReplica operation, AttachmentCalls calls, WorkContext
         return WorkEnd.failed(
             "Proxmox is still removing the job "
                 + job.id()
-                + " and its old replica, so the job has not been created again");
+                + " and its old replica, so the job has not been created again; "
+                + RISK);
       }
     }
     if (present() == null) {
@@ -64,6 +75,16 @@ record ReplicaRenewal(RenewReplica operation, AttachmentCalls calls, WorkContext
       context.proxmox().call(calls.start(job));
     }
     return WorkEnd.done("the job " + job.id() + " copies the new disks");
+  }
+
+  private String removalAdvice() {
+    return "the replication job %s fails until root deletes the old replica on %s: %s"
+        .formatted(
+            operation.job().id(),
+            operation.job().field("target"),
+            operation.stale().stream()
+                .map(id -> "pvesm free " + id)
+                .collect(Collectors.joining("; ")));
   }
 
   private Json.@Nullable Obj present() {

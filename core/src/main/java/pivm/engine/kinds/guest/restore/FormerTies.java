@@ -1,9 +1,14 @@
 package pivm.engine.kinds.guest.restore;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.access.AccessHolder;
+import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.GuestAttachment;
 
@@ -14,15 +19,28 @@ import pivm.engine.model.operation.GuestAttachment;
  * @param unfinished an earlier attempt to replace the guest; null if there is none
  * @param rawLines reads the raw LXC lines of an existing guest, which inventories may lack
  * @param account the user or token that does the work; null if it is unknown
+ * @param servers finds out which of the storages' servers are a running guest
  */
 public record FormerTies(
     Function<ObservedGuest, GuestAttachment.Found> reader,
     @Nullable UnfinishedRestore unfinished,
     Function<ObservedGuest, List<String>> rawLines,
-    @Nullable String account) {
+    @Nullable String account,
+    BiFunction<ObservedGuest, Inventory, Set<String>> servers) {
 
   public static final FormerTies NONE =
-      new FormerTies(_ -> GuestAttachment.Found.NONE, null, _ -> List.of(), null);
+      new FormerTies(
+          _ -> GuestAttachment.Found.NONE, null, _ -> List.of(), null, (_, _) -> Set.of());
+
+  /** Returns dependencies that also know the addresses which a guest's configuration lacks. */
+  Dependencies dependencies(ObservedGuest guest, Inventory inventory) {
+    var configured = Dependencies.of(inventory);
+    return guest.running()
+            && inventory.storages().values().stream()
+                .anyMatch(one -> !configured.hostsOf(one).isEmpty())
+        ? new Dependencies(inventory, Map.of(guest.vmid(), servers.apply(guest, inventory)))
+        : configured;
+  }
 
   /** True for an access rule of the account that does the work, or of that token's user. */
   boolean isOwn(GuestAttachment one) {
@@ -47,6 +65,7 @@ public record FormerTies(
                 found.unread())),
         unfinished,
         rawLines,
-        account);
+        account,
+        servers);
   }
 }

@@ -148,8 +148,8 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
   }
 
   /** Returns why the backup can't be read once a guest is off; null if it can. */
-  @Nullable String servedBy(ObservedGuest guest, Inventory inventory) {
-    var dependencies = Dependencies.of(inventory);
+  @Nullable String servedBy(ObservedGuest guest, Dependencies dependencies) {
+    Inventory inventory = dependencies.inventory();
     Storage holder = inventory.storage(storage());
     if (!guest.running() || holder == null || !dependencies.isOwnShare(guest, holder)) {
       return null;

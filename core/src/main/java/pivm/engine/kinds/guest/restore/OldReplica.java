@@ -48,7 +48,7 @@ record OldReplica(
       means = manages ? Means.VOLUMES_AND_START : Means.VOLUMES;
     } else if (manages || endangersFailover()) {
       means = Means.NEW_JOB;
-    } else if (next.names() == VolumeNaming.NEW) {
+    } else if (next.names() == VolumeNaming.NEW || target().equals(next.node())) {
       return null;
     } else {
       means = Means.BY_HAND;
@@ -58,7 +58,7 @@ record OldReplica(
 
   /** True if HA could start the guest from this replica with one disk in the place of another. */
   boolean endangersFailover() {
-    return old.byHa() && mayBeSwapped();
+    return inventory.cluster().isRunByHa(old) && mayBeSwapped();
   }
 
   private boolean mayBeSwapped() {
@@ -79,7 +79,12 @@ record OldReplica(
               leftBehind());
     }
     String replica = "its old replica on " + target() + " (" + String.join(", ", volumes()) + ")";
-    String meanwhile = old.byHa() ? "; until then, HA can't start it on " + target() : "";
+    String meanwhile =
+        inventory.cluster().isRunByHa(old) ? "; until then, HA can't start it on " + target() : "";
+    if (renewal == null && target().equals(next.node())) {
+      return "its replication job %s still has its own node as the target, so check that job afterwards"
+          .formatted(job.id());
+    }
     if (renewal == null) {
       return replica + " is replaced at the next run of the job " + job.id() + meanwhile;
     }
@@ -93,7 +98,7 @@ record OldReplica(
   }
 
   private String risk() {
-    if (old.byHa()) {
+    if (inventory.cluster().isRunByHa(old)) {
       return ", and if "
           + old.node()
           + " fails before that, HA tries to start it from that replica, whose data is outdated";

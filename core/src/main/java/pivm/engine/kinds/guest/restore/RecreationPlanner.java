@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.change.FileNotes;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ImageMark;
@@ -203,7 +204,13 @@ public final class RecreationPlanner {
       steps.add(diskOwner == null || dataDisks.isEmpty() ? first : first.on(diskOwner.node()));
     }
     if (old != null) {
-      String problem = replace(old, entry, own, earlier != null && earlier.hasLeft(old));
+      String problem =
+          replace(
+              old,
+              entry,
+              own,
+              ties.dependencies(old, inventory),
+              earlier != null && earlier.hasLeft(old));
       if (problem != null) {
         return refused(problem);
       }
@@ -404,11 +411,12 @@ public final class RecreationPlanner {
       ObservedGuest old,
       DesiredGuest entry,
       Map<String, DiskSetting.Attach> dataDisks,
+      Dependencies served,
       boolean halfMade) {
     LastBackup backup =
         halfMade
-            ? LastBackup.beforeRestore(old, inventory, options.policy())
-            : LastBackup.of(old, inventory, options.policy());
+            ? LastBackup.beforeRestore(old, served, options.policy())
+            : LastBackup.of(old, served, options.policy());
     if (backup.problem() != null) {
       return backup.problem();
     }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
@@ -117,8 +118,10 @@ public record RestorePlanner(
     if (problem == null && choices.isLive()) {
       problem = found.notLive(kind, inventory);
     }
+    Dependencies served =
+        old == null ? Dependencies.of(inventory) : ties.dependencies(old, inventory);
     if (problem == null && old != null) {
-      problem = found.servedBy(old, inventory);
+      problem = found.servedBy(old, served);
     }
     if (problem != null || saved == null) {
       return refused(Objects.requireNonNull(problem), desired, inventory);
@@ -186,7 +189,7 @@ public record RestorePlanner(
     }
     var chain = new StepChain(vmid, old == null ? found.node() : old.node());
     if (problem == null && old != null) {
-      problem = shutDownAndBackUp(old, chain, inventory, options);
+      problem = shutDownAndBackUp(old, chain, served, options);
     }
     if (problem != null) {
       return refused(problem, desired, inventory);
@@ -460,13 +463,13 @@ public record RestorePlanner(
    * @return why that is impossible; null if it is possible
    */
   private @Nullable String shutDownAndBackUp(
-      ObservedGuest old, StepChain chain, Inventory inventory, PlanOptions options) {
+      ObservedGuest old, StepChain chain, Dependencies served, PlanOptions options) {
     if (!old.running() && old.type() == GuestType.QEMU && old.isRemnant()) {
       // Its backup would pass for the latest one.
       return null;
     }
 
-    LastBackup last = LastBackup.beforeRestore(old, inventory, options.policy());
+    LastBackup last = LastBackup.beforeRestore(old, served, options.policy());
     if (old.running()) {
       var shutdown = new Operation.Shutdown(old.type(), vmid, options.shutdownTimeoutSeconds());
       chain.add("shutdown", shutdown, ChangeEffect.LIVE, -old.maxMemory(), new TreeSet<>());
