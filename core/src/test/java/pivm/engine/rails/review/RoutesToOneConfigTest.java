@@ -129,7 +129,7 @@ class RoutesToOneConfigTest {
     assertThat(reviewed.openConfirmations())
         .singleElement()
         .asString()
-        .contains("overwrite", "down if pve-1 fails");
+        .contains("restore from a backup", "down if pve-1 fails");
   }
 
   @Test
