@@ -21,6 +21,7 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.rails.Actor;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.simulator.api.call.SimRequest;
+import pivm.simulator.config.Kind;
 import pivm.simulator.shape.Shape;
 import pivm.simulator.state.Backups;
 import pivm.simulator.state.Guest;
@@ -209,6 +210,21 @@ class SafetyBackupTest {
       assertThat(scene.approved("apply 100"))
           .containsSubsequence("✓ 100/leave-out-disks", "✓ 100/backup", "✓ 100/")
           .doesNotContain("✗");
+    }
+  }
+
+  @Test
+  void aPassedDiskThatIsBeingLeftOutNeedsNoRoom() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      String config =
+          "scsi0: local-lvm:vm-210-disk-0,size=4G\nscsi1: /dev/disk/by-id/ata-WD80,size=8T\n";
+      scene.simulation.cluster().addGuest(Kind.QEMU, 210, "pve-1", config, true);
+      scene.run("import 210");
+      scene.run("guest set 210 scsi1.backup=0 memory=768");
+
+      assertThat(scene.run("plan 210"))
+          .contains("Next: pivm apply 210")
+          .doesNotContain("blocked", "8 TiB");
     }
   }
 

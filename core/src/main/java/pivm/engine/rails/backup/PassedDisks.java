@@ -44,7 +44,7 @@ public final class PassedDisks {
   }
 
   /** Returns the guest after a step that only takes such disks out; null for any other step. */
-  static @Nullable ObservedGuest afterLeavingOut(ObservedGuest guest, Step step) {
+  public static @Nullable ObservedGuest afterLeavingOut(ObservedGuest guest, Step step) {
     GuestConfig config = guest.config();
     if (config == null
         || !step.id().equals(guest.vmid() + "/" + Step.LEAVE_OUT)

@@ -21,6 +21,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.backup.BackupSize;
+import pivm.engine.rails.backup.PassedDisks;
 import pivm.engine.rails.move.MovedData;
 import pivm.engine.rails.prediction.PredictedState;
 import pivm.engine.rails.rule.ImportSizeRail;
@@ -175,6 +176,9 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
   private List<SpaceClaim> backedUp(ObservedGuest guest, Operation.Backup backup) {
     // Only a running container reports what its files take, and it may be off by now.
     ObservedGuest read = Objects.requireNonNullElse(listed.guest(guest.vmid()), guest);
+    for (Step other : before.plan().steps()) {
+      read = Objects.requireNonNullElse(PassedDisks.afterLeavingOut(read, other), read);
+    }
     SpaceNeed need = BackupSize.of(backup, read, listed).need();
     return List.of(new SpaceClaim("its backup", backup.storage(), guest.node(), need, 0));
   }
