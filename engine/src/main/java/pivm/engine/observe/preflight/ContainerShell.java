@@ -53,6 +53,9 @@ public interface ContainerShell {
       if (result.exitCode() == NO_SSH) {
         throw new Unavailable("can't reach " + node + ": " + result.errors().strip());
       }
+      if (result.exitCode() == NodeShell.Result.TIMED_OUT) {
+        throw new IOException("the command in the container timed out");
+      }
       if (!result.ok()) {
         String stderr = result.errors().strip();
         throw new IOException(
