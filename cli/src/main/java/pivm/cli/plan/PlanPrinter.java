@@ -67,10 +67,11 @@ public final class PlanPrinter {
       case JSON -> output.json(PlanJson.of(report));
       case MARKDOWN -> markdown(call, report);
       case TABLE -> {
-        output.text(
+        String text =
             call.parsed().has(CommandOptions.APPLY)
                 ? PlanText.brief(report, output.screen())
-                : PlanText.of(report, output.screen(), applied));
+                : PlanText.of(report, output.screen(), applied);
+        output.text(text.isEmpty() ? "This edit changes nothing in Proxmox.\n" : text);
         if (call.parsed().has("--commands") && !report.steps().isEmpty()) {
           output.text(
               "\nEquivalent commands:\n"

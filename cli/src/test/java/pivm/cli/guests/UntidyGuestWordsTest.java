@@ -55,6 +55,15 @@ class UntidyGuestWordsTest {
   }
 
   @Test
+  void applyingAValueThatIsInEffectSaysSo() {
+    container("memory: 600\n", true);
+    scene.run("import 201");
+    scene.useTerminal();
+    assertThat(scene.run("guest set 201 memory=600 --apply --yes"))
+        .contains("changes nothing in Proxmox");
+  }
+
+  @Test
   void aFailedStartPointsToTheBindMounts() {
     container("mp0: /srv/media,mp=/media\n", false);
     Faults.in(scene.simulation.cluster())
