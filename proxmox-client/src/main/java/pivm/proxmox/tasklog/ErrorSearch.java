@@ -17,6 +17,13 @@ final class ErrorSearch {
   /** How apt and the backup client mark the errors that end them. */
   private static final Pattern FATAL = Pattern.compile("^(?:E|Error): ");
 
+  /** LXC logs the system calls that it can do without as errors too, such as optional mounts. */
+  private static final Pattern LXC_CALL =
+      Pattern.compile("^[A-Z][\\w /-]+ - Failed to (?:mount|open|create) ");
+
+  private static final Pattern LXC_GOES_ON =
+      Pattern.compile("^Failed to run \\S+ hooks|Failed to exec ");
+
   private static final Pattern ARCHIVER = Pattern.compile("^(?:tar|rsync)\\b");
 
   private static final Pattern UNSIGNED =
@@ -39,6 +46,9 @@ final class ErrorSearch {
     }
     List<LogLine> stage = new ArrayList<>(lastStage(log));
     stage.removeIf(line -> line.text().equals(message));
+    if (first(stage, LXC_GOES_ON).isPresent()) {
+      stage.removeIf(line -> line.has(LXC_CALL));
+    }
     boolean ofHook = closing.has(LogPhrases.HOOK);
     boolean ofRemoval = closing.has(LogPhrases.REMOVAL) || message.startsWith("zfs error");
     List<LogLine> candidates =

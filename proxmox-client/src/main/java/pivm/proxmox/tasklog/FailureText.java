@@ -55,8 +55,10 @@ final class FailureText {
           new Rewrite("^tar: \\./.*(: [^:]+)$", "tar: …$1"),
           new Rewrite("^(rsync: [^\"(]*)[\"(].*(: [^:]+)$", "$1…$2"),
           new Rewrite("((?:error at|entry|extract\\w*|file|directory) )\"(?!/).*\"", "$1…"),
-          // A storage's plugin passes on its server's whole answer.
-          new Rewrite(": \\[?\\{(?:\".*?)??\"message\": ?\"([^\"]*)\".*", ": $1"),
+          // A storage's plugin passes on its server's whole answer, with the steps that succeeded.
+          new Rewrite(
+              ": \\[?\\{(?:\".*?)??\"message\": ?\"([^\"]*\\b(?i:fail\\w*|error|not?|cannot|unable|full)\\b[^\"]*)\".*",
+              ": $1"),
           // These quote a container's files (pve-container, src/PVE/LXC/Setup).
           new Rewrite(
               "(?i)((?:unsupported|unknown|unrecognized|unable to parse)[\\w ]{0,30}? (?:version|release|distribution))(?! '?[\\d.]{1,12}'?$).+",

@@ -69,8 +69,6 @@ final class LogPhrases {
           "retrying|trying (?:again|to continue)|\\(optional\\)|non-fatal|may be slow|^please |^see ",
           "^(?:#|@|--|run: |starting new backup job|(?:VM|CT) Name|Failed at |restore vma archive)",
           "^(?:in|ex)clud(?:e|ing) |^Use of uninitialized|^(?:perl|locale): |cannot change locale",
-          // LXC tries a newer system call first.
-          "^Function not implemented - Failed to open",
           // Devices that can't be reset work all the same.
           "/reset'|reset PCI device|cannot reset device|no available reset",
           "cannot read device rom|option ROM contents|terminating on signal|no efidisk",
