@@ -1,4 +1,5 @@
 package pivm.engine.procedures.guestupdate;
+import pivm.proxmox.config.GuestConfig;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,6 +39,7 @@ import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.procedures.guestupdate.ContainerProbe.ProbeResult;
+import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.move.GuestGroups;
 import pivm.engine.rails.move.GuestRelations;
 import pivm.proxmox.GuestType;
@@ -225,22 +227,37 @@ final class PatchPlan {
     change(
         guest,
         FieldChange.ofUpgrade(mayRestart ? ChangeEffect.RESTART : effect, system),
-        powerNotes(starts),
+        powerNotes(guest, starts),
         notes);
   }
 
   /** Says how an upgrade may start or stop its guest. */
-  private List<String> powerNotes(boolean starts) {
+  private List<String> powerNotes(ObservedGuest guest, boolean starts) {
     List<String> notes = new ArrayList<>();
     if (starts) {
       notes.add("it is stopped; it will be started for the update and shut down again afterwards");
     } else if (manifest.reboot()) {
       notes.add("a restart follows if the new packages need one (reboot: if-required)");
     }
+    if (starts || manifest.reboot()) {
+      notes.addAll(pendingNotes(guest));
+    }
     if (manifest.rollback()) {
       notes.add("a failed update is rolled back, which stops the guest for a moment");
     }
     return notes;
+  }
+
+  private static List<String> pendingNotes(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+List<String> changes = config == null ? List.of() : PendingChange.of(config).stream()
+            .flatMap(one -> one.fields(ChangeEffect.RESTART).stream())
+            .map(FieldChange::text)
+            .toList();
+    return changes.isEmpty()
+        ? List.of()
+        : List.of(
+            "its next start applies what is pending in Proxmox: " + String.join(", ", changes));
   }
 
   /** Returns the final steps of the guests that precede this one in its groups. */
@@ -306,7 +323,7 @@ final class PatchPlan {
           guest,
           new FieldChange(
               "running since", "before its upgrade", "after it", ChangeEffect.RESTART, due),
-          List.of(),
+          pendingNotes(guest),
           List.of("it is already patched, but hasn't been restarted since"));
     } else if (reason != null) {
       left.put(
