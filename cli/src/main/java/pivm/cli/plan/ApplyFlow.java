@@ -360,6 +360,14 @@ public final class ApplyFlow implements ApplyClient {
     check.accept(prepared.planned());
     checkAwaited(prepared);
     PlanningResult planned = prepared.planned();
+    if (backsUpFirst() && !planned.reviewed().openConfirmations().isEmpty()) {
+      PlanningResult backedUp = PlanPrinter.withBackups(planned);
+      ReviewedPlan rest = backedUp.reviewed();
+      // Nobody is asked to approve what its impossible backup would then block.
+      if (rest.blocked() && rest.runnable().isEmpty() && rest.openConfirmations().isEmpty()) {
+        return decide(prepared.with(backedUp));
+      }
+    }
     boolean person =
         new Prompt(call).present()
             && manager.context().actor() instanceof Actor.Human

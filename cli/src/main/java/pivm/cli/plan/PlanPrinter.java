@@ -84,8 +84,8 @@ public final class PlanPrinter {
     }
   }
 
-  /** A plan only gets these backups with its approval, but a script is run without one. */
-  private static PlanningResult withBackups(PlanningResult planned) {
+  /** Returns the plan with the backups that it only gets with its approval. */
+  static PlanningResult withBackups(PlanningResult planned) {
     return planned.answering(
         planned.reviewed().openConfirmations().stream()
             .filter(question -> BackupFirst.offer(question, planned.request()) != null)

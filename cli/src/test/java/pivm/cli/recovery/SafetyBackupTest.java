@@ -151,8 +151,9 @@ class SafetyBackupTest {
       String refusal = scene.run("guest restore 100");
       assertThat(refusal).contains("a backup starts the VM briefly").endsWith("exit BLOCKED");
       assertThat(scene.run("guest remove 100 --backup-first --commands"))
-          .contains("can't be backed up first")
-          .doesNotContain("qm destroy");
+          .contains("no backup is possible")
+          .doesNotContain("qm destroy", "--confirm")
+          .endsWith("exit BLOCKED");
       assertThat(scene.approved(hinted(refusal))).endsWith("exit DONE");
     }
   }

@@ -127,8 +127,10 @@ public final class BackupFirst {
           guest.subject(),
           "may be destroyed only if it is backed up first (a condition of the approval), but no backup is possible: "
               + backup.refusal(),
-          Advice.of(WithoutBackup.ADVICE)
-              .and("to decide again, withdraw that approval: pivm approve"));
+          request.approvals().isEmpty()
+              ? Advice.of(WithoutBackup.ADVICE)
+              : Advice.of(WithoutBackup.ADVICE)
+                  .and("to decide again, withdraw that approval: pivm approve"));
       return;
     }
     List<Step> later =
