@@ -13,6 +13,8 @@ import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Place;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.plan.Advice;
@@ -82,7 +84,7 @@ sealed interface FallbackBackup {
     }
     List<GuestDisk> passed = PassedDisks.tooLarge(guest);
     if (!passed.isEmpty()) {
-      return withPassedDisks(passed, guest.vmid());
+      return withPassedDisks(passed, guest.vmid(), request);
     }
     List<Storage.Volume> older =
         OwnBackups.of(guest, request.inventory()).stream()
@@ -92,7 +94,7 @@ sealed interface FallbackBackup {
         guest, OwnBackups.notes(guest, meaning, purpose), BackupStorages.of(node, request), older);
   }
 
-  private static None withPassedDisks(List<GuestDisk> disks, int vmid) {
+  private static None withPassedDisks(List<GuestDisk> disks, int vmid, ReviewRequest request) {
     List<String> names = new ArrayList<>();
     var command = new StringBuilder("pivm guest set " + vmid);
     for (GuestDisk disk : disks) {
@@ -100,9 +102,13 @@ sealed interface FallbackBackup {
       names.add(disk.key() + (size == null ? "" : " (" + SpelledNumbers.size(size) + ")"));
       command.append(' ').append(disk.key()).append(".backup=0");
     }
+    DesiredGuest entry = request.entry(vmid);
+    boolean declared = entry != null && !entry.place().file().equals(Place.temporaryFile(vmid));
     return new None(
         "a backup would copy all of " + SpelledNumbers.list(names),
-        Advice.command("to leave passed disks out of its backups", command + " --apply"));
+        Advice.command(
+            "to leave passed disks out of its backups",
+            command + (declared ? " --apply" : " --direct")));
   }
 
   /** Returns why a backup would not include the changed disks; null if it would. */

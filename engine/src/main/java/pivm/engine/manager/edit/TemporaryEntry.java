@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.engine.model.manifest.read.ManifestReader;
@@ -82,7 +83,7 @@ public final class TemporaryEntry {
   }
 
   private ReadManifest<DesiredState> read(String text) {
-    String name = "guest " + request.vmid();
+    String name = Place.temporaryFile(request.vmid());
     return ManifestReader.read(List.of(new ManifestReader.Source(name, text)), keys);
   }
 }
