@@ -231,6 +231,47 @@ class KeptDisksTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"LXC, POST .*/move_volume, 2", "QEMU, P.* .*/300/config, 1"})
+  void aHalfRestoredGuestIsNeitherStartedNorGivenAnEmptyDisk(Kind kind, String call, int number)
+      throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      backedUp(scene, kind);
+      assertThat(scene.run("import 300")).endsWith("exit DONE");
+      String restore = "guest restore 300 --start";
+      var seen = new AtomicInteger();
+      assertThat(
+              scene.killed(
+                  RestoreScene.confirming(restore, scene.run(restore)),
+                  one ->
+                      seen.addAndGet((one.method() + " " + one.path()).matches(call) ? 1 : 0)
+                          >= number))
+          .isTrue();
+
+      assertThat(scene.run("apply 300 --yes")).contains("pivm resume").endsWith("exit BLOCKED");
+      assertThat(scene.run("guest start 300 --yes"))
+          .contains("only partly restored")
+          .endsWith("exit BLOCKED");
+
+      done(scene, "resume");
+      assertWhole(scene, "wanted");
+    }
+  }
+
+  @Test
+  void aDeclaredDiskThatIsNewerThanTheBackupStaysAttached() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      backedUp(scene, Kind.QEMU);
+      scene.api("PUT", "/nodes/pve-1/qemu/300/config", "scsi2=local-lvm:5");
+      assertThat(scene.run("import 300")).endsWith("exit DONE");
+
+      done(scene, "guest restore 300 --start");
+
+      assertWhole(scene, "wanted");
+      assertThat(scene.config(300)).contains("scsi2: local-lvm:vm-300-disk-2");
+    }
+  }
+
   /** The disk grows after the backup, so its size tells it from one that the restore has made. */
   private static Volume backedUp(RestoreScene scene, Kind kind) {
     String disks =

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param made see {@link QuestionBinding#made}
  * @param interruptedRestarts guests that ran on a node that is out of service, until a run left
  *     them off
+ * @param halfRestored guests that an interrupted restore has left without their data disks
  * @param detached the volumes that earlier runs took from the keys that now get a new one
  * @param refusedValues the verdicts on new values whose targets had to be looked up
  */
@@ -31,12 +32,14 @@ public record GuestBackground(
     Map<FormerMemory.Key, FormerMemory> memory,
     Set<Integer> staleLocks,
     Set<Integer> interruptedRestarts,
+    Set<Integer> halfRestored,
     Map<Integer, Map<String, String>> detached,
     List<Verdict> refusedValues) {
   public GuestBackground {
     refusedValues = List.copyOf(refusedValues);
     detached = Map.copyOf(detached);
     memory = Map.copyOf(memory);
+    halfRestored = Set.copyOf(halfRestored);
     staleLocks = Set.copyOf(staleLocks);
     interruptedRestarts = Set.copyOf(interruptedRestarts);
     preflights = Collections.unmodifiableSortedMap(new TreeMap<>(preflights));

@@ -78,6 +78,7 @@ public record ReviewRequest(
             Map.of(),
             Set.of(),
             Set.of(),
+            Set.of(),
             Map.of(),
             List.of()),
         new ConnectionAccess(null, null, new TreeSet<>(), null),
@@ -212,6 +213,10 @@ public record ReviewRequest(
     return with(draft -> draft.staleLocks = vmids);
   }
 
+  public ReviewRequest withHalfRestored(Set<Integer> vmids) {
+    return with(draft -> draft.halfRestored = vmids);
+  }
+
   public ReviewRequest withInterruptedRestarts(Set<Integer> vmids) {
     return with(draft -> draft.interruptedRestarts = vmids);
   }
@@ -316,6 +321,7 @@ public record ReviewRequest(
             draft.memory,
             draft.staleLocks,
             draft.interruptedRestarts,
+            draft.halfRestored,
             draft.detached,
             draft.refusedValues),
         draft.access,
@@ -337,6 +343,7 @@ public record ReviewRequest(
     private Map<FormerMemory.Key, FormerMemory> memory;
     private Set<Integer> staleLocks;
     private Set<Integer> interruptedRestarts;
+    private Set<Integer> halfRestored;
     private Map<Integer, Map<String, String>> detached;
     private List<Verdict> refusedValues;
     private ConnectionAccess access;
@@ -356,6 +363,7 @@ public record ReviewRequest(
       memory = from.background.memory();
       staleLocks = from.background.staleLocks();
       interruptedRestarts = from.background.interruptedRestarts();
+      halfRestored = from.background.halfRestored();
       detached = from.background.detached();
       refusedValues = from.background.refusedValues();
       access = from.access;

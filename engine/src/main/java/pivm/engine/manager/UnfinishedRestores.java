@@ -1,6 +1,5 @@
 package pivm.engine.manager;
 
-import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +39,6 @@ record UnfinishedRestores(Store store, TimeSource time) {
 
   private static final String DOCUMENT = "restores";
 
-  /** After this time, the VMID may well belong to another guest. */
-  private static final Duration KEPT = Duration.ofDays(7);
-
   private static final RecordCodec CODEC =
       RecordCodec.COMMON.with(
           new RecordCodec.Adapter<>(
@@ -51,7 +47,7 @@ record UnfinishedRestores(Store store, TimeSource time) {
   /** Returns the records, updated with what the journals of their runs show. */
   List<UnfinishedRestore> all() {
     return CODEC.map(UnfinishedRestore.class, store.read(DOCUMENT)).values().stream()
-        .filter(one -> one.since().plus(KEPT).isAfter(time.now()))
+        .filter(one -> one.since().plus(UnfinishedRestore.KEPT).isAfter(time.now()))
         .map(this::updated)
         .toList();
   }

@@ -3,6 +3,7 @@ package pivm.engine.rails.rule;
 import java.util.List;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
@@ -12,8 +13,8 @@ import pivm.engine.rails.Verdict;
 
 /**
  * Blocks changes to a guest whose re-creation or restore was interrupted, because its data disks
- * are still attached to another guest. Applying its manifest would create new, empty disks and
- * start the guest with them.
+ * are still unused, or attached to another guest. Applying its manifest would create new, empty
+ * disks and start the guest with them.
  */
 public final class DiskKeeperRail implements RailRule {
 
@@ -22,7 +23,16 @@ public final class DiskKeeperRail implements RailRule {
     int vmid = step.vmid();
     ObservedGuest keeper = DiskKeeper.of(vmid, before.request().inventory());
     if (keeper == null || before.request().named().contains(vmid)) {
-      return List.of();
+      return before.request().background().halfRestored().contains(vmid)
+              && goesOnWithoutDisks(step, before)
+          ? List.of(
+              Verdict.blocked(
+                      Rail.DECISION,
+                      step.id(),
+                      before.subject(step),
+                      "was only partly restored, and still lacks its data disks")
+                  .advising(Advice.command("to finish the restore", "pivm resume")))
+          : List.of();
     }
     boolean restore = DiskKeeper.isInRestore(keeper);
     return List.of(
@@ -40,5 +50,16 @@ public final class DiskKeeperRail implements RailRule {
                         "run pivm resume first, or restore it again", "pivm guest restore " + vmid)
                     : Advice.command(
                         "finish the re-creation first", "pivm guest recreate " + vmid)));
+  }
+
+  private static boolean goesOnWithoutDisks(Step step, ProjectedCluster before) {
+    int vmid = step.vmid();
+    ObservedGuest keeper = DiskKeeper.of(vmid, before.request().inventory());
+    return (step.operation() instanceof Operation.Configure || step.starts(before.predicted(vmid)))
+        && before.plan().steps().stream()
+            .noneMatch(one ->
+                (one.vmid() == vmid && one.operation().makesGuest())
+                    || one.id().equals(vmid + "/" + Step.ATTACH)
+                    || (keeper != null && one.vmid() == keeper.vmid()));
   }
 }

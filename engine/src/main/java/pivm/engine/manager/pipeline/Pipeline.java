@@ -548,6 +548,8 @@ public final class Pipeline {
                     ? null
                     : ConnectionFacts.uses(context, plan.steps(), inventory, desired))
             .withFormer(new FormerGuests(context.store()).of(plan))
+            .withHalfRestored(
+                new HalfRestoredGuests(context.store(), context.time().now()).of(plan, inventory))
             .withDetached(new DetachedDisks(context.store()).of(plan, inventory))
             .withInterruptedRestarts(new InterruptedRestarts(context.store()).of(plan, inventory))
             .withFormerMemory(

@@ -21,6 +21,8 @@ import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
@@ -77,7 +79,11 @@ final class KeptDisks {
    *
    * @param root true if root is at hand to attach a disk of the node
    */
-  void choose(String node, @Nullable UnfinishedRestore earlier, boolean root) {
+  void choose(
+      String node,
+      @Nullable UnfinishedRestore earlier,
+      @Nullable DesiredGuest entry,
+      boolean root) {
     if (saved.template() || (old != null && (old.template() || !old.node().equals(node)))) {
       return;
     }
@@ -92,12 +98,29 @@ final class KeptDisks {
     disks.addAll(present());
     for (GuestDisk disk : disks) {
       if (isRestored(disk.key())
-          || (disk.inBackup() && saved.value(disk.key()) == null)
+          || (disk.inBackup()
+              && saved.value(disk.key()) == null
+              && !isDeclaredAddition(disk, entry))
           || !isAtHand(disk, node, root)) {
         continue;
       }
       (isContainer() && disk.belongsTo(vmid) ? parked : attached).put(disk.key(), disk);
     }
+  }
+
+  /**
+   * True for a VM's disk that is newer than the backup, and that the next apply would replace with
+   * an empty one. If the backup has a disk that the VM lacks, this may be the same one in another
+   * slot.
+   */
+  private boolean isDeclaredAddition(GuestDisk disk, @Nullable DesiredGuest entry) {
+    return !isContainer()
+        && !DiskSetting.isFirmware(disk.key())
+        && entry != null
+        && entry.settings().get(disk.key()) instanceof Setting.Value
+        && GuestDisk.of(saved).stream()
+            .allMatch(one ->
+                old != null && old.value(one.key()) != null && !one.volume().equals(disk.volume()));
   }
 
   private List<GuestDisk> present() {

@@ -131,7 +131,10 @@ public record RestorePlanner(
     var kept = new KeptDisks(vmid, saved, spare, inventory);
     if (!choices.isLive()) {
       kept.choose(
-          found.node(), earlier, inventory.rights().everything() || reader.hasRootOn(found.node()));
+          found.node(),
+          earlier,
+          desired.guest(vmid),
+          inventory.rights().everything() || reader.hasRootOn(found.node()));
     }
     boolean needsRoot =
         new IntendedRestore(saved, found.node(), Map.of(), IntendedRestore.Manner.CREATE, old)

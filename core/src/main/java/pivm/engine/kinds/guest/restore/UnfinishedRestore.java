@@ -1,5 +1,6 @@
 package pivm.engine.kinds.guest.restore;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,6 +64,9 @@ public record UnfinishedRestore(
     @Nullable List<String> settling,
     @Nullable SortedMap<String, String> cards,
     boolean unused) {
+
+  /** After this time, the VMID may well belong to another guest. */
+  public static final Duration KEPT = Duration.ofDays(7);
 
   public UnfinishedRestore {
     rest = List.copyOf(rest);
