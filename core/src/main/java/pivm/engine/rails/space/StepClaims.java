@@ -233,6 +233,11 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
       boolean reserves = size > 0 && Provisioning.reserves(storage, type);
       claims.add(claim(disk, storage.id(), reserves ? SpaceNeed.exactly(size) : data, size));
     }
+    values.forEach((key, value) -> {
+      if (claims.isEmpty() && DiskSetting.isDisk(type, key) && value.matches("[\\w.-]+:cloudinit(,.*)?")) {
+        claims.add(claim(GuestDisk.read(type, key, value), value.split(":", 2)[0], EMPTY, 0));
+      }
+    });
     return claims;
   }
 
