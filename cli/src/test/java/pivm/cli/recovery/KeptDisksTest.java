@@ -248,10 +248,9 @@ class KeptDisksTest {
                           >= number))
           .isTrue();
 
-      assertThat(scene.run("apply 300 --yes")).contains("pivm resume").endsWith("exit BLOCKED");
+      assertThat(scene.run("apply 300 --yes")).contains("pivm resume", "Nothing was changed");
       assertThat(scene.run("guest start 300 --yes"))
-          .contains("only partly restored")
-          .endsWith("exit BLOCKED");
+          .contains("only partly restored", "Nothing was changed");
 
       done(scene, "resume");
       assertWhole(scene, "wanted");

@@ -234,7 +234,9 @@ record StepClaims(Step step, ProjectedCluster before, Inventory listed) {
       claims.add(claim(disk, storage.id(), reserves ? SpaceNeed.exactly(size) : data, size));
     }
     values.forEach((key, value) -> {
-      if (claims.isEmpty() && DiskSetting.isDisk(type, key) && value.matches("[\\w.-]+:cloudinit(,.*)?")) {
+      if (claims.isEmpty()
+          && DiskSetting.isDisk(type, key)
+          && value.matches("[\\w.-]+:cloudinit(,.*)?")) {
         claims.add(claim(GuestDisk.read(type, key, value), value.split(":", 2)[0], EMPTY, 0));
       }
     });

@@ -1,5 +1,4 @@
 package pivm.engine.procedures.guestupdate;
-import pivm.proxmox.config.GuestConfig;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,6 +42,7 @@ import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.move.GuestGroups;
 import pivm.engine.rails.move.GuestRelations;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
 /** Plans a patching run. Free of side effects. */
 final class PatchPlan {
@@ -250,10 +250,13 @@ final class PatchPlan {
 
   private static List<String> pendingNotes(ObservedGuest guest) {
     GuestConfig config = guest.config();
-List<String> changes = config == null ? List.of() : PendingChange.of(config).stream()
-            .flatMap(one -> one.fields(ChangeEffect.RESTART).stream())
-            .map(FieldChange::text)
-            .toList();
+    List<String> changes =
+        config == null
+            ? List.of()
+            : PendingChange.of(config).stream()
+                .flatMap(one -> one.fields(ChangeEffect.RESTART).stream())
+                .map(FieldChange::text)
+                .toList();
     return changes.isEmpty()
         ? List.of()
         : List.of(
