@@ -81,7 +81,7 @@ final class LogPhrases {
           "architecture detection failed|^/dev/\\w+: open failed: No medium|leaked on \\w+ invocation",
           "could not notify|could not be sent|receive state socket|monitor socket",
           "^found stale |delete stale|^error before or during data restore",
-          "unable to (?:clean ?up|remove|delete)|^clean ?up .*fail|could not remove|migrate_cancel");
+          "unable to (?:clean ?up|remove|delete)|^clean ?up .*fail|could not remove|migrate_cancel|savevm-end");
 
   /** Begins a stage, so the task has survived whatever came before. */
   static final Pattern STAGE =

@@ -32,7 +32,9 @@ public record TaskFailure(String closing, String cause) {
     List<LogLine> lines = LogLine.all(log);
     String closing = closing(status.strip(), lines);
     if (MIGRATION.matcher(closing).matches()) {
-      return new TaskFailure(closing, firstMarked(lines));
+      return lines.stream().anyMatch(LogLine::marked)
+          ? new TaskFailure(closing, firstMarked(lines))
+          : behind(closing, lines);
     }
     if (closing.equals("job errors")) {
       return BackupLog.read(lines).failures().values().stream()
