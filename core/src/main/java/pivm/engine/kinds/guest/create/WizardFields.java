@@ -107,12 +107,13 @@ public final class WizardFields {
   /** A storage that reserves a disk's whole size may only have room for a small one. */
   private String disk(String id, Inventory inventory) {
     Storage storage = inventory.storage(id);
-    boolean tight =
-        !windows11
-            && storage != null
-            && Provisioning.reserves(storage, GuestType.QEMU)
-            && StorageSpace.mostFree(storage).orElse(Long.MAX_VALUE) < 2 * DISK_GIB * Size.GIB;
-    return id + ":" + (tight ? NewGuestSettings.DEFAULT_GIB : diskGib());
+    long room =
+        drives.installer().isEmpty()
+                && storage != null
+                && Provisioning.reserves(storage, GuestType.QEMU)
+            ? StorageSpace.mostFree(storage).orElse(Long.MAX_VALUE) / Size.GIB * 3 / 4
+            : diskGib();
+    return id + ":" + Math.clamp(room, NewGuestSettings.DEFAULT_GIB, diskGib());
   }
 
   private int diskGib() {

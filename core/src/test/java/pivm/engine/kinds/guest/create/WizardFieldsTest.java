@@ -8,7 +8,7 @@ import pivm.engine.kinds.guest.PlanningWorld;
 
 class WizardFieldsTest {
   @ParameterizedTest
-  @CsvSource({"lvm, 20, 8", "lvm, 200, 32", "lvmthin, 20, 32"})
+  @CsvSource({"lvm, 20, 15", "lvm, 60, 32", "lvmthin, 20, 32"})
   void aSmallStorageThatReservesItsDisksGetsASmallOne(String type, long free, int size) {
     var world =
         new PlanningWorld()
