@@ -134,22 +134,22 @@ containers() (
   { has docker && grep -qsx dockerd /proc/[0-9]*/comm; } || exit 0
   limit=''
   ! has timeout || limit='timeout 20'
+  started_containers() {
+    $limit docker ps -q --filter status=running | $limit xargs -r docker inspect \
+      --format '{{.RestartCount}}@{{.State.StartedAt}} {{.HostConfig.AutoRemove}} {{.Name}} {{.HostConfig.RestartPolicy.Name}}'
+  }
   running=$(started_containers)
   # One that keeps crashing runs most of the time, so young ones have to last for a while.
-  if [ -n "$running" ] && $limit docker ps --format '{{.Status}}' | grep -q '^Up .*second'; then
+  young=$([ -z "$running" ] || $limit docker ps --format '/{{.Names}} {{.Status}}' | grep ' Up .*second' | tr '\n' ' ')
+  if [ -n "$young" ]; then
     sleep 20
     running=$(started_containers | grep -xF "$running")
     # An upgrade isn't to blame for one that has been crashing all along.
-    [ "$1" != before ] || running=$(echo "$running" | grep '^[0-2]@')
+    [ "$1" != before ] || running=$(echo "$running" | awk -v young="$young" '$1 + 0 < 3 || !index(young, $3 " ")')
   fi
   echo "$running" | cut -d ' ' -f 2- |
     sed -nE 's/(\.[a-z0-9]{25} .*| always| unless-stopped)$//; s/ (no|on-failure)?$/:manual/; s,^false /,docker:,p'
 ) 2>/dev/null </dev/null
-
-started_containers() {
-  $limit docker ps -q --filter status=running | $limit xargs -r docker inspect \
-    --format '{{.RestartCount}}@{{.State.StartedAt}} {{.HostConfig.AutoRemove}} {{.Name}} {{.HostConfig.RestartPolicy.Name}}'
-}
 
 # A health check may be any command; its last line is what people are told.
 health() {

@@ -201,7 +201,7 @@ class GuestScriptTest {
             folder.resolve("docker"),
             """
             #!/bin/sh
-            if [ "$1" = ps ]; then echo Up 3 seconds; else sed "s/^/0@noon /; /flaky/s/^0/9/; s,noon\\(.*\\) crashes,$$\\1," "${0%/*}/running"; fi
+            if [ "$1" = ps ]; then echo /flaky Up 3 seconds; else sed "s/^/0@noon /; /flaky/s/^0/9/; /wiki/s/^0/9/; s,noon\\(.*\\) crashes,$$\\1," "${0%/*}/running"; fi
             """);
     assertThat(docker.toFile().setExecutable(true)).isTrue();
     String script =
