@@ -122,7 +122,8 @@ public final class ValueText {
     if (change.kind().equals(HostOperation.KIND) && to != null) {
       return to;
     }
-    if (field.path().equals("snapshot") || (field.path().equals("backup") && from == null)) {
+    if (field.path().equals("snapshot")
+        || (field.path().equals("backup") && to != null && to.startsWith("to "))) {
       return PrintableText.line(field.text());
     }
     if (field.path().equals("state") && "now".equals(from)) {
