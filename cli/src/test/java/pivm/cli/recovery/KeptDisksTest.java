@@ -67,11 +67,15 @@ class KeptDisksTest {
   void theDiskOutlastsAFailedRestore(Kind kind) throws IOException {
     try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
       backedUp(scene, kind).damaged(true);
+      assertThat(scene.run("import 300")).endsWith("exit DONE");
 
       String failed = scene.approved("guest restore 300");
 
       assertThat(failed).doesNotContain("exit DONE", "recreate", "pivm undo");
       assertThat(scene.run("undo --yes")).doesNotContain("--confirm");
+      assertThat(scene.run("apply 300 --yes"))
+          .contains("pivm guest restore 300")
+          .doesNotContain("✓");
       done(
           scene,
           failed.replaceFirst(

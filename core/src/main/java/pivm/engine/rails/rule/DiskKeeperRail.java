@@ -1,6 +1,7 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
@@ -30,8 +31,8 @@ public final class DiskKeeperRail implements RailRule {
                       Rail.DECISION,
                       step.id(),
                       before.subject(step),
-                      "was only partly restored, and still lacks its data disks")
-                  .advising(Advice.command("to finish the restore", "pivm resume")))
+                      "was only partly restored, and still lacks disks")
+                  .advising(toFinishRestore(before.request().inventory().guest(vmid))))
           : List.of();
     }
     boolean restore = DiskKeeper.isInRestore(keeper);
@@ -61,5 +62,13 @@ public final class DiskKeeperRail implements RailRule {
                 (one.vmid() == vmid && one.operation().makesGuest())
                     || one.id().equals(vmid + "/" + Step.ATTACH)
                     || (keeper != null && one.vmid() == keeper.vmid()));
+  }
+
+  private static Advice toFinishRestore(@Nullable ObservedGuest guest) {
+    return guest != null && guest.isRemnant()
+        ? Advice.command(
+            "restore it again, if need be with another --backup",
+            "pivm guest restore " + guest.vmid())
+        : Advice.command("restore it again, or finish that restore", "pivm resume");
   }
 }

@@ -2,6 +2,7 @@ package pivm.engine.manager.pipeline;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Plan;
@@ -28,7 +29,10 @@ final class BackupRecheck {
           && create.restores()
           && makesWay(step, plan)) {
         String backup = Objects.requireNonNull(create.backup());
-        if (SavedConfig.in(proxmox, backup, create.type(), restore.node()) == null) {
+        // Disks that have gone to sleep may miss the first read.
+        if (IntStream.range(0, 2)
+            .allMatch(
+                _ -> SavedConfig.in(proxmox, backup, create.type(), restore.node()) == null)) {
           return Verdict.blocked(
               Rail.DESTRUCTIVE,
               step.id(),

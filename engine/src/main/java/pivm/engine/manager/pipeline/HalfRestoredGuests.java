@@ -18,7 +18,7 @@ import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
 
-/** Finds the guests that an interrupted restore has left without their data disks. */
+/** Finds the guests that a failed or interrupted restore has left without their data disks. */
 record HalfRestoredGuests(Store store, Instant now) {
   Set<Integer> of(Plan plan, Inventory inventory) {
     if (plan.steps().isEmpty()) {
@@ -32,31 +32,39 @@ record HalfRestoredGuests(Store store, Instant now) {
     return plan.steps().stream()
         .map(Step::vmid)
         .distinct()
-        .filter(vmid -> withKeeper.contains(vmid) || isVmWithUnusedDisk(inventory.guest(vmid)))
-        .filter(vmid -> lacksDisks(vmid, withKeeper.contains(vmid)))
+        .filter(vmid -> withKeeper.contains(vmid) || mayLackDisks(inventory.guest(vmid)))
+        .filter(vmid -> lacksDisks(vmid, inventory.guest(vmid), withKeeper.contains(vmid)))
         .collect(Collectors.toSet());
   }
 
-  private static boolean isVmWithUnusedDisk(@Nullable ObservedGuest guest) {
+  private static boolean mayLackDisks(@Nullable ObservedGuest guest) {
     return guest != null
         && guest.type() == GuestType.QEMU
         && guest.config() != null
-        && guest.config().values().keySet().stream().anyMatch(GuestDisk::isUnused);
+        && (guest.isRemnant()
+            || guest.config().values().keySet().stream().anyMatch(GuestDisk::isUnused));
   }
 
-  private boolean lacksDisks(int vmid, boolean keeper) {
+  private boolean lacksDisks(int vmid, @Nullable ObservedGuest guest, boolean keeper) {
+    boolean remnant = guest != null && guest.isRemnant();
     String attach = vmid + "/" + Step.ATTACH;
     for (Run run : new History(store).runsAffecting(vmid)) {
       JournalRecord.RunStarted start = run.started();
-      if (start == null || start.at().plus(UnfinishedRestore.KEPT).isBefore(now)) {
+      if (start == null || (!remnant && start.at().plus(UnfinishedRestore.KEPT).isBefore(now))) {
         return false;
       }
       for (Run.StepRecord step : run.steps().reversed()) {
         if (step.step().equals(attach) && step.ended("done")) {
           return false;
         }
-        if (step.vmid() == vmid && takesDisks(step)) {
-          return keeper || start.steps().stream().anyMatch(one -> one.text().equals(attach));
+        if (step.vmid() == vmid
+            && takesDisks(step)
+            && (remnant || step.outcome() == null || step.ended("done"))) {
+          // A complete restore leaves a keeper if the backup had a disk in its place.
+          return remnant
+              || (keeper
+                  ? !isComplete(run, start)
+                  : start.steps().stream().anyMatch(one -> one.text().equals(attach)));
         }
       }
     }
@@ -64,11 +72,14 @@ record HalfRestoredGuests(Store store, Instant now) {
   }
 
   private static boolean takesDisks(Run.StepRecord step) {
-    return (step.outcome() == null || step.ended("done"))
-        && step.intents().stream()
-            .map(JournalRecord.Intent::operation)
-            .anyMatch(one ->
-                one instanceof Operation.HandOver
-                    || (one instanceof Operation.Create create && create.restores()));
+    return step.intents().stream()
+        .map(JournalRecord.Intent::operation)
+        .anyMatch(one ->
+            one instanceof Operation.HandOver
+                || (one instanceof Operation.Create create && create.restores()));
+  }
+
+  private static boolean isComplete(Run run, JournalRecord.RunStarted start) {
+    return run.steps().stream().filter(step -> step.ended("done")).count() >= start.steps().size();
   }
 }

@@ -100,6 +100,7 @@ final class KeptDisks {
       if (isRestored(disk.key())
           || (disk.inBackup()
               && saved.value(disk.key()) == null
+              && present().contains(disk)
               && !isDeclaredAddition(disk, entry))
           || !isAtHand(disk, node, root)) {
         continue;
