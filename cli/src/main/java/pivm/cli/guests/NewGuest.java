@@ -71,6 +71,7 @@ final class NewGuest {
   private final CommandCall call;
   private final @Nullable GitProposals git;
   private final boolean byAssistant;
+  private final boolean byVmid;
   private final List<String> typed;
 
   /** The VMID that the user has chosen; 0 for the next free one. */
@@ -91,7 +92,7 @@ final class NewGuest {
     this.call = call;
     this.git = git;
     this.byAssistant = Actors.of(call.shell()) instanceof Actor.Assistant;
-    boolean byVmid = nameOrVmid.matches(VMID);
+    this.byVmid = nameOrVmid.matches(VMID);
     this.chosen = chosenVmid(byVmid ? nameOrVmid : null);
     String named = byVmid ? take("hostname=.+") : nameOrVmid;
     if (named == null) {
@@ -361,7 +362,7 @@ final class NewGuest {
     manager.declared().guests().guests().forEach(one -> taken.add(one.vmid()));
     if (taken.contains(chosen)) {
       throw new PivmException(
-          ExitCode.FAILED,
+          byVmid ? ExitCode.FAILED : ExitCode.WRONG_USAGE,
           List.of(
               "VMID " + chosen + " is taken. Nothing was changed.", "For a free one: pivm next-id"),
           null);

@@ -228,6 +228,6 @@ class EverydayGuestsTest {
     InProcess.Result refused =
         pivm.run("guest", "add", "web", "vmid=100", "--image", "debian-13", "--yes");
     assertThat(refused.exit()).isEqualTo(ExitCode.WRONG_USAGE);
-    assertThat(refused.err()).contains("pivm guest add VMID hostname=web");
+    assertThat(refused.err()).contains("VMID 100 is taken");
   }
 }
