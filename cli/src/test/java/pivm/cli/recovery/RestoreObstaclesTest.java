@@ -172,4 +172,31 @@ class RestoreObstaclesTest {
           .contains("may be swapped", "on pve-2: pvesm free local-zfs:vm-100-disk-0");
     }
   }
+
+  @Test
+  void aGuestOfADeadNodeIsToldHowToComeBackElsewhere() throws IOException {
+    try (var scene = new RestoreScene(Shape.ZFS, folder)) {
+      scene
+          .simulation
+          .cluster()
+          .change(cluster -> {
+            cluster.node("pve-2").online(false);
+            cluster.changed();
+          });
+      assertThat(scene.run("guest restore 104 --to pve-1"))
+          .contains("--as next --to pve-1")
+          .doesNotContain("--without-backup");
+    }
+  }
+
+  @Test
+  void aRestoreToAnotherStorageSaysThatTheEntryWouldReverseIt() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      scene.api("POST", "/storage", "storage=data", "type=dir", "path=/data", "content=images");
+      scene.simulation.cluster().advance(Duration.ofMinutes(1));
+      scene.run("import 100");
+      assertThat(scene.run("guest restore 100 --storage data"))
+          .contains("the next apply moves it back");
+    }
+  }
 }

@@ -97,6 +97,16 @@ public record RestorePlanner(
     ObservedGuest old = inventory.guest(vmid);
     GuestType type = type(desired, inventory);
     String at = choices.node() != null || old == null ? choices.node() : old.node();
+    if (old != null
+        && !inventory.online(old.node())
+        && choices.node() != null
+        && inventory.online(choices.node())) {
+      return refused(
+          "its node %s is offline, and Proxmox keeps its VMID there; restore it as a new guest with --as next --to %s"
+              .formatted(old.node(), choices.node()),
+          desired,
+          inventory);
+    }
     FoundBackup found = FoundBackup.of(vmid, type, choices, at, inventory);
     if (found == null) {
       return withoutBackup(type, desired, inventory);
@@ -207,7 +217,7 @@ public record RestorePlanner(
                 "from " + found.volume().id(),
                 "that backup was made on " + WayBack.time(found.at()),
                 RestoredDisks.note(restore)));
-    notes.addAll(RestoredDisks.moves(restore));
+    notes.addAll(RestoredDisks.moves(restore, entry));
     notes.addAll(kept.notes());
     if (hasExcludedDisks(isolation.saved()) && description.isEmpty()) {
       notes.add("Proxmox adds the lines of the disks that the backup lacks to its description");

@@ -127,14 +127,19 @@ record RestoredDisks(SortedMap<String, Setting> parameters, Map<String, String> 
   }
 
   /** Names the disks that end up on another storage than they are on now. */
-  static List<String> moves(IntendedRestore restore) {
+  static List<String> moves(IntendedRestore restore, @Nullable DesiredGuest entry) {
     ObservedGuest old = restore.replaced();
     GuestConfig present = old == null ? null : old.config();
     return IntendedRestore.disks(restore.saved()).stream()
         .filter(disk -> isElsewhere(present, disk.key(), restore.storage(disk)))
         .map(disk ->
             "that moves %s from %s to %s"
-                .formatted(disk.key(), storageIn(present, disk.key()), restore.storage(disk)))
+                    .formatted(disk.key(), storageIn(present, disk.key()), restore.storage(disk))
+                + (entry != null
+                        && entry.settings().get(disk.key()) instanceof Setting.Value(String text)
+                        && text.startsWith(storageIn(present, disk.key()) + ":")
+                    ? "; change its entry too, or the next apply moves it back"
+                    : ""))
         .toList();
   }
 
