@@ -345,4 +345,25 @@ class NodePathsTest extends GuestFilesScene {
     done("apply", "--yes", "--via", "cli");
     assertThat(value("hookscript")).startsWith("local:");
   }
+
+  @Test
+  void aRemovalPromisesNoStartThatAMissingFolderPrevents() {
+    running("mp0: /srv/media,mp=/media");
+    assertThat(run("guest remove 210 --backup-first"))
+        .contains("started again if the backup fails");
+    on("pve-1", files -> files.remove("/srv/media"));
+    assertThat(run("guest remove 210 --backup-first"))
+        .contains("stays off if the backup fails, because /srv/media doesn't exist");
+  }
+
+  @Test
+  void aVmIsNotRestartedWithoutTheFolderOfItsMapping() {
+    on("pve-1", files -> files.make("/srv/share"));
+    done("directory-mapping", "add", "share", "map=node=pve-1,path=/srv/share");
+    done("apply", "--yes");
+    runningVm(210, "virtiofs0: share");
+    assertThat(run("guest reboot 210 --dry-run")).doesNotContain("/srv/share");
+    on("pve-1", files -> files.remove("/srv/share"));
+    assertRefused("guest reboot 210", "/srv/share doesn't exist on pve-1");
+  }
 }

@@ -95,6 +95,13 @@ public final class PathReading {
         nodes.forEach(node ->
             wanted.computeIfAbsent(new Place(node, item.name()), _ -> path(item, node, inventory)));
       }
+      for (String mapping : StartNeeds.mappings(guest.config())) {
+        nodes.forEach(node ->
+            inventory
+                .hosting()
+                .mappedFolders(mapping, node)
+                .forEach(path -> wanted.put(new Place(node, path), path)));
+      }
       otherDisks(guest, inventory).forEach(path -> wanted.put(new Place(guest.node(), path), path));
     }
     Map<String, List<Place>> byNode =

@@ -112,6 +112,14 @@ public record HostingFacts(
     }
   }
 
+  /**
+   * Returns the folders that a mapping stands for on a node; none for a device, or if it is unread.
+   */
+  public List<String> mappedFolders(String name, String node) {
+    Mapping mapping = name.startsWith("dir/") ? mappings.get(name) : null;
+    return mapping == null ? List.of() : mapping.pathsOn(node);
+  }
+
   public HostingFacts withMapping(String name, Mapping mapping) {
     var all = new HashMap<>(mappings);
     all.put(name, mapping);

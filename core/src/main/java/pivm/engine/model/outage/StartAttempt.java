@@ -59,7 +59,7 @@ final class StartAttempt {
         case STORAGE -> storage(item);
         case ISO, SNIPPET -> file(item);
         case BRIDGE -> bridge(item);
-        case MAPPING -> mapping(item);
+        case MAPPING -> mapping(item, needs);
         case HOST_DEVICE, SHARED_PATH, OPTIONAL_PATH ->
             Optional.ofNullable(new PathCheck(inventory, node).judge(item, needs, guest))
                 .ifPresent(findings::add);
@@ -338,7 +338,7 @@ final class StartAttempt {
             .anyMatch(seen -> seen != null && seen.contains(bridge));
   }
 
-  private void mapping(Item item) {
+  private void mapping(Item item, StartNeeds needs) {
     HostingFacts.Mapping mapping = inventory.hosting().mappings().get(item.name());
     if (mapping == null) {
       findings.add(unread(item.key(), "the mapping " + item.name()));
@@ -352,6 +352,12 @@ final class StartAttempt {
           mapping.nodes().isEmpty()
               ? "declare it, or correct its name"
               : "add one, or choose another node");
+    }
+    for (String folder : inventory.hosting().mappedFolders(item.name(), node)) {
+      Optional.ofNullable(
+              new PathCheck(inventory, node)
+                  .judge(new Item(StartNeeds.Kind.SHARED_PATH, item.key(), folder), needs, guest))
+          .ifPresent(findings::add);
     }
   }
 

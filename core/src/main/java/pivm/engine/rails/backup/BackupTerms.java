@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ReviewRequest;
@@ -97,6 +98,13 @@ public record BackupTerms(
             + file;
   }
 
+  private String shutdown() {
+    StartCheck.Finding obstacle = StartCheck.obstacle(inventory, guest);
+    return obstacle == null
+        ? SHUT_DOWN
+        : "it is shut down first, and stays off if the backup fails, because " + obstacle.reason();
+  }
+
   /** Describes the backup before a guest is destroyed or overwritten, as the words after "to". */
   public String beforeDestruction() {
     ObservedGuest stopped = guest.afterStop();
@@ -108,7 +116,7 @@ public record BackupTerms(
         + ", "
         + BackupSize.of(backup, stopped, inventory).text()
         + "; "
-        + (guest.running() ? SHUT_DOWN : disturbance())
+        + (guest.running() ? shutdown() : disturbance())
         + (lacking.isEmpty()
             ? ""
             : ". The backup doesn't contain "

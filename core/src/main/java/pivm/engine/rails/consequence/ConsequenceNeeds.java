@@ -152,6 +152,13 @@ public final class ConsequenceNeeds {
       }
     }
     started.stream().map(before::guest).filter(Objects::nonNull).forEach(hosted::add);
+    // These have to start again if their last backup fails.
+    steps.stream()
+        .filter(step -> step.operation().destroysGuest())
+        .map(step -> before.guest(step.vmid()))
+        .filter(Objects::nonNull)
+        .filter(was -> was.running() && !StartNeeds.of(was, before).files().isEmpty())
+        .forEach(hosted::add);
     return hosted;
   }
 
