@@ -420,7 +420,7 @@ class SafetyBackupTest {
       });
 
       assertThat(scene.approved("guest restore 101"))
-          .contains("for its restored disks", "pivm guest start 101");
+          .contains("for its restored disks", "✓ 101/start-again");
       assertThat(scene.config(101)).contains("rootfs");
     }
   }

@@ -254,8 +254,7 @@ class BackupBeforeDestroyTest {
           }
         });
 
-    assertThat(result.steps().getLast().message())
-        .contains("has been on hold since", "still needed");
+    assertThat(refusalBeforeRestart(result)).contains("has been on hold since", "still needed");
     assertThat(isThere()).isTrue();
     Run run = new History(manager.context.store()).runs().getFirst();
     assertThat(CompletedWork.of(run, requireNonNull(run.started()).summaries()))
@@ -273,7 +272,7 @@ class BackupBeforeDestroyTest {
         });
 
     assertThat(result.succeeded()).isFalse();
-    assertThat(result.steps().getLast().message())
+    assertThat(refusalBeforeRestart(result))
         .contains("the approval for lxc 210 web is no longer valid: its snapshots have changed");
     assertThat(isThere()).isTrue();
   }
@@ -305,5 +304,11 @@ class BackupBeforeDestroyTest {
     assertThat(isThere()).isTrue();
     assertThat(backups()).hasSize(1);
     assertThat(manager.plan(ABSENT).reviewed().openConfirmations()).hasSize(1);
+  }
+
+  /** Returns why the guest wasn't destroyed, once it has been started again. */
+  private static String refusalBeforeRestart(RunResult result) {
+    assertThat(result.steps().getLast().step()).isEqualTo("210/start-again");
+    return result.steps().reversed().get(1).message();
   }
 }
