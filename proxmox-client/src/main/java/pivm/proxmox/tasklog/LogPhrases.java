@@ -34,7 +34,7 @@ final class LogPhrases {
           "^migration (?:aborted|problems)$|finished with (?:errors|problems)",
           "check (?:the )?(?:task )?log|see (?:the )?(?:task )?log|with (?:some )?errors",
           "for (?:more )?details|more information|refer to the|permission list, run",
-          "startup for container|failed to (?:spawn|initialize|setup) container",
+          "startup for container|failed to (?:spawn|initialize|setup) container(?! for group)",
           "error occurred in another process|container failed to start|container state",
           "error in setup task|unable to get PID for CT|failed to start VM\\W*$",
           "connect to destination address|open migration tunnel|ip for node",
