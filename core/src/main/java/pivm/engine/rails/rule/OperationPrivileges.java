@@ -66,6 +66,8 @@ final class OperationPrivileges {
         all.add(RequiredPrivileges.on(guest, "hand over its disks", "VM.Config.Disk"));
         all.add(RequiredPrivileges.on("/vms/" + handOver.to(), "give it a disk", "VM.Config.Disk"));
         Stream.ofNullable(before.inventory().guest(step.vmid()))
+            // A VM takes a volume without it (qemu-server, src/PVE/API2/Qemu.pm move_vm_disk).
+            .filter(_ -> handOver.type() == GuestType.LXC)
             .flatMap(giver -> GuestDisk.of(giver).stream())
             .filter(disk -> disk.key().equals(handOver.disk()) && disk.storage() != null)
             .forEach(disk ->
