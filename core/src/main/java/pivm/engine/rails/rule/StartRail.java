@@ -181,7 +181,11 @@ public final class StartRail implements RailRule {
                 before.subject(step),
                 (now != null && now.running() ? "wouldn't start again: " : refusal(step))
                     + obstacle.reason())
-            .advising(obstacle.remedy()));
+            .advising(
+                (before.isRestored(step)
+                        ? "it gets the settings of its backup, so restore it without starting it, and then "
+                        : "")
+                    + obstacle.remedy()));
   }
 
   private static boolean inheritsStorages(Step step, ProjectedCluster before) {

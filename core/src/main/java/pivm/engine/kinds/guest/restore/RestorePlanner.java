@@ -219,6 +219,9 @@ public record RestorePlanner(
                 RestoredDisks.note(restore)));
     notes.addAll(RestoredDisks.moves(restore, entry));
     notes.addAll(kept.notes());
+    if (old == null && entry == null && !desired.guests().isEmpty()) {
+      notes.add("it has no entry; to declare it afterwards, use pivm import");
+    }
     if (hasExcludedDisks(isolation.saved()) && description.isEmpty()) {
       notes.add("Proxmox adds the lines of the disks that the backup lacks to its description");
     }
