@@ -275,6 +275,21 @@ class KeptDisksTest {
     }
   }
 
+  @Test
+  void anEmptyDiskInPlaceOfOneThatARestoreLeftUnusedNeedsApproval() throws IOException {
+    try (var scene = new RestoreScene(Shape.SINGLE, folder)) {
+      backedUp(scene, Kind.QEMU);
+      scene.api("PUT", "/nodes/pve-1/qemu/300/config", "scsi2=local-lvm:5");
+      scene.api("PUT", "/nodes/pve-1/qemu/300/config", "delete=scsi1");
+      assertThat(scene.run("import 300")).endsWith("exit DONE");
+      done(scene, "guest restore 300");
+
+      assertThat(scene.run("apply 300 --yes"))
+          .contains("may be on the unused", "vm-300-disk-2")
+          .endsWith("exit UNCONFIRMED");
+    }
+  }
+
   /** The disk grows after the backup, so its size tells it from one that the restore has made. */
   private static Volume backedUp(RestoreScene scene, Kind kind) {
     String disks =

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,6 +27,9 @@ import pivm.proxmox.config.GuestConfig;
  * history or a snapshot shows which volume the disk had.
  */
 public final class FormerVolumes {
+  /** Stands for a volume that a restore may have left unused; its journal doesn't name it. */
+  public static final String LEFT_BY_RESTORE = "";
+
   private FormerVolumes() {}
 
   /** Returns the free keys at which a step adds an empty disk, if the guest has unused volumes. */
@@ -61,7 +65,15 @@ public final class FormerVolumes {
               GuestDisk.of(GuestConfig.of(guest.type(), Setting.values(change.set()))).stream()
                   .noneMatch(disk -> disk.volume().equals(volume)))
           .findFirst()
-          .ifPresent(volume -> actions.add(emptying(key, volume)));
+          .map(volume -> emptying(key, volume, "is"))
+          .or(() ->
+              LEFT_BY_RESTORE.equals(detached.get(key))
+                  ? unused(guest).stream()
+                      .sorted()
+                      .reduce((one, other) -> one + " or " + other)
+                      .map(volumes -> emptying(key, volumes, "may be"))
+                  : Optional.empty())
+          .ifPresent(actions::add);
     }
     return actions;
   }
@@ -90,10 +102,10 @@ public final class FormerVolumes {
         .sorted();
   }
 
-  private static DestructiveAction emptying(String key, String volume) {
+  private static DestructiveAction emptying(String key, String volume, String verb) {
     return new DestructiveAction(
             DestructiveAction.Kind.WORSEN,
-            "add an empty %s (its earlier data is on the unused %s)".formatted(key, volume))
+            "add an empty %s (its earlier data %s on the unused %s)".formatted(key, verb, volume))
         .about(volume);
   }
 }

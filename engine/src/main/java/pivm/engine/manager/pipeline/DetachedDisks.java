@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.Plan;
@@ -16,6 +17,7 @@ import pivm.engine.run.history.History;
 import pivm.engine.run.history.Run;
 import pivm.engine.run.history.RunChanges;
 import pivm.engine.store.Store;
+import pivm.proxmox.GuestType;
 
 /** Searches the history for the volumes that a plan's new disks take the place of. */
 record DetachedDisks(Store store) {
@@ -41,14 +43,30 @@ record DetachedDisks(Store store) {
 
   private @Nullable String lastVolume(ObservedGuest guest, String key) {
     Iterator<Run> runs = new History(store).runsAffecting(guest.vmid()).iterator();
+    boolean disksChanged = false;
     for (int read = 0; read < RUNS && runs.hasNext(); read++) {
-      GuestRunChanges changes = RunChanges.of(runs.next()).guests().get(guest.vmid());
+      Run run = runs.next();
+      if (!disksChanged && guest.type() == GuestType.QEMU && overwrites(run, guest.vmid())) {
+        return FormerVolumes.LEFT_BY_RESTORE;
+      }
+      GuestRunChanges changes = RunChanges.of(run).guests().get(guest.vmid());
       FieldChange field = changes == null ? null : changes.fields().get(key);
       String former = field == null || field.to() != null ? null : field.from();
       if (former != null) {
         return GuestDisk.read(guest.type(), key, former).volume();
       }
+      disksChanged |=
+          changes != null
+              && changes.fields().keySet().stream()
+                  .anyMatch(one -> GuestDisk.isDisk(guest.type(), one));
     }
     return null;
+  }
+
+  private static boolean overwrites(Run run, int vmid) {
+    return run.steps().stream()
+        .filter(step -> step.vmid() == vmid && step.ended("done"))
+        .flatMap(step -> step.intents().stream())
+        .anyMatch(one -> one.operation() instanceof Operation.Create create && create.overwrites());
   }
 }
