@@ -57,6 +57,23 @@ public record InProcess(
         "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
   }
 
+  /**
+   * Like {@link #onNode}, but starts no process. It shares the nodes' records, unlike a laptop with
+   * {@link #over}.
+   */
+  public static Map<String, String> asNode(Simulation simulation, Path folder) throws IOException {
+    return over(
+        simulation,
+        "PIVM_PROXMOX_VIA",
+        "cli",
+        "PIVM_SIMULATOR",
+        String.valueOf(simulation.offerRoot(folder.resolve("bin"))),
+        "PIVM_PROXMOX_PMXCFS",
+        simulation.clusterFilesystem(folder.resolve("pve")).toString(),
+        "PIVM_SETUP_STATE_DIR",
+        folder.resolve("state").toString());
+  }
+
   public InProcess with(Map<String, String> variables) {
     return new InProcess(directory, variables, terminal, input);
   }

@@ -420,12 +420,12 @@ public record ClusterConnection(
 
   /** Opens the store of this cluster by its identity. */
   public Store store(Workspace workspace, String cluster) {
-    return store(workspace, cluster, node == null ? filesHere(cluster) : node.pmxcfs());
+    return store(workspace, cluster, node == null ? filesHere(workspace, cluster) : node.pmxcfs());
   }
 
   /** Opens a cluster's store, even if the cluster is currently unreachable. */
   public static Store remembered(Workspace workspace, String cluster) {
-    return store(workspace, cluster, filesHere(cluster));
+    return store(workspace, cluster, filesHere(workspace, cluster));
   }
 
   private static Store store(Workspace workspace, String cluster, @Nullable Path shared) {
@@ -440,13 +440,23 @@ public record ClusterConnection(
    * Finds the cluster file system if PIVM is running as root on one of the cluster's nodes,
    * regardless of how it connects to the cluster. Returns null otherwise.
    */
-  private static @Nullable Path filesHere(String cluster) {
+  private static @Nullable Path filesHere(Workspace workspace, String cluster) {
     NodeAccess here = NodeAccess.here();
-    if (here == null) {
+    Path folder = here == null ? simulatedFiles(workspace) : here.pmxcfs();
+    CertificateFingerprint own = folder == null ? null : new ClusterFilesystem(folder).authority();
+    return own != null && own.text().equals(cluster) ? folder : null;
+  }
+
+  /** Whoever has both root on a simulator and its cluster file system plays a node. */
+  private static @Nullable Path simulatedFiles(Workspace workspace) {
+    String named = workspace.settings().text(SettingKeys.PMXCFS);
+    if (named == null) {
       return null;
     }
-    CertificateFingerprint own = new ClusterFilesystem(here.pmxcfs()).authority();
-    return own != null && own.text().equals(cluster) ? here.pmxcfs() : null;
+    Path folder = workspace.directory().resolve(named);
+    return SimulatedNodes.of(workspace) != null || rootOn(folder, workspace) != null
+        ? folder
+        : null;
   }
 
   @Override
