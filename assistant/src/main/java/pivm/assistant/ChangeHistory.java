@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
+import pivm.engine.memory.RunChanges;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.NameList;
 import pivm.engine.run.activity.ActivityEntry;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
-import pivm.engine.run.history.RunChanges;
 import pivm.gitops.git.Commit;
 import pivm.proxmox.json.Json;
 

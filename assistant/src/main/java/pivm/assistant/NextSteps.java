@@ -8,11 +8,11 @@ import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanNotes;
 import pivm.engine.manager.order.Task;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.request.Request;
 import pivm.proxmox.ProxmoxException;
 
 /** Builds the notes and suggested next steps that are shown after a plan. */

@@ -19,12 +19,12 @@ import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanRuns;
 import pivm.engine.manager.order.ScheduleOutlook;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
+import pivm.engine.memory.RunChanges;
 import pivm.engine.model.action.Action;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
-import pivm.engine.run.history.RunChanges;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 

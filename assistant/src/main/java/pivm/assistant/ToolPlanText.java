@@ -21,7 +21,6 @@ import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanTopic;
 import pivm.engine.manager.order.RequestedChanges;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -36,6 +35,7 @@ import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.OthersText;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanReport;
+import pivm.engine.request.Request;
 import pivm.gitops.proposal.GitPlanRecords;
 
 /** Describes a plan briefly: its effect, and the approval that it needs. */

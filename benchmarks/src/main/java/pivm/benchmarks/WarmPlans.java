@@ -5,8 +5,8 @@ import java.util.Map;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.request.Request;
 import pivm.engine.rails.Actor;
+import pivm.engine.request.Request;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 

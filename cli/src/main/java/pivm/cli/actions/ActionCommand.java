@@ -19,10 +19,10 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.ActionRequests;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.request.Request;
 
 /**
  * The command of a declared action: its targets, then its required parameters. Other parameters are

@@ -14,10 +14,10 @@ import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.PlanDraft;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.request.Request;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.Workspace;
 

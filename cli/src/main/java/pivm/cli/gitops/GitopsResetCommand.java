@@ -15,8 +15,8 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.manager.query.ObjectListing;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.request.Request;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.cluster.ManagedCluster;
 

@@ -6,8 +6,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.request.Request;
 import pivm.proxmox.ProxmoxException;
 
 /**

@@ -11,8 +11,8 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
+import pivm.engine.request.Request;
 
 /**
  * Runs an action on guests, with the same safety rails as any plan. If a manifest declares the

@@ -15,7 +15,6 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Change;
@@ -23,6 +22,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
+import pivm.engine.request.Request;
 
 /**
  * {@code pivm guest approve GUEST}: lets PIVM control all parts of each declared config value. From

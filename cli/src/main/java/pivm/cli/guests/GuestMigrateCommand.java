@@ -12,8 +12,8 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
+import pivm.engine.request.Request;
 
 /**
  * {@code pivm guest migrate}: moves guests to another node, and updates their entries if the

@@ -7,7 +7,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
+import pivm.engine.request.Request;
 
 /**
  * {@code pivm guest recreate}: creates a guest again from its manifest, and keeps its data disks.

@@ -17,10 +17,10 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.ManifestTexts;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.GuestManifests;
 import pivm.gitops.proposal.GitProposals;
 

@@ -16,7 +16,7 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.query.RemovedGuests;
-import pivm.engine.manager.request.Request;
+import pivm.engine.request.Request;
 
 /** {@code pivm guest restore}: restores a guest from a backup. */
 public final class GuestRestoreCommand implements Command {

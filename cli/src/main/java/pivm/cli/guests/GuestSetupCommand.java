@@ -10,8 +10,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.request.Request;
 
 /** {@code pivm guest setup}: runs the first-boot set-up defined in a guest's entry. */
 public final class GuestSetupCommand implements Command {

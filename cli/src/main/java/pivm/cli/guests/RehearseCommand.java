@@ -16,13 +16,13 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.report.RehearsalText;
 import pivm.engine.report.SameReasons;
+import pivm.engine.request.Request;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm rehearse}: tests backups by restoring temporary copies. */

@@ -11,7 +11,6 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.PlanningNeeds;
@@ -19,6 +18,7 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.request.Request;
 
 /** {@code pivm rollback}: rolls a guest back to a snapshot. */
 public final class RollbackCommand implements Command {

@@ -10,7 +10,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
+import pivm.engine.request.Request;
 
 /** {@code pivm snapshot}. */
 public final class SnapshotCommand implements Command {

@@ -13,11 +13,11 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.query.OldSnapshots;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.request.Request;
 
 /** {@code pivm snapshot expire}: deletes PIVM's own old snapshots. */
 record SnapshotExpireCommand(FollowedCluster followed) implements Command {

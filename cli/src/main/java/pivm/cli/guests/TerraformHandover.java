@@ -17,10 +17,10 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.adopt.TerraformState;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.request.Request;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 

@@ -14,11 +14,11 @@ import pivm.cli.terminal.CommandCall;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.ClusterConnection;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.Obstacle;
-import pivm.engine.procedures.power.ShutdownOptions;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.request.Request;
+import pivm.engine.request.ShutdownOptions;
 import pivm.proxmox.ProxmoxException;
 
 /** Checks that a UPS could shut the cluster down from this machine. */

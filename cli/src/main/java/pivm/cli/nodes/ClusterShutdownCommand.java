@@ -8,8 +8,8 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
-import pivm.engine.procedures.power.ShutdownOptions;
+import pivm.engine.request.Request;
+import pivm.engine.request.ShutdownOptions;
 
 /** {@code pivm cluster shutdown}: shuts down all guests in order, and then the nodes. */
 final class ClusterShutdownCommand implements Command {

@@ -10,7 +10,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
+import pivm.engine.request.Request;
 import pivm.engine.store.postgres.PowerStore;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;

@@ -10,8 +10,8 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.request.Request;
 import pivm.engine.workers.image.ImageCache;
 
 /** {@code pivm images sync}: plans and applies images only. */

@@ -15,11 +15,11 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.PendingDiff;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.report.PrintableText;
+import pivm.engine.request.Request;
 import pivm.engine.workers.network.NetworkPreview;
 import pivm.proxmox.ProxmoxException;
 

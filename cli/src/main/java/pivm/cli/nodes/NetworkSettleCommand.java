@@ -12,7 +12,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkRollback;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.NetworkParts;
-import pivm.engine.manager.request.Request;
+import pivm.engine.request.Request;
 import pivm.engine.workers.network.NodeRollback;
 import pivm.proxmox.json.Json;
 

@@ -18,13 +18,13 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.order.MaintenanceSchedule;
 import pivm.engine.manager.order.ScheduledMaintenance;
-import pivm.engine.manager.request.Request;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.PrintableText;
+import pivm.engine.request.Request;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm node maintenance}: takes a node out of service, or brings it back. */

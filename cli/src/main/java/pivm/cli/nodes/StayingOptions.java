@@ -8,10 +8,10 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.PrintableText;
+import pivm.engine.request.Request;
 
 /** Handles the options and prompts for guests that aren't migrated when their node is emptied. */
 public final class StayingOptions {

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.CommandEntry;
-import pivm.engine.manager.request.Request;
+import pivm.engine.request.Request;
 import pivm.proxmox.GuestType;
 
 /** The commands to update guests and nodes. */

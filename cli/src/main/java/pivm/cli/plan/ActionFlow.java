@@ -6,8 +6,8 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
+import pivm.engine.request.Request;
 
 /**
  * Shows, schedules or runs an action's request. Afterwards, the guests' entries are updated, so

@@ -14,8 +14,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.request.Request;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 

@@ -25,7 +25,6 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -34,6 +33,7 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
 

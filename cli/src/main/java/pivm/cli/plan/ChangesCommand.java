@@ -11,6 +11,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.ObservationRequest;
@@ -20,7 +21,6 @@ import pivm.engine.run.activity.ActivityEntry;
 import pivm.engine.run.activity.ClusterActivity;
 import pivm.engine.run.activity.TaskRuns;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.Run;
 import pivm.proxmox.json.Json;
 
 /**

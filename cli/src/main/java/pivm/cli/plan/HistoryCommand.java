@@ -13,6 +13,8 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.progress.CompletedWork;
 import pivm.engine.rails.Actor;
@@ -20,8 +22,6 @@ import pivm.engine.report.PastChanges;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm history}: lists past runs, or the steps of a single run. */

@@ -11,10 +11,10 @@ import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.report.PrintableText;
+import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.ProxmoxException;
 

@@ -16,13 +16,13 @@ import pivm.engine.manager.GitSource;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.order.FileDiffs;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.ValueText;
 import pivm.engine.report.plan.PlanHtml;
 import pivm.engine.report.plan.PlanJson;
 import pivm.engine.report.plan.PlanReport;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.JsonText;
 

@@ -16,7 +16,6 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -39,6 +38,7 @@ import pivm.engine.report.plan.PlanJson;
 import pivm.engine.report.plan.PlanMarkdown;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanText;
+import pivm.engine.request.Request;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.config.GuestConfig;
 

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Set;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.ChangeEffect;
@@ -17,6 +16,7 @@ import pivm.engine.rails.backup.SmallEdit;
 import pivm.engine.rails.consequence.Consequence;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.rails.rule.RootSteps;
+import pivm.engine.request.Request;
 
 /** How much a plan without approvals asks of a person at a terminal. */
 enum PlanWeight {

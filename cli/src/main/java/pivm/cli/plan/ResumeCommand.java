@@ -19,7 +19,7 @@ import pivm.engine.manager.order.InterruptedPlans;
 import pivm.engine.manager.order.ResumeClient;
 import pivm.engine.manager.order.Resumption;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 
 /**

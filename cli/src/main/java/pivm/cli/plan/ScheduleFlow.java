@@ -20,9 +20,9 @@ import pivm.engine.manager.order.PlanDraft;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.request.Request;
 import pivm.proxmox.json.Json;
 
 /**

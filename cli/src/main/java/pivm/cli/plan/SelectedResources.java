@@ -16,10 +16,10 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.kind.ObjectName;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.request.Request;
 
 /** Selects the resources that a call compares or changes. */
 public final class SelectedResources {

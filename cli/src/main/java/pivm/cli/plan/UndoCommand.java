@@ -11,10 +11,10 @@ import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.UndoTarget;
 import pivm.engine.manager.order.Resumption;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Hold;
+import pivm.engine.request.Request;
 import pivm.gitops.proposal.GitProposals;
 
 /** {@code pivm undo}: reverts the changes of a run. */

@@ -7,12 +7,12 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.backup.WithoutBackup;
+import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 
 /** Gives a person the command that goes on if a safety backup is impossible, or has failed. */

@@ -21,7 +21,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.rebuild.RebuildClient;
 import pivm.engine.manager.rebuild.RebuildRecord;
-import pivm.engine.manager.request.Request;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.StateFolder;
 
 /** Follows a rebuild in the terminal, and sets PIVM up at its end. */

@@ -10,10 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.fixture.CollectionsFixture;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
+import pivm.engine.request.Request;
 
 /** Earlier releases also hashed the changes to other objects that a question waits for. */
 class EarlierObjectApprovalsTest extends CollectionsFixture {

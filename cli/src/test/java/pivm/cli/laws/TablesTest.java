@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
+import pivm.engine.request.Request;
 
 /** The search's tables are complete, and their lines work. */
 class TablesTest {

@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.edit.ManifestTexts;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredField;
@@ -30,6 +29,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ProxmoxException;
 

@@ -8,13 +8,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import pivm.engine.manager.approval.AnswerStore;
-import pivm.engine.manager.request.Request;
 import pivm.engine.manager.request.RequestWords;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.request.Request;
 
 /**
  * Holds guests from the start of an action until their entries agree with it. If the process is

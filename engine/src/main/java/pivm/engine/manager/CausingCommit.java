@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.RequestedObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.guest.compare.GuestValues;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Step;
+import pivm.engine.request.Request;
 
 /** Finds the commit that causes a run. */
 public final class CausingCommit {

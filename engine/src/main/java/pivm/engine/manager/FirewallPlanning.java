@@ -12,7 +12,6 @@ import pivm.engine.kinds.firewall.FirewallRequest;
 import pivm.engine.kinds.firewall.FirewallUndo;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredState;
@@ -21,6 +20,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.observe.FirewallSource;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.SameReasons;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 
 /** Adds the declared firewall to the plans of requests. Without one, nothing is read. */

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.request.Request;
 import pivm.engine.rails.Actor;
+import pivm.engine.request.Request;
 import pivm.engine.store.Store;
 
 /**

@@ -7,7 +7,6 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.order.MaintenanceSchedule;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.procedures.hostupdate.HostUpdate;
@@ -17,6 +16,7 @@ import pivm.engine.procedures.maintenance.OutOfService;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.DateText;
+import pivm.engine.request.Request;
 
 /**
  * Predicts the effects of emptying a node or returning it to service, so that users can decide in

@@ -2,8 +2,8 @@ package pivm.engine.manager;
 
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
-import pivm.engine.manager.request.Request;
 import pivm.engine.observe.KindObserver;
+import pivm.engine.request.Request;
 import pivm.engine.run.work.OperationWorker;
 
 /**

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredGuest.Power;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
+import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 
 /**

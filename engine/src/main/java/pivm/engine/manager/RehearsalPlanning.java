@@ -19,7 +19,6 @@ import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.ClusterBackups;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -42,6 +41,7 @@ import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.procedures.rehearsal.RehearsalSettings;
 import pivm.engine.procedures.rehearsal.Trials;
 import pivm.engine.rails.backup.KnownBackups;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 

@@ -12,7 +12,6 @@ import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.DesiredState;
@@ -23,6 +22,7 @@ import pivm.engine.procedures.guestupdate.ContainerPatching;
 import pivm.engine.procedures.guestupdate.PatchScope;
 import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.rails.Actor;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 

@@ -8,13 +8,13 @@ import pivm.engine.kinds.image.ImageVersions;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.procedures.volume.VolumePlanner;
 import pivm.engine.procedures.volume.VolumeSurvey;
+import pivm.engine.request.Request;
 import pivm.engine.workers.image.ImageRecords;
 
 /** Plans the deletion of volumes, except those that manifests need. */

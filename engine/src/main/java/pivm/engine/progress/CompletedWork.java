@@ -7,6 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.Operation;
@@ -16,8 +18,6 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.report.PastChanges;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
 
 /** Summarizes the results of a past run. The run may have skipped guests or failed. */
 public final class CompletedWork {

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import pivm.engine.memory.Run;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.history.Journal;
-import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.testing.Longest;
 

@@ -3,8 +3,8 @@ package pivm.engine.run;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import pivm.engine.memory.JournalRecord;
 import pivm.engine.run.history.Journal;
-import pivm.engine.run.history.JournalRecord;
 
 /** Kills the run at one of its journal entries, before or after it is written. */
 final class MortalJournal implements Journal {

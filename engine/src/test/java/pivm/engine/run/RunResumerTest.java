@@ -6,8 +6,8 @@ import static pivm.engine.run.ToyPlanner.snapshot;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import pivm.engine.memory.JournalRecord;
 import pivm.engine.model.plan.Step;
-import pivm.engine.run.history.JournalRecord;
 import pivm.proxmox.ApiCall;
 
 /** Determines the outcome of a call that a killed run was about to send. */

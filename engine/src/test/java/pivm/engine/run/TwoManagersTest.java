@@ -10,7 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import pivm.engine.run.history.JournalRecord;
+import pivm.engine.memory.JournalRecord;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.proxmox.ApiCall;
 

@@ -11,13 +11,13 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.edit.ManifestDifference;
-import pivm.engine.manager.request.Request;
+import pivm.engine.memory.Run;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.run.history.Run;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -57,7 +57,8 @@ public final class CommitWork {
   static Request.Reconcile request(RequestedFields fields, Workspace settings) {
     var kinds = new TreeSet<>(ResourceKinds.planned());
     kinds.removeIf(kind -> !fields.has(kind.object()));
-    var request = Request.Reconcile.unattended(kinds, fields.guests(), settings).only(fields);
+    var request =
+        Request.Reconcile.unattended(kinds, fields.guests(), settings.settings()).only(fields);
     return fields.commits().isEmpty() ? request : request.askingRestarts();
   }
 

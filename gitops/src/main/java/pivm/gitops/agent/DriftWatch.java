@@ -20,7 +20,6 @@ import pivm.engine.manager.kind.KindContract;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.HealthNotices;
 import pivm.engine.manager.query.PromiseReport;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.PromiseResult;
@@ -32,6 +31,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.report.DateText;
+import pivm.engine.request.Request;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.store.Store;
@@ -82,7 +82,9 @@ record DriftWatch(CommitRun runs, Store store) {
     try (ClusterManager manager =
         ClusterManager.open(tree.workspace(), runs.caller(tree.commit()))) {
       planned =
-          manager.plan(Request.Reconcile.unattended(kinds, compared, runs.settings())).planned();
+          manager
+              .plan(Request.Reconcile.unattended(kinds, compared, runs.settings().settings()))
+              .planned();
       objects = new ArrayList<>(objects(planned.plan(), state));
       unread = new ArrayList<>(planned.plan().coverage().unseen());
       if (images) {

@@ -6,9 +6,9 @@ import java.util.TreeSet;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
@@ -48,7 +48,7 @@ public record FollowPreview(
           head,
           tree.workspace(),
           Request.Reconcile.unattended(
-                  new TreeSet<>(ResourceKinds.planned()), new TreeSet<>(), settings)
+                  new TreeSet<>(ResourceKinds.planned()), new TreeSet<>(), settings.settings())
               .askingRestarts(),
           tree.declared());
     } catch (CommitRefusal refusal) {

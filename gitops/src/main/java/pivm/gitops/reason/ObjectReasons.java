@@ -17,6 +17,8 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.kind.Differences;
 import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.manager.query.ObjectListing;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.Change;
@@ -24,8 +26,6 @@ import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 

@@ -20,7 +20,6 @@ import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.Task;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.ActionRequests;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.ChangeEffect;
@@ -31,6 +30,7 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.request.Request;
 
 /**
  * The approval that a plan needs before it can be applied.

@@ -19,7 +19,6 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.edit.ManifestTexts;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -27,6 +26,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.request.Request;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 

@@ -5,12 +5,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.request.Request;
 
 /**
  * How the objects of one kind differ from their entries.

@@ -11,13 +11,13 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.edit.ManifestDifference;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 
 /** A person's edit in a copy of the manifests, and the request that applies it and nothing else. */

@@ -6,9 +6,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.approval.AnswerStore;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.rails.Answer;
+import pivm.engine.request.Request;
 import pivm.engine.store.Store;
 import pivm.proxmox.TimeSource;
 

@@ -6,11 +6,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.request.Request;
 import pivm.engine.manager.request.RequestWords;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.report.PrintableText;
+import pivm.engine.request.Request;
 
 /**
  * One thing that somebody wants done, now or later. It is a task, some edits or a command's

@@ -21,13 +21,13 @@ import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.order.PlanEffect.Depth;
 import pivm.engine.manager.order.PlanRecord.Grant;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 
 /**

@@ -20,7 +20,6 @@ import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.ActionRequests;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 import pivm.engine.model.inventory.Address;
@@ -39,6 +38,7 @@ import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 
@@ -158,7 +158,9 @@ public final class OrderRequests {
     if (order.removesGuests()) {
       return new Request.Act(guests, new GuestActionPlanner.Destroy());
     }
-    return resources.isEmpty() ? null : Request.Reconcile.unattended(resources, guests, workspace);
+    return resources.isEmpty()
+        ? null
+        : Request.Reconcile.unattended(resources, guests, workspace.settings());
   }
 
   private static Request task(Task task, ClusterManager manager) {

@@ -3,13 +3,13 @@ package pivm.engine.manager.order;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import pivm.engine.memory.Run;
+import pivm.engine.memory.RunChanges;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.Run;
-import pivm.engine.run.history.RunChanges;
 
 /** Uses the run history to explain why a plan is out of date. */
 final class PlanChanges {

@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -28,6 +27,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Fingerprint;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.request.Request;
 
 /**
  * What a plan does, object by object. An approval covers a later plan of the same order if each

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.ApprovalNeed;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.HostOperation;
@@ -21,6 +20,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.move.MovedData;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PrintableText;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 
 /** Describes consequences of an assistant's plan that aren't apparent from the list of changes. */

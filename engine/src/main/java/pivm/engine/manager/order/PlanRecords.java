@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.order.PlanRecord.Grant;
 import pivm.engine.manager.order.PlanRecord.Progress;
 import pivm.engine.manager.order.PlanRecord.State;
-import pivm.engine.manager.request.Request;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Verdict;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
+import pivm.engine.request.Request;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 

@@ -23,13 +23,13 @@ import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecord.State;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
+import pivm.engine.request.Request;
 import pivm.engine.store.Store;
 import pivm.proxmox.ProxmoxException;
 

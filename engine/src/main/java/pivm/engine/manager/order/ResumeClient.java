@@ -9,9 +9,9 @@ import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 
 /**

@@ -19,9 +19,9 @@ import pivm.engine.manager.GitSource;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.RollbackHolds;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.report.PrintableText;
+import pivm.engine.request.Request;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 

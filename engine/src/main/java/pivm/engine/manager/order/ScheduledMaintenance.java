@@ -4,9 +4,9 @@ import java.time.Instant;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.order.PlanRecord.State;
-import pivm.engine.manager.request.Request;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
+import pivm.engine.request.Request;
 
 /**
  * A plan for a node that is waiting for the maintenance window. The answers to its questions are

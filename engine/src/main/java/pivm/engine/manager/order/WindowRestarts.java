@@ -7,12 +7,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.approval.AnswerStore;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.request.Request;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 

@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.Run;
+import pivm.engine.memory.RunChanges;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -14,8 +16,6 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.rule.FormerVolumes;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.Run;
-import pivm.engine.run.history.RunChanges;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
 

@@ -7,6 +7,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.Operation;
@@ -20,8 +22,6 @@ import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.rule.ReusedVmidRail;
 import pivm.engine.rails.rule.RootSteps;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
 
 /** Searches the history for earlier guests that had the same VMIDs as new or renamed ones. */

@@ -5,6 +5,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
@@ -13,8 +15,6 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
 

@@ -4,13 +4,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
 
 /** Searches the history for guests that a run has stopped, and didn't get to start again. */

@@ -5,12 +5,12 @@ import java.time.Instant;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
 import pivm.engine.report.MetricsText;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
 
 /** A cluster's Prometheus metrics. The metrics contain only numbers, not the names of guests. */

@@ -19,7 +19,6 @@ import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.kinds.guest.restore.FoundBackup;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestSelector;
@@ -29,6 +28,7 @@ import pivm.engine.observe.ParallelReads;
 import pivm.engine.observe.SavedConfig;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.WayBack;
+import pivm.engine.request.Request;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 

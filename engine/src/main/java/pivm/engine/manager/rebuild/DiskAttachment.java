@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.kinds.guest.restore.RebuildPlanner;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.operation.RebuildOperation;
+import pivm.engine.request.Request;
 
 /**
  * Gives restored guests their {@linkplain LostGuest#withheld withheld} disks, so that none starts

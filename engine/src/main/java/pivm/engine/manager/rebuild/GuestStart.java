@@ -23,7 +23,6 @@ import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.guest.restore.RebuildPlanner;
 import pivm.engine.manager.pipeline.FormerMemories;
 import pivm.engine.manager.rebuild.LostGuest.State;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
@@ -41,6 +40,7 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.rails.Rail;
+import pivm.engine.request.Request;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 

@@ -26,13 +26,13 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.identity.IdentityFile;
 import pivm.engine.manager.pipeline.LostGuests;
 import pivm.engine.manager.rebuild.LostGuest.State;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
 
@@ -148,7 +148,7 @@ public final class Rebuild {
                     Request.Reconcile.unattended(
                         new TreeSet<>(ResourceKinds.planned()),
                         new TreeSet<>(),
-                        manager.workspace()))
+                        manager.workspace().settings()))
                 .planned());
   }
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
+import pivm.engine.request.Request;
 
 /** Shows a rebuild to the person who has confirmed it. */
 public interface RebuildClient {

@@ -20,7 +20,6 @@ import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.datacenter.node.NodeRows;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.Address;
@@ -31,6 +30,7 @@ import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.request.Request;
 import pivm.engine.workers.collection.CollectionReading;
 import pivm.proxmox.ApiCall;
 
@@ -79,7 +79,7 @@ record StageRequests(ClusterManager manager) {
         : Request.Reconcile.unattended(
                 new TreeSet<>(List.of(ResourceKinds.NETWORK, ResourceKinds.FIREWALL)),
                 new TreeSet<>(),
-                manager.workspace())
+                manager.workspace().settings())
             .only(RequestedFields.of(NetworkOperation.KIND, fields));
   }
 

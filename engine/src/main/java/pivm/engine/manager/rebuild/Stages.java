@@ -7,12 +7,12 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.order.UnfinishedRuns;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 
 /** Runs the requests of a rebuild, and keeps its record. */

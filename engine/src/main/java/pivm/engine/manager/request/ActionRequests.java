@@ -19,6 +19,7 @@ import pivm.engine.model.action.Parameter;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.request.Request;
 
 /** Translates an {@link Action} into the request that carries it out, for every front end. */
 public final class ActionRequests {

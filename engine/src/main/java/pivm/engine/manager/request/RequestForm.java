@@ -14,6 +14,7 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.request.Request;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.RecordCodec.Adapter;
 import pivm.engine.store.RecordVariants;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import pivm.engine.report.NameList;
+import pivm.engine.request.Request;
 import pivm.proxmox.json.Json;
 
 /** Describes requests in a few words. */

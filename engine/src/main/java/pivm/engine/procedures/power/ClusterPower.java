@@ -17,6 +17,7 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.procedures.node.CephCluster;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.request.ShutdownOptions;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.store.Store;
 import pivm.engine.store.UrgentStore;

@@ -37,6 +37,7 @@ import pivm.engine.procedures.node.CephCluster.Noout;
 import pivm.engine.procedures.power.ClusterSwitches.Arming;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.request.ShutdownOptions;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 

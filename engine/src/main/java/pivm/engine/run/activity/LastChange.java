@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.JournalRecord;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.run.follow.SentValueCheck;
-import pivm.engine.run.history.JournalRecord;
 
 /**
  * The last change to a guest's field, as far as PIVM's history and Proxmox's records show.

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.ObjectOperation;
@@ -15,8 +17,6 @@ import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
-import pivm.engine.run.history.Run;
 import pivm.proxmox.GuestType;
 
 /**

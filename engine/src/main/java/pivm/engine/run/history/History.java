@@ -18,6 +18,8 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.store.Store;

@@ -1,6 +1,7 @@
 package pivm.engine.run.history;
 
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.JournalRecord;
 
 /** The log of a run's intended actions and their results. Thread-safe. */
 @FunctionalInterface

@@ -1,6 +1,7 @@
 package pivm.engine.run.history;
 
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.JournalRecord;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.JsonText;
 

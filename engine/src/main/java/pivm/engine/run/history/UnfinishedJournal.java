@@ -6,6 +6,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.NodeStore;
 import pivm.engine.store.Store;

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.JournalRecord;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.StepCommand;
@@ -15,7 +16,6 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.history.Journal;
-import pivm.engine.run.history.JournalRecord;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.ReadValues;
 

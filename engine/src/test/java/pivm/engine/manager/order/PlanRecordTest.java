@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecord.State;
-import pivm.engine.manager.request.Request;
+import pivm.engine.request.Request;
 import pivm.proxmox.json.JsonText;
 
 /** Plans are stored as released versions wrote them, since managers of both share a cluster. */

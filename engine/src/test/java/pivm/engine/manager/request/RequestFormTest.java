@@ -14,8 +14,9 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.procedures.power.ShutdownOptions;
 import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.request.Request;
+import pivm.engine.request.ShutdownOptions;
 import pivm.engine.testing.StoredText;
 import pivm.proxmox.json.JsonText;
 

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.memory.JournalRecord;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
 import pivm.engine.store.FileStore;
 
 /** A migration that PIVM runs as a command on a node leaves no task id in the journal. */

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Obstacle;
@@ -23,6 +22,7 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.plan.PlanReport;
+import pivm.engine.request.Request;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.CommitWork;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.request.Request;
+import pivm.engine.request.Request;
 import pivm.proxmox.TimeSource;
 import pivm.server.service.ChangeCounter;
 

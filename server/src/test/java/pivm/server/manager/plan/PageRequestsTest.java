@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.request.Request;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
+import pivm.engine.request.Request;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.PageRequest;
 

@@ -1,4 +1,4 @@
-package pivm.engine.run.history;
+package pivm.engine.memory;
 
 import java.time.Instant;
 import java.util.List;

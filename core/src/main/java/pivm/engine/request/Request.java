@@ -1,4 +1,4 @@
-package pivm.engine.manager.request;
+package pivm.engine.request;
 
 import java.util.Collections;
 import java.util.List;
@@ -13,9 +13,8 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
-import pivm.engine.procedures.power.ShutdownOptions;
+import pivm.engine.model.settings.Settings;
 import pivm.engine.rails.move.StayingGuests;
-import pivm.engine.workspace.Workspace;
 import pivm.proxmox.config.RedactedValue;
 
 /**
@@ -188,8 +187,8 @@ public sealed interface Request {
 
     /** This variant is for callers that can't confirm a network change. */
     public static Reconcile unattended(
-        SortedSet<ResourceKind<?>> resources, SortedSet<Integer> guests, Workspace settings) {
-      return new Reconcile(resources, guests, NetworkOptions.unattended(settings.settings()));
+        SortedSet<ResourceKind<?>> resources, SortedSet<Integer> guests, Settings settings) {
+      return new Reconcile(resources, guests, NetworkOptions.unattended(settings));
     }
   }
 
@@ -451,8 +450,8 @@ public sealed interface Request {
     }
 
     /** This variant is for callers that can't confirm a network change. */
-    public static RevertNetwork unattended(String node, Workspace settings) {
-      return new RevertNetwork(node, NetworkOptions.unattended(settings.settings()));
+    public static RevertNetwork unattended(String node, Settings settings) {
+      return new RevertNetwork(node, NetworkOptions.unattended(settings));
     }
   }
 

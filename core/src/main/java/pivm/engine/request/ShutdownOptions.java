@@ -1,4 +1,4 @@
-package pivm.engine.procedures.power;
+package pivm.engine.request;
 
 import org.jspecify.annotations.Nullable;
 
