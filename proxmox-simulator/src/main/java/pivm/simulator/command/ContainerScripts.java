@@ -197,7 +197,7 @@ final class ContainerScripts {
     }
     if (script && command.size() == 3) {
       // An entry's health command.
-      return guest.system().isHealthy() ? 0 : 1;
+      return guest.system().isHealthy() && !guest.isUnhealthy() ? 0 : 1;
     }
     terminal.err(
         "lxc-attach: "

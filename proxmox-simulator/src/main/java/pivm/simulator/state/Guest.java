@@ -1,6 +1,7 @@
 package pivm.simulator.state;
 
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.config.Drive;
 import pivm.simulator.config.GuestConfig;
@@ -19,7 +20,8 @@ public final class Guest {
   private int memoryPercent;
   private boolean paused;
   private boolean cooperative = true;
-  private boolean failsToStart;
+  private Predicate<Guest> failsToStart = _ -> false;
+  private Predicate<Guest> unhealthy = _ -> false;
   private boolean full;
   private long filled;
   private long unusedDisk;
@@ -163,11 +165,25 @@ public final class Guest {
 
   /** True if each start fails, for a reason that nothing shows. */
   public boolean failsToStart() {
-    return failsToStart;
+    return failsToStart.test(this);
   }
 
   public void failsToStart(boolean on) {
-    failsToStart = on;
+    failsToStartIf(_ -> on);
+  }
+
+  /** Lets its starts fail while a condition holds, such as a value in its config. */
+  public void failsToStartIf(Predicate<Guest> condition) {
+    failsToStart = condition;
+  }
+
+  /** True if a VM's agent doesn't answer, or a container's health command fails. */
+  public boolean isUnhealthy() {
+    return unhealthy.test(this);
+  }
+
+  public void unhealthyIf(Predicate<Guest> condition) {
+    unhealthy = condition;
   }
 
   /** Returns true if the guest's root file system is full. */

@@ -68,7 +68,7 @@ final class AgentApi {
     boolean booted =
         guest.uptime(call.cluster().time().millis())
             >= call.cluster().tasks().paced(BOOT).toSeconds();
-    if (!guest.isCooperative() || !booted) {
+    if (!guest.isCooperative() || !booted || guest.isUnhealthy()) {
       throw ApiError.die("QEMU guest agent is not running");
     }
   }
