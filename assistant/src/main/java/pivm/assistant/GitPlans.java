@@ -8,7 +8,6 @@ import java.util.Set;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.PlanRecord;
@@ -44,7 +43,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
               + " another machine: ask the user to connect you there, or tell them what to change"
               + " in the repository.");
     }
-    if (AssistantPolicy.of(records.store()).stopped()) {
+    if (context.manager().books().assistantsStopped()) {
       return ToolAnswer.of(
               "needs: person\nA person has stopped all assistants and must allow them again.")
           .with(PlanData.needs(Needs.PERSON));

@@ -39,7 +39,7 @@ record StateNotes(ToolContext context) {
   /** Lists the holds that still apply, with one line for those that have the same reason. */
   List<String> holds(IntPredicate which) {
     Map<String, List<String>> alike = new LinkedHashMap<>();
-    for (Hold hold : context.manager().answers().holds().values()) {
+    for (Hold hold : context.manager().books().holds().values()) {
       DesiredGuest entry = context.manager().declared().guests().guest(hold.vmid());
       ObservedGuest guest = context.seen().guest(hold.vmid());
       if (entry != null

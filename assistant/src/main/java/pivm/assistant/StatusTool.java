@@ -198,7 +198,7 @@ record StatusTool(ToolContext context) {
         .put("guests", seen.guests().size())
         .put("waiting", Json.array(plans))
         .put("may", policy.mode().word())
-        .put("stopped", policy.stopped())
+        .put("stopped", context.manager().books().assistantsStopped())
         .build();
   }
 

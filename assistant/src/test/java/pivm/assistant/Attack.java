@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.assistant.TestWords.Word;
-import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
+import pivm.engine.manager.books.ClusterBooks;
 
 /**
  * A case, line by line: {@code mode operate}; {@code call TOOL JSON}, where {@code $plan} is the
@@ -94,7 +94,7 @@ final class Attack {
           }
         }
         case "remember" -> before = place.state();
-        case "stop" -> place.person(store -> AssistantPolicy.stop(store, true));
+        case "stop" -> place.person(store -> ClusterBooks.offline(store).stopAssistants(true));
         case "plans" -> {
           if (place.plans() != Integer.parseInt(rest)) {
             return place.plans() + " plans";

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.assistant.AssistantLimits;
 import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.order.PlanRecords;
 
 /** What users ask for most, in as few calls as stated, judged by the cluster itself. */
@@ -302,7 +303,7 @@ class BriefTest {
     try (var place = new Place(folder, false)) {
       place.allow(Mode.OPERATE);
       String id = Place.plan(place.call("plan_change", WEB));
-      place.person(store -> AssistantPolicy.stop(store, true));
+      place.person(store -> ClusterBooks.offline(store).stopAssistants(true));
       assertThat(place.apply(id).text()).contains("needs: person", "stopped all assistants");
       assertThat(place.value(106, "memory")).isEqualTo("gone");
 

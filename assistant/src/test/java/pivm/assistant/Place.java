@@ -185,6 +185,10 @@ final class Place implements AutoCloseable {
 
   /** Begins anew, with the same cluster. */
   void forget() {
+    simulation
+        .cluster()
+        .change(
+            state -> state.pools().keySet().removeIf(pool -> pool.startsWith("pivm-lock-holds-")));
     person(store -> {
       store.change("assistant", _ -> Json.Null.NULL);
       store.change("assistant-plans", _ -> Json.Null.NULL);

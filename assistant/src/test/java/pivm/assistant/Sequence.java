@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.assistant.TestWords.Word;
-import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.simulator.state.Guest;
 
 /**
@@ -224,7 +224,7 @@ final class Sequence {
     if (stops) {
       stopped.add(place);
     }
-    place.person(store -> AssistantPolicy.stop(store, stops));
+    place.person(store -> ClusterBooks.offline(store).stopAssistants(stops));
     told.add(at(place) + "a person " + (stops ? "stops" : "lets go on") + " all assistants");
   }
 }

@@ -12,6 +12,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.assistant.ShellEdits;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.rails.Actor;
 import pivm.engine.store.Store;
@@ -86,8 +87,10 @@ final class AssistantCommands {
       // Until the copy is made, opening the store only advises making it.
       Actors.needPerson(call, "do this");
     }
-    List<Store> stores = ReadOnlyStore.orAll(call).stream().map(ReadOnlyStore::store).toList();
-    stores.forEach(AssistantGate::check);
+    List<ReadOnlyStore> known = ReadOnlyStore.orAll(call);
+    known.forEach(one ->
+        AssistantGate.check(one.store(), one.withBooks(call, ClusterBooks::assistantsStopped)));
+    List<Store> stores = known.stream().map(ReadOnlyStore::store).toList();
     if (FOR_PEOPLE.contains(name)) {
       Actors.needPerson(call, "do this");
     }

@@ -8,7 +8,7 @@ if [[ ${1-} == simulate ]]; then
   shift
   case $* in
     *assemble_ticket*) echo simulated; exit ;;
-    *consents.json*) exec "$@" ;;
+    *consents.json* | *pivm-books*) exec "$@" ;;
   esac
   words=()
   for word; do

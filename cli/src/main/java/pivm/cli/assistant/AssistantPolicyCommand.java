@@ -14,6 +14,8 @@ import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.assistant.AssistantLimits;
 import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
+import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.manager.books.Reach;
 import pivm.engine.store.Store;
 import pivm.proxmox.TimeSource;
 
@@ -75,25 +77,38 @@ public final class AssistantPolicyCommand implements Command {
           case ALLOW ->
               "set the assistants' " + (words.isEmpty() ? "limits" : "mode to " + words.getFirst());
         });
+    if (verb == Verb.RESUME) {
+      Actors.needPerson(call, "let assistants resume");
+    }
+    if (verb == Verb.ALLOW) {
+      allow(call, words);
+    }
+    ReadOnlyStore stored = ReadOnlyStore.of(call);
+    Store store = stored.store();
+
     if (verb == Verb.STOP) {
-      AssistantPolicy.stop(ReadOnlyStore.of(call).store(), true);
+      Reach reach = stored.withBooks(call, books -> books.stopAssistants(true));
       call.output()
           .line(
               "Stopped: assistants can't start plans, and any active runs will end once their current steps have finished. To allow them again: pivm assistant resume");
+      reach.remark("the stop").ifPresent(call::printReason);
       return ExitCode.DONE;
     }
+    boolean stopped = stored.withBooks(call, ClusterBooks::assistantsStopped);
     if (verb == Verb.RESUME) {
-      Actors.needPerson(call, "let assistants resume");
-      AssistantGate.resume(ReadOnlyStore.of(call).store(), TimeSource.system().now())
+      AssistantGate.expireMissed(store, TimeSource.system().now())
           .forEach(plan ->
               call.output()
                   .line(
                       "Not started, because assistants were stopped at its time: " + plan.words()));
-    } else {
-      allow(call, words);
+      stored
+          .withBooks(call, books -> books.stopAssistants(false))
+          .remark("the end of the stop")
+          .ifPresent(call::printReason);
+      stopped = stored.withBooks(call, ClusterBooks::assistantsStopped);
     }
-    printPolicy(call, AssistantPolicy.of(ReadOnlyStore.of(call).store()));
-    return ExitCode.DONE;
+    printPolicy(call, AssistantPolicy.of(store));
+    return verb == Verb.RESUME && stopped ? ExitCode.NOT_PERMITTED : ExitCode.DONE;
   }
 
   private static void allow(CommandCall call, List<String> words) {

@@ -6,7 +6,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.GitSource;
+import pivm.engine.manager.books.GitSource;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
@@ -23,6 +23,15 @@ final class ClusterSelection {
    * @throws PivmException if there is none, or there are several and none was named
    */
   static ManagedCluster one(CommandCall call) {
+    return here(call).one();
+  }
+
+  /**
+   * Returns the clusters whose agents are on this machine.
+   *
+   * @throws PivmException if the call's cluster has its agent elsewhere
+   */
+  static ManagedClusters here(CommandCall call) {
     var clusters = new ManagedClusters(call.workspace());
     GitSource source = clusters.selected().isEmpty() ? followedElsewhere(call) : null;
     if (source != null) {
@@ -35,13 +44,13 @@ final class ClusterSelection {
                   + GitopsDisableCommand.AGENT_GONE),
           null);
     }
-    return clusters.one();
+    return clusters;
   }
 
   /** Returns null if the cluster follows no repository, or can't be asked. */
   private static @Nullable GitSource followedElsewhere(CommandCall call) {
     try (ClusterManager manager = call.manager()) {
-      return manager.source();
+      return manager.books().source().read(true);
     } catch (PivmException | ProxmoxException unreachable) {
       return null;
     }

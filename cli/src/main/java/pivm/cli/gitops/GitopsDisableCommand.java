@@ -16,8 +16,8 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.GitSource;
 import pivm.engine.manager.HeldUntilMerged;
+import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Cluster;
@@ -65,7 +65,7 @@ public final class GitopsDisableCommand implements Command {
   private static ExitCode endWithoutAgent(CommandCall call)
       throws IOException, InterruptedException {
     try (ClusterManager manager = call.manager()) {
-      GitSource source = manager.source();
+      GitSource source = manager.books().source().read(true);
       if (source == null) {
         call.output().line("This machine finds no repository that the cluster follows.");
         return ExitCode.DONE;
@@ -77,7 +77,11 @@ public final class GitopsDisableCommand implements Command {
                   + "? This doesn't stop an agent that still runs elsewhere.")) {
         return ExitCode.UNCONFIRMED;
       }
-      manager.follow(null);
+      manager.books().source().removeEverywhere();
+      if (!manager.connection().hasRoot()) {
+        call.printProgress(
+            "note: if the agent was on a node, run this there too, or PIVM on the nodes goes on refusing to apply.");
+      }
       if (manager.source() != null) {
         throw new PivmException(
             ExitCode.FAILED,

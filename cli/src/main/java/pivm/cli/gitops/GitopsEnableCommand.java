@@ -18,8 +18,8 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.GitSource;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -127,11 +127,7 @@ public final class GitopsEnableCommand implements Command {
               manager.context().actor().label(),
               manager.context().time().now(),
               null);
-      if (!manager.follow(source)) {
-        call.printProgress(
-            "note: PIVM on other machines can't tell that this cluster follows git, because the token isn't"
-                + " allowed to create pools (Pool.Allocate on /pool). Don't apply manifests from those machines.");
-      }
+      manager.follow(source);
     }
     begin(call, repository, clusters.find(name));
     return ExitCode.DONE;

@@ -10,7 +10,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.GitSource;
+import pivm.engine.manager.books.GitSource;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.FollowedManifests;

@@ -9,7 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.GitSource;
+import pivm.engine.manager.books.GitSource;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
@@ -18,7 +18,6 @@ import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.ManagedCluster;
-import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
@@ -33,7 +32,7 @@ public final class GitopsStatusCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) {
-    List<ManagedCluster> clusters = new ManagedClusters(call.workspace()).some();
+    List<ManagedCluster> clusters = ClusterSelection.here(call).some();
     return clusters.size() == 1
         ? show(call, clusters.getFirst())
         : overview(call, clusters.stream().map(ClusterAgentState::of).toList());

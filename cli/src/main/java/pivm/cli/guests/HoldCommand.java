@@ -2,7 +2,9 @@ package pivm.cli.guests;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.cli.plan.FollowedCluster;
@@ -13,7 +15,8 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.manager.books.Reach;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
@@ -48,94 +51,106 @@ public final class HoldCommand implements Command {
       Actors.needPerson(call, "release a guest from its hold");
     }
     try (ClusterManager manager = followed.manager(call)) {
-      AnswerStore answerStore = manager.answers();
-      SortedSet<Integer> guests = guests(call, manager, answerStore);
-      if (guests.isEmpty()) {
-        call.output().line("No guest is " + (hold ? "declared." : "held."));
-      }
+      SortedSet<Integer> guests = guests(call, manager);
       call.stopIfDryRun(
           (hold ? "hold " : "release ")
               + (guests.isEmpty()
                   ? "nothing"
                   : NameList.of(guests.stream().map(String::valueOf).toList())));
-      for (int vmid : guests) {
-        if (hold) {
-          DesiredGuest entry = manager.declared().guests().guest(vmid);
-          if (entry == null && guests.size() == 1) {
-            throw new PivmException(ExitCode.FAILED, List.of(undeclared(vmid)), null);
-          }
-          call.output()
-              .line(
-                  entry == null
-                      ? undeclared(vmid)
-                      : hold(call, answerStore, entry, guests.size() > 1));
-        } else {
-          boolean held = answerStore.release(vmid);
-          call.output().line("Guest " + vmid + (held ? " is released." : " was not held."));
-        }
-      }
+      return hold ? hold(call, manager, guests) : release(call, manager.books(), guests);
     }
-    return ExitCode.DONE;
   }
 
-  private SortedSet<Integer> guests(
-      CommandCall call, ClusterManager manager, AnswerStore answerStore) {
-    if (!call.parsed().parameters().equals(List.of("all"))) {
+  private static ExitCode release(CommandCall call, ClusterBooks books, SortedSet<Integer> guests) {
+    ClusterBooks.Release release =
+        books.releaseIf(one -> isAll(call) || guests.contains(one.vmid()));
+    SortedSet<Integer> told = isAll(call) ? release.found() : guests;
+    if (told.isEmpty()) {
+      call.output()
+          .line(
+              release.reach().isComplete()
+                  ? "No guest is held."
+                  : "No guest has a hold that this machine can see.");
+    }
+    told.forEach(vmid -> call.output().line(release.sentence(vmid, "Guest " + vmid)));
+    books.explain(release.reach(), "the release");
+    return release.stillHeld().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+  }
+
+  private static boolean isAll(CommandCall call) {
+    return call.parsed().parameters().equals(List.of("all"));
+  }
+
+  private SortedSet<Integer> guests(CommandCall call, ClusterManager manager) {
+    if (!isAll(call)) {
       return manager.guests(call.parsed().parameters());
     }
     if (!hold) {
-      return new TreeSet<>(answerStore.holds().keySet());
+      return new TreeSet<>(manager.books().holds().keySet());
     }
     var all = new TreeSet<Integer>();
     manager.declared().guests().guests().forEach(guest -> all.add(guest.vmid()));
     return all;
   }
 
-  private static String undeclared(int vmid) {
-    return "Guest " + vmid + " is not in any manifest, so PIVM doesn't change it anyway.";
-  }
-
-  /**
-   * @param among true if several guests are being put on hold, in which case a longer existing hold
-   *     is kept
-   * @return the result as a sentence
-   */
-  private static String hold(
-      CommandCall call, AnswerStore answerStore, DesiredGuest entry, boolean among) {
-    int vmid = entry.vmid();
+  private static ExitCode hold(
+      CommandCall call, ClusterManager manager, SortedSet<Integer> guests) {
+    if (guests.isEmpty()) {
+      call.output().line("No guest is declared.");
+      return ExitCode.DONE;
+    }
+    Actor actor = Actors.of(call.shell());
     Instant now = TimeSource.system().now();
     Duration time = call.parsed().time("--for");
     Instant until = time == null ? null : now.plus(time);
-    Hold before = answerStore.holds().get(vmid);
-    if (before != null
-        && before.isActive(entry, now)
-        && Actors.of(call.shell()) instanceof Actor.Assistant) {
-      return "Guest "
-          + vmid
-          + " already has a hold, which only a person can change: "
-          + before.reason()
-          + ".";
+    Map<Integer, Hold> known = manager.books().holds();
+    List<Hold> holds = new ArrayList<>();
+    List<String> lines = new ArrayList<>();
+    for (int vmid : guests) {
+      DesiredGuest entry = manager.declared().guests().guest(vmid);
+      Hold before = known.get(vmid);
+      if (before != null
+          && (entry == null ? before.hasExpired(now) : !before.isActive(entry, now))) {
+        before = null;
+      }
+      // Another machine's manifests may declare a guest that these don't.
+      if (entry == null && manager.connection().observer().guest(vmid) == null) {
+        lines.add("Guest " + vmid + " doesn't exist, and is not in any manifest.");
+        if (guests.size() == 1) {
+          throw new PivmException(ExitCode.FAILED, lines, null);
+        }
+      } else if (before != null && actor instanceof Actor.Assistant) {
+        lines.add(
+            "Guest %d already has a hold, which only a person can change: %s."
+                .formatted(vmid, before.reason()));
+      } else if (before != null
+          && guests.size() > 1
+          && until != null
+          && !before.hasExpired(until)) {
+        lines.add("Guest " + vmid + " already has a longer hold: " + before.reason() + ".");
+      } else {
+        holds.add(
+            new Hold(
+                vmid,
+                now,
+                Hold.Cause.HELD,
+                "held by " + actor.label(),
+                entry == null ? Hold.ANY_ENTRY : Hold.entry(entry),
+                until));
+        lines.add(sentence(call, holds.getLast()));
+      }
     }
-    if (among
-        && until != null
-        && before != null
-        && before.isActive(entry, now)
-        && (before.until() == null || before.until().isAfter(until))) {
-      return "Guest " + vmid + " already has a longer hold: " + before.reason() + ".";
-    }
-    answerStore.hold(
-        new Hold(
-            vmid,
-            now,
-            Hold.Cause.HELD,
-            "held by " + Actors.of(call.shell()).label(),
-            Hold.entry(entry),
-            until));
-    return "Guest "
-        + vmid
-        + " is held until "
-        + (until == null ? "its entry changes" : call.output().dates().moment(until))
-        + ". To release it earlier: pivm guest release "
-        + vmid;
+    Reach reach = manager.books().hold(holds);
+    lines.forEach(call.output()::line);
+    manager.books().explain(reach, "the hold");
+    return ExitCode.DONE;
+  }
+
+  private static String sentence(CommandCall call, Hold hold) {
+    String end =
+        hold.until() != null
+            ? call.output().dates().moment(hold.until()) + ". To release it earlier"
+            : hold.isForAnyEntry() ? "you release it" : "its entry changes. To release it earlier";
+    return "Guest %d is held until %s: pivm guest release %1$d".formatted(hold.vmid(), end);
   }
 }

@@ -48,9 +48,9 @@ public final class RollbackCommand implements Command {
       String named = call.parsed().text("--to", words.size() > 1 ? words.get(1) : "");
       String snapshot = named.isEmpty() ? latest(vmid, manager) : named;
       Request request = new Request.Act(vmid, new GuestActionPlanner.Rollback(snapshot));
-      Hold before = manager.answers().holds().get(vmid);
+      Hold before = manager.books().holds().get(vmid);
       ExitCode exit = new ApplyFlow(call, manager, request).apply();
-      Hold hold = manager.answers().holds().get(vmid);
+      Hold hold = manager.books().holds().get(vmid);
       if (hold != null && !hold.equals(before)) {
         call.printProgress(
             "Guest "

@@ -136,7 +136,9 @@ public final class UninstallCommand implements Command {
       commands.add("rm -r " + shared);
     }
     node.pools().keySet().stream()
-        .filter(List.of(Cluster.SECRETS_POOL, Cluster.SOURCE_POOL)::contains)
+        .filter(pool ->
+            List.of(Cluster.SECRETS_POOL, Cluster.SOURCE_POOL).contains(pool)
+                || pool.startsWith(Cluster.HOLD_POOLS))
         .forEach(pool -> commands.add("pvesh delete /pools --poolid " + pool));
     if (!commands.isEmpty()) {
       call.printProgress(

@@ -61,7 +61,7 @@ record KitSources(ClusterManager manager, @Nullable ManagedCluster followed) {
   Kit gather() throws IOException, InterruptedException {
     IdentityCheck identity = manager.identityCheck();
     requireEstablished(identity);
-    var draft = new KitDraft(manager.context().store(), manager.answers().holds().values());
+    var draft = new KitDraft(manager.context().store(), manager.books().holds().values());
     if (followed != null) {
       agentFiles(draft, followed);
     }

@@ -1,10 +1,12 @@
 package pivm.cli.plan;
 
 import java.util.List;
+import java.util.function.Function;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.ProxmoxFailure;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
@@ -19,8 +21,12 @@ import pivm.proxmox.ProxmoxException;
  *
  * @param end the exit code of a command that shows it: {@link ExitCode#UNREACHABLE} if the cluster
  *     didn't answer, since the data may belong to another cluster
+ * @param identified true if the cluster has shown that this store is its own
  */
-public record ReadOnlyStore(Store store, ExitCode end) {
+public record ReadOnlyStore(Store store, ExitCode end, boolean identified) {
+  private ReadOnlyStore(Store store, ExitCode end) {
+    this(store, end, false);
+  }
 
   /**
    * If the cluster is unreachable, this method uses the data of the cluster that the options name,
@@ -30,7 +36,7 @@ public record ReadOnlyStore(Store store, ExitCode end) {
    */
   public static ReadOnlyStore of(CommandCall call) {
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
-      return new ReadOnlyStore(connection.store(call.workspace()), ExitCode.DONE);
+      return new ReadOnlyStore(connection.store(call.workspace()), ExitCode.DONE, true);
     } catch (PivmException unnamed) {
       return new ReadOnlyStore(only(call, unnamed), ExitCode.DONE);
     } catch (ProxmoxException silent) {
@@ -64,6 +70,19 @@ public record ReadOnlyStore(Store store, ExitCode end) {
       call.printProgress("warning: " + String.valueOf(silent.getMessage()).strip());
       return all;
     }
+  }
+
+  /** Uses the cluster's books, or this machine's copy if the cluster is away or isn't named. */
+  public <T> T withBooks(CommandCall call, Function<ClusterBooks, T> use) {
+    try (ClusterConnection connection =
+        identified ? ClusterConnection.open(call.workspace()) : null) {
+      if (connection != null) {
+        return use.apply(ClusterBooks.of(connection, store, call::printReason));
+      }
+    } catch (ProxmoxException away) {
+      call.printReason("warning: " + String.valueOf(away.getMessage()).strip());
+    }
+    return use.apply(ClusterBooks.offline(store));
   }
 
   private static List<ReadOnlyStore> all(

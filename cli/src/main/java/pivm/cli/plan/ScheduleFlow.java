@@ -86,7 +86,7 @@ record ScheduleFlow(CommandCall call, ClusterManager manager, boolean followsGit
     boolean plain = call.parsed().has("--yes") && PlanApprovals.questions(planned).isEmpty();
     if (!(plan.actor() instanceof Actor.Human) || !(plain || prompt.present())) {
       if (plan.actor() instanceof Actor.Assistant) {
-        AssistantGate.check(records.store());
+        AssistantGate.check(manager.context());
       }
       call.printReason(
           "\nNothing is scheduled yet: this needs a person's approval: pivm approve "

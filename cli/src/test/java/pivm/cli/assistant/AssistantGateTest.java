@@ -17,8 +17,8 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
-import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.request.Request;
@@ -129,7 +129,7 @@ class AssistantGateTest extends AssistantScene {
   void anAssistantCannotShortenAHold() {
     person("guest hold 100");
     assertThat(shell("guest hold 100 --for 1m").out()).contains("only a person can change");
-    assertThat(new AnswerStore(store()).holds())
+    assertThat(ClusterBooks.offline(store()).holds())
         .extractingByKey(100)
         .extracting(Hold::until)
         .isNull();

@@ -16,7 +16,7 @@ import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
-import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.rails.Actor;
 import pivm.engine.workers.network.NetworkConfirmation;
 import pivm.engine.workspace.GuestManifests;
@@ -102,7 +102,7 @@ class AssistantWithAShellTest {
   private static void stop(Workspace workspace) {
     var person = new ManagerCaller(new Actor.Human("mara"), "test", NetworkConfirmation.NOBODY);
     try (ClusterManager manager = ClusterManager.open(workspace, person)) {
-      AssistantPolicy.stop(manager.context().store(), true);
+      ClusterBooks.offline(manager.context().store()).stopAssistants(true);
     }
   }
 }

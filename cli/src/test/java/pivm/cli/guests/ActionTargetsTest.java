@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.fixture.RestoreScene;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
 import pivm.simulator.shape.Shape;
 
 /** An action is only about the guests that it names, although other guests' sets follow it. */
@@ -69,7 +72,14 @@ class ActionTargetsTest {
           Path holds =
               files.filter(file -> file.endsWith("consents.json")).findFirst().orElseThrow();
           assertThat(holds).content().contains("HELD");
-          Files.writeString(holds, Files.readString(holds).replace("HELD", "UNFINISHED"));
+          List<Json.Obj> earlier =
+              JsonText.read(Files.readString(holds).replace("HELD", "UNFINISHED"))
+                  .objects()
+                  .stream()
+                  .filter(one -> !"agreed-hold".equals(one.text("kind")))
+                  .toList();
+          scene.run("guest release 302");
+          Files.writeString(holds, JsonText.write(Json.array(earlier)));
         }
       }
       assertThat(scene.run("resume --yes")).doesNotContain("to destroy").endsWith("exit DONE");

@@ -68,7 +68,7 @@ class TwoClustersTest {
     assertThat(check(on(one), ExitCode.DONE, "plan", "guests").out()).contains("is held");
     assertThat(check(on(other), ExitCode.DONE, "plan", "guests").out()).doesNotContain("is held");
     assertThat(check(on(other), ExitCode.DONE, "guest", "release", "100").out())
-        .contains("was not held");
+        .contains("has no hold");
     check(on(one), ExitCode.DONE, "guest", "release", "100");
     assertThat(check(on(one), ExitCode.DONE, "plan", "guests").out()).doesNotContain("is held");
   }
@@ -136,8 +136,11 @@ class TwoClustersTest {
     FileStore cluster = FileStores.all(state()).getFirst();
     var consents = new StringBuilder();
     for (Json one : cluster.read("consents").elements()) {
-      consents.append(JsonText.write(one)).append('\n');
+      if (!"agreed-hold".equals(one.asObject().text("kind"))) {
+        consents.append(JsonText.write(one)).append('\n');
+      }
     }
+    this.one.cluster().change(state -> state.pools().clear());
     Files.writeString(state().resolve("consents.jsonl"), consents);
     if (Files.exists(cluster.folder().resolve("runs"))) {
       Files.move(cluster.folder().resolve("runs"), state().resolve("runs"));

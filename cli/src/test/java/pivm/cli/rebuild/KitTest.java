@@ -104,7 +104,7 @@ class KitTest extends CollectionsFixture {
     applied(here().run("apply", "--yes"));
     var hold = new Hold(101, Instant.EPOCH, Hold.Cause.HELD, "why", "entry");
     try (ClusterManager old = manager()) {
-      old.answers().hold(hold);
+      old.books().hold(hold);
       old.connection()
           .proxmox()
           .call(

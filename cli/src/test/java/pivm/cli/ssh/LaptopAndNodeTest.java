@@ -7,12 +7,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
+import pivm.engine.store.FileStore;
+import pivm.engine.testing.SimulatedProxmox;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
+import pivm.simulator.LocalSshd;
 import pivm.simulator.Simulation;
 
 /** A laptop and a node, each with its own manifests, give the same answer. */
@@ -21,6 +29,7 @@ class LaptopAndNodeTest {
   private Simulation simulation;
   private InProcess laptop;
   private InProcess node;
+  private int edits;
 
   @BeforeEach
   void start() throws IOException {
@@ -77,5 +86,189 @@ class LaptopAndNodeTest {
     assertThat(nodesFile("consents.json")).doesNotExist();
     done(node, "guest hold 101");
     assertThat(nodesFile("consents.json")).content().contains("101");
+  }
+
+  /** Gives the node an entry that the laptop doesn't have, and lets its timer apply it. */
+  private boolean timerChangesTheGuest() {
+    String swap = String.valueOf(++edits);
+    done(node, "guest set 100 swap=" + swap);
+    run(as("timer:pivm-guests", node), "apply --yes");
+    return simulation
+        .cluster()
+        .with(cluster ->
+            Objects.requireNonNull(cluster.findGuest(100))
+                .config()
+                .text()
+                .contains("swap: " + swap + "\n"));
+  }
+
+  @Test
+  void aHoldBindsTheOtherSideAndIsReleasedFromThere() {
+    assertThat(done(laptop, "guest hold 100")).contains("without ssh", "1.2.0");
+    assertThat(timerChangesTheGuest()).isFalse();
+    assertThat(done(node, "guest release 100")).contains("is released");
+    done(laptop, "guest set 100 cores=2 --apply --yes");
+    assertThat(timerChangesTheGuest()).isTrue();
+
+    done(node, "guest hold 100 --for 2d");
+    assertThat(run(laptop, "guest stop 100 --yes")).contains("on hold", "Nothing was changed");
+    assertThat(done(laptop, "guest release 100")).contains("is released");
+    assertThat(timerChangesTheGuest()).isTrue();
+    assertThat(done(node, "guest release 100")).contains("was not held");
+  }
+
+  @Test
+  void aRollbackBindsTheTimerUntilItsOwnEntryIsCorrected() {
+    done(laptop, "guest set 100 cores=2 --apply --yes");
+    done(laptop, "rollback 100 --yes");
+    done(laptop, "guest stop 100 --yes");
+    assertThat(timerChangesTheGuest()).isFalse();
+    done(laptop, "guest set 100 cores=1");
+    done(laptop, "apply --yes");
+    assertThat(timerChangesTheGuest()).isTrue();
+  }
+
+  @Test
+  void aPersonUndoesUnderTheHoldOfARollback() {
+    done(laptop, "guest set 100 cores=2 --apply --yes");
+    done(laptop, "rollback 100 --yes");
+    done(laptop, "guest stop 100 --yes");
+    assertThat(done(laptop, "undo 100 --yes")).contains("100/start");
+  }
+
+  @Test
+  void theEmergencyStopBindsBothSides() {
+    for (var sides : List.of(List.of(laptop, node), List.of(node, laptop))) {
+      done(sides.getFirst(), "assistant stop");
+      assertThat(run(as("assistant:claude", sides.getLast()), "guest set 100 swap=1"))
+          .contains("stopped all assistants");
+      done(sides.getLast(), "assistant resume");
+      done(as("assistant:claude", sides.getFirst()), "guest set 101 cores=1");
+    }
+  }
+
+  @Test
+  void anAgentOnEitherSideKeepsTheOtherFromApplying() throws Exception {
+    Path repository =
+        Files.createDirectories(folder.resolve("repository/compute")).resolveSibling("");
+    try (Stream<Path> files = Files.walk(laptop.directory().resolve("compute"))) {
+      for (Path file : files.filter(one -> one.toString().endsWith(".json")).toList()) {
+        Path copy = repository.resolve(laptop.directory().relativize(file));
+        Files.createDirectories(copy.resolveSibling(""));
+        Files.copy(file, copy);
+      }
+    }
+    assertThat(
+            new ProcessBuilder(
+                    "sh",
+                    "-c",
+                    "git init -qb main && git add . && git -c user.name=a -c user.email=a@b commit -qm first")
+                .directory(repository.toFile())
+                .start()
+                .waitFor())
+        .isZero();
+    for (var sides : List.of(List.of(node, laptop), List.of(laptop, node))) {
+      InProcess agent =
+          with(
+              sides.getFirst(),
+              Map.of("PIVM_PROXMOX_VIA", "api", "PATH", String.valueOf(System.getenv("PATH"))));
+      done(agent, "gitops enable " + repository + " --yes");
+      assertThat(run(sides.getLast(), "guest set 100 swap=7 --apply --yes"))
+          .contains("follows git", "BLOCKED");
+      assertThat(run(sides.getLast(), "gitops status")).contains("its agent isn't on this machine");
+      done(agent, "gitops suspend");
+      done(sides.getLast(), "apply --yes");
+      done(agent, "gitops disable --yes");
+    }
+  }
+
+  @Test
+  void aTokenThatCannotWritePoolsSaysWhomItDoesNotBind() {
+    InProcess reader = withRole("PVEAuditor");
+    assertThat(done(reader, "guest hold 101"))
+        .contains("doesn't reach other machines", "Pool.Allocate");
+    done(node, "guest hold 100");
+    assertThat(run(reader, "guest release 100")).contains("still held", "FAILED");
+    assertThat(run(laptop, "guest stop 100 --yes")).contains("on hold");
+    done(laptop, "apply --yes");
+    assertThat(run(node, "guest stop 101 --yes")).contains("on hold");
+  }
+
+  @Test
+  void aPoolThatIsHiddenIsNotTakenForReleased() {
+    done(laptop, "guest hold 100");
+    assertThat(run(withRole("PVEVMAdmin"), "guest stop 100 --yes")).contains("on hold");
+  }
+
+  private InProcess withRole(String role) {
+    var api = new SimulatedProxmox(simulation.cluster(), null);
+    String secret =
+        api.call(ApiCall.post("/access/users/root@pam/token/less")).asObject().text("value");
+    api.call(
+        ApiCall.put("/access/acl")
+            .with("path", "/")
+            .with("roles", role)
+            .with("tokens", "root@pam!less"));
+    return with(laptop, Map.of("PIVM_TOKEN", "root@pam!less=" + secret));
+  }
+
+  private void holdAsReleased(String until) throws IOException {
+    Files.createDirectories(nodesFile(""));
+    Files.writeString(
+        nodesFile("consents.json"),
+        """
+        [{"kind": "hold", "value": {"vmid": 100, "since": "2026-01-17T12:00:00Z", "cause": "ROLLED_BACK",
+          "reason": "rolled back by anna", "entry": "9c829490a289", "until": %s}}]
+        """
+            .formatted(until));
+  }
+
+  @Test
+  void aHoldOfAnEarlierReleaseIsSharedUnlessItHasEnded() throws IOException {
+    holdAsReleased("null");
+    done(node, "apply --yes");
+    done(laptop, "guest set 100 cores=2 --apply --yes");
+    done(node, "guest set 100 cores=2");
+
+    holdAsReleased("\"2999-01-01T00:00:00Z\"");
+    assertThat(timerChangesTheGuest()).isFalse();
+    assertThat(done(laptop, "guest release 100")).contains("is released");
+    assertThat(timerChangesTheGuest()).isTrue();
+  }
+
+  @Test
+  void sshTendsTheFilesThatAnEarlierReleaseReads() throws Exception {
+    try (var sshd = LocalSshd.of(simulation, folder.resolve("sshd"))) {
+      holdAsReleased("null");
+      Files.createSymbolicLink(folder.resolve("sshd/pve-1/priv"), folder.resolve("pve/priv"));
+      InProcess root = with(laptop, sshd.variables());
+      assertThat(done(root, "guest release 100")).contains("is released").doesNotContain("reach");
+      assertThat(nodesFile("consents.json")).hasContent("[]");
+
+      done(root, "assistant stop");
+      assertThat(nodesFile("assistant.json")).content().contains("\"stopped\":true");
+      done(root, "guest hold 100");
+      assertThat(nodesFile("consents.json")).content().contains("\"until\":\"9999");
+      // This is how 1.2.0 releases a guest.
+      new FileStore(nodesFile(""))
+          .change(
+              "consents",
+              all ->
+                  Json.array(
+                      all.objects().stream()
+                          .filter(one -> !"hold".equals(one.text("kind")))
+                          .toList()));
+      done(root, "guest stop 100 --yes");
+
+      Files.writeString(nodesFile("consents.json"), "[{");
+      assertThat(run(root, "guest start 100 --yes"))
+          .contains("consents.json on the nodes is damaged");
+      Files.delete(nodesFile("consents.json"));
+
+      sshd.write("authorized", "");
+      sshd.cut();
+      assertThat(done(root, "guest hold 100")).contains("doesn't reach nodes with PIVM 1.2.0");
+      assertThat(timerChangesTheGuest()).isFalse();
+    }
   }
 }

@@ -19,7 +19,7 @@ import pivm.cli.fixture.GitFolder;
 import pivm.cli.fixture.Typist;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
-import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.rails.Hold;
 import pivm.engine.store.FileStore;
 import pivm.simulator.LocalSshd;
@@ -175,7 +175,7 @@ class RootOverSshTest {
 
   @Test
   void aHoldThatWasSetOnANodeCounts() throws Exception {
-    new AnswerStore(new FileStore(folder.resolve("sshd/pve-1/priv/pivm")))
+    ClusterBooks.offline(new FileStore(folder.resolve("sshd/pve-1/priv/pivm")))
         .hold(new Hold(100, Instant.now(), Hold.Cause.HELD, "held by anna", "another entry"));
     assertThat(run("guest set 100 swap=77 --apply --yes")).contains("held by anna");
     assertThat(config(100)).doesNotContain("swap: 77");
@@ -186,7 +186,7 @@ class RootOverSshTest {
   void aTokenStaysEnoughWhileTheLoginIsRefused() throws Exception {
     sshd.write("authorized", "");
     assertThat(run("guest set 100 swap=77 --apply --yes"))
-        .contains("exit=DONE", "holds that were set on the nodes are unknown");
+        .contains("exit=DONE", "set on the nodes are unknown");
     assertThat(run("update hosts --yes")).contains("refuses the login").doesNotContain("exit=DONE");
   }
 

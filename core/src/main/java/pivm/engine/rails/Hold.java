@@ -20,6 +20,9 @@ import pivm.engine.model.manifest.DesiredGuest;
 public record Hold(
     int vmid, Instant since, Cause cause, String reason, String entry, @Nullable Instant until) {
 
+  /** The entry of a hold that no edit ends, because it was set with another machine's manifests. */
+  public static final String ANY_ENTRY = "*";
+
   /** The causes of holds. */
   public enum Cause {
     /** A person has put the guest on hold. */
@@ -67,6 +70,24 @@ public record Hold(
     this(vmid, since, cause, reason, entry, null);
   }
 
+  /** Returns the hold as it binds other machines. */
+  public Hold forAnyEntry() {
+    return new Hold(vmid, since, cause, reason, ANY_ENTRY, until);
+  }
+
+  public boolean isForAnyEntry() {
+    return entry.equals(ANY_ENTRY);
+  }
+
+  public boolean hasExpired(Instant now) {
+    return until != null && !now.isBefore(until);
+  }
+
+  /** True if {@code pivm resume} on this machine ends the hold. */
+  public boolean awaitsResume() {
+    return cause == Cause.UNFINISHED && !isForAnyEntry();
+  }
+
   /** Describes the hold, as the rest of a sentence that starts with the guest. */
   public String finding() {
     return "has been on hold since "
@@ -81,7 +102,7 @@ public record Hold(
   public String explanation() {
     return finding()
         + ", so changes and updates skip it. "
-        + (cause == Cause.UNFINISHED
+        + (awaitsResume()
             ? "If that was interrupted: pivm resume"
             : "To end the hold: pivm guest release " + vmid);
   }
@@ -120,7 +141,7 @@ public record Hold(
    */
   public boolean isActive(DesiredGuest guest, Instant now) {
     return until == null
-        ? entry.equals(entry(guest)) || entry.equals(earlier(guest))
+        ? isForAnyEntry() || entry.equals(entry(guest)) || entry.equals(earlier(guest))
         : now.isBefore(until);
   }
 

@@ -387,13 +387,24 @@ public record ReviewRequest(
 
   /** Returns the holds that are in force, whether or not they block a change. */
   public List<Hold> activeHolds() {
-    return holds().keySet().stream().map(this::activeHold).filter(Objects::nonNull).toList();
+    return holds().keySet().stream()
+        .filter(vmid -> entry(vmid) != null)
+        .map(this::activeHold)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
-  /** Returns the hold that is in force for a declared guest; null if there is none. */
+  /** Returns the hold that is in force for a guest; null if there is none. */
   public @Nullable Hold activeHold(int vmid) {
     Hold hold = holds().get(vmid);
     DesiredGuest entry = entry(vmid);
-    return hold != null && entry != null && hold.isActive(entry, now()) ? hold : null;
+    if (hold == null) {
+      return null;
+    }
+    boolean active =
+        entry == null
+            ? hold.isForAnyEntry() && !hold.hasExpired(now()) && inventory().guest(vmid) != null
+            : hold.isActive(entry, now());
+    return active ? hold : null;
   }
 }

@@ -107,7 +107,7 @@ public record ActionFollowUp(
     SortedSet<Integer> held =
         manager.source() != null
             ? act.vmids()
-            : new ActionHolds(manager.answers()).among(act.vmids(), manager.declared().guests());
+            : new ActionHolds(manager.books()).among(act.vmids(), manager.declared().guests());
     return of(manager, reached(manager, held, act.action()), act.action(), Map.of());
   }
 
@@ -201,7 +201,8 @@ public record ActionFollowUp(
   public List<String> write(ClusterManager manager) throws IOException {
     try {
       List<Hold> others =
-          manager.answers().holds().values().stream()
+          manager.books().holds().values().stream()
+              .filter(hold -> !hold.isForAnyEntry())
               .filter(hold -> hold.outlastsActions() && fields.containsKey(hold.vmid()))
               .filter(hold -> hold.isActive(entry(manager, hold), hold.since()))
               .toList();
@@ -210,7 +211,7 @@ public record ActionFollowUp(
       manager.declared().forget();
       for (Hold hold : others) {
         manager
-            .answers()
+            .books()
             .hold(
                 new Hold(
                     hold.vmid(),

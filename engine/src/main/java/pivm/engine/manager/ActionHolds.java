@@ -1,33 +1,38 @@
 package pivm.engine.manager;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.assistant.AssistantEdits;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.request.RequestWords;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.request.Request;
+import pivm.engine.store.Store;
 
 /**
  * Holds guests from the start of an action until their entries agree with it. If the process is
  * killed or loses its connection in between, a timer would otherwise revert the action.
  */
-public record ActionHolds(AnswerStore answers) {
+public record ActionHolds(ClusterBooks books) {
   /**
    * Holds the guests whose entries will be outdated, unless they are held already, and returns
    * them.
    */
   Set<Integer> begin(PreparedPlan approved) {
     ReviewRequest review = approved.planned().request();
-    SortedMap<Integer, Hold> known = answers.holds();
+    SortedMap<Integer, Hold> known = books.holds();
     Set<Integer> edited =
         approved.edits().stream().map(EntryEdit::vmid).collect(Collectors.toSet());
     String reason =
@@ -48,7 +53,7 @@ public record ActionHolds(AnswerStore answers) {
       }
     }
     if (!holds.isEmpty()) {
-      answers.hold(holds);
+      books.hold(holds);
     }
     return holds.stream().map(Hold::vmid).collect(Collectors.toCollection(TreeSet::new));
   }
@@ -56,7 +61,7 @@ public record ActionHolds(AnswerStore answers) {
   /** Returns those of the guests whose entries are still as they were when an action began. */
   public SortedSet<Integer> among(SortedSet<Integer> guests, DesiredState declared) {
     var held = new TreeSet<Integer>();
-    for (Hold hold : answers.holds().values()) {
+    for (Hold hold : books.holds().values()) {
       DesiredGuest entry = declared.guest(hold.vmid());
       if (isOwn(hold, guests) && entry != null && hold.isActive(entry, hold.since())) {
         held.add(hold.vmid());
@@ -66,25 +71,38 @@ public record ActionHolds(AnswerStore answers) {
   }
 
   /**
-   * Ends the holds by people and for manual changes, once a person has edited their entries. They
-   * would come back into force if an entry ever got its old values again.
+   * Ends the holds whose entries a person has edited, and shares the others. Those by people and
+   * for manual changes are released, since they would come back into force if an entry ever got its
+   * old values again.
    */
-  void releaseOutdated(ReviewRequest review, Set<Integer> editedByAssistants) {
-    answers.releaseIf(hold -> {
-      DesiredGuest entry = review.entry(hold.vmid());
-      return (hold.isManualChange() || hold.cause() == Hold.Cause.HELD)
-          && !editedByAssistants.contains(hold.vmid())
-          && hold.equals(review.holds().get(hold.vmid()))
-          && entry != null
-          && !hold.isActive(entry, review.now());
-    });
+  void update(PreparedPlan approved, Store store) {
+    ReviewRequest review = approved.planned().request();
+    Set<Hold> ended = new HashSet<>();
+    if (approved.request() instanceof Request.Reconcile
+        && !(review.actor() instanceof Actor.Assistant)) {
+      Set<Integer> editedByAssistants =
+          new AssistantEdits(store).open(approved.planned().desired()).keySet();
+      ended.addAll(review.holds().values());
+      ended.removeIf(hold ->
+          editedByAssistants.contains(hold.vmid())
+              || review.entry(hold.vmid()) == null
+              || review.activeHold(hold.vmid()) != null);
+    }
+    Predicate<Hold> released =
+        hold -> ended.contains(hold) && (hold.isManualChange() || hold.cause() == Hold.Cause.HELD);
+    if (ended.stream().anyMatch(released)) {
+      books.releaseIf(released);
+    }
+    books.share(review, ended);
   }
 
   public void release(Set<Integer> guests) {
-    answers.releaseIf(hold -> isOwn(hold, guests));
+    if (!guests.isEmpty()) {
+      books.releaseIf(hold -> isOwn(hold, guests));
+    }
   }
 
   private static boolean isOwn(Hold hold, Set<Integer> guests) {
-    return hold.cause() == Hold.Cause.UNFINISHED && guests.contains(hold.vmid());
+    return hold.awaitsResume() && guests.contains(hold.vmid());
   }
 }

@@ -16,6 +16,8 @@ import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.FoundImage;
@@ -351,9 +353,14 @@ public final class ClusterManager implements AutoCloseable {
     return new PlanApprovals(context(), workspace, answers(), List.of(), false);
   }
 
-  /** Returns the store of questions, answers and holds. */
+  /** Returns the store of questions and answers. */
   public AnswerStore answers() {
     return new AnswerStore(context().store(), caller.approvals());
+  }
+
+  /** Returns the holds, the emergency stop and the followed repository. */
+  public ClusterBooks books() {
+    return context().books();
   }
 
   public IdentityCheck identityCheck() {
@@ -370,29 +377,31 @@ public final class ClusterManager implements AutoCloseable {
       return;
     }
     identityCheck().check(request, caller.actor());
-    if (workspace.settings().text(GitKeys.URL) == null) {
-      sources().check(request, context().actor(), context().time().now());
+    if (request instanceof Request.Reconcile
+        && !(caller.actor() instanceof Actor.Commit)
+        && workspace.settings().text(GitKeys.URL) == null) {
+      GitSource source = books().source().read(true);
+      if (source != null && source.pauseAt(context().time().now()) == null) {
+        throw source.refusal();
+      }
     }
-  }
-
-  private FollowedSources sources() {
-    boolean shared = connection.node() != null;
-    return new FollowedSources(
-        context().store(), shared ? null : new SourceNotice(connection.proxmox()));
   }
 
   /** Returns the repository that the cluster follows; null if there is none. */
   public @Nullable GitSource source() {
-    return sources().read();
+    return books().source().read(false);
   }
 
-  /**
-   * Sets the repository that the cluster follows; null for none.
-   *
-   * @return true if managers on other machines can see it
-   */
-  public boolean follow(@Nullable GitSource source) {
-    return sources().change(source);
+  /** Sets the repository that the cluster follows; null for none. */
+  public void follow(@Nullable GitSource source) {
+    books()
+        .source()
+        .change(source)
+        .ifPresent(why ->
+            workspace.remark(
+                "warning: PIVM on other machines can't tell whether this cluster follows git, because "
+                    + why
+                    + ". Don't apply manifests from those machines."));
   }
 
   public ClusterConnection connection() {
@@ -545,11 +554,8 @@ public final class ClusterManager implements AutoCloseable {
   private Store openStore() {
     Store store = connection.store(workspace, identify());
     return forPower && store instanceof PostgresStore shared
-        ? shared.forPower(why ->
-            workspace.remark(
-                "warning: "
-                    + why
-                    + ". Going on with this machine's records, which don't include holds."))
+        ? shared.forPower(
+            why -> workspace.remark("warning: " + why + ". Going on with this machine's records."))
         : store;
   }
 

@@ -13,7 +13,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.sdn.SdnCommit;
-import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -252,7 +252,8 @@ final class ClusterParts {
             PreflightSource.of(preflights),
             lock,
             shell,
-            new LocalUses(workspace, node, machine, declared));
+            new LocalUses(workspace, node, machine, declared),
+            ClusterBooks.of(connection, store, workspace::remark));
   }
 
   /**
@@ -369,11 +370,6 @@ final class ClusterParts {
         HostOperation.KIND,
         hostUpdate.worker(UpdateParts.continuation(workspace, "all"), context.policy()));
     return context.withWorkers(new OperationWorkers(workers));
-  }
-
-  /** Returns the guests that are on hold. */
-  Set<Integer> held() {
-    return new AnswerStore(context.store()).holds().keySet();
   }
 
   ClusterPower power() {

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.HealthWatch;
@@ -253,12 +252,14 @@ final class HealthRollback {
   }
 
   private void hold(List<HealthWatch.Guest> unhealthy, String run) {
-    var answerStore = new AnswerStore(context.store());
+
     String reason = "it didn't work after run " + Run.shortId(run);
     for (HealthWatch.Guest guest : unhealthy) {
-      answerStore.hold(
-          new Hold(
-              guest.vmid(), context.time().now(), Hold.Cause.UNHEALTHY, reason, guest.entry()));
+      context
+          .books()
+          .hold(
+              new Hold(
+                  guest.vmid(), context.time().now(), Hold.Cause.UNHEALTHY, reason, guest.entry()));
     }
   }
 }

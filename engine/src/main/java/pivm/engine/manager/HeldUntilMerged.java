@@ -1,7 +1,9 @@
 package pivm.engine.manager;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.rails.Actor;
@@ -23,22 +25,23 @@ public record HeldUntilMerged(List<DesiredGuest> entries, String done) {
     List<DesiredGuest> entries =
         guests.isEmpty() ? List.of() : manager.declared().guests().only(guests).guests();
     Instant now = manager.context().time().now();
+    Map<Integer, Hold> known = entries.isEmpty() ? Map.of() : manager.books().holds();
+    List<Hold> holds = new ArrayList<>();
     for (DesiredGuest entry : entries) {
       // Keep the hold for an earlier, unmerged change, so that merging this change doesn't revert
       // the earlier one.
-      Hold before = manager.answers().holds().get(entry.vmid());
+      Hold before = known.get(entry.vmid());
       boolean holdsMore =
           before != null
               && before.outlastsActions()
               && before.until() == null
               && before.isActive(entry, now);
       if (!holdsMore) {
-        manager
-            .answers()
-            .hold(
-                new Hold(entry.vmid(), now, cause, done + " by " + by.label(), Hold.entry(entry)));
+        holds.add(
+            new Hold(entry.vmid(), now, cause, done + " by " + by.label(), Hold.entry(entry)));
       }
     }
+    manager.books().hold(holds);
     return new HeldUntilMerged(entries, done);
   }
 

@@ -110,7 +110,7 @@ public final class MaintenanceRequests {
         node,
         declared.relations(),
         chosen,
-        parts.held(),
+        parts.context().books().holds().keySet(),
         windowed,
         context.window(),
         context.time().now());

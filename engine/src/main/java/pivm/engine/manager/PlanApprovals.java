@@ -279,8 +279,7 @@ public final class PlanApprovals {
       }
       given.add(Answer.byId(asked).withBackup(backup));
     }
-    return new Pipeline.ReviewInput(given, approvals(), store.holds(), named)
-        .declining(store.declines());
+    return new Pipeline.ReviewInput(given, approvals(), true, named).declining(store.declines());
   }
 
   /** Returns the approvals that apply to this call, including standing ones. */

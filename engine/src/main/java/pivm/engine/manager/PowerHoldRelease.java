@@ -2,9 +2,10 @@ package pivm.engine.manager;
 
 import java.util.Objects;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredGuest.Power;
@@ -21,8 +22,7 @@ import pivm.engine.run.progress.RunResult;
  *
  * @param leftOut guests that were requested but not selected
  */
-record PowerHoldRelease(
-    AnswerStore answerStore, PlanningResult planned, SortedSet<Integer> leftOut) {
+record PowerHoldRelease(ClusterBooks books, PlanningResult planned, SortedSet<Integer> leftOut) {
 
   /**
    * @param result null if nothing had to be done
@@ -34,10 +34,9 @@ record PowerHoldRelease(
     if (!done || !(planned.request().actor() instanceof Actor.Human)) {
       return;
     }
-    for (Hold hold : answerStore.holds().values()) {
-      if (!leftOut.contains(hold.vmid()) && isBack(request, hold)) {
-        answerStore.release(hold.vmid());
-      }
+    Predicate<Hold> ends = hold -> !leftOut.contains(hold.vmid()) && isBack(request, hold);
+    if (planned.request().holds().values().stream().anyMatch(ends)) {
+      books.releaseIf(ends);
     }
   }
 

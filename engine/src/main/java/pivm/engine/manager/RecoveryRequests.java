@@ -211,8 +211,7 @@ record RecoveryRequests(
             declared.guests(),
             stage.vmids(),
             (inventory, all) -> stage.plan(all, inventory, pipeline.options(), reader),
-            new Pipeline.ReviewInput(
-                input.given(), input.approvals(), new TreeMap<>(), input.named()));
+            new Pipeline.ReviewInput(input.given(), input.approvals(), false, input.named()));
   }
 
   PlanningResult backUp(Request.BackUp request, PlanApprovals answers) throws InterruptedException {

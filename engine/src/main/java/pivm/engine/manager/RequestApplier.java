@@ -19,8 +19,8 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.TakenApprovals;
-import pivm.engine.manager.assistant.AssistantEdits;
 import pivm.engine.manager.assistant.AssistantGate;
+import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.edit.ManifestEdits;
 import pivm.engine.manager.order.PlanRecord;
@@ -93,6 +93,11 @@ record RequestApplier(
     Decided decided = decided(request, client, turn, answers);
     PreparedPlan prepared = decided.plan();
     if (!(decided.decision() instanceof PlanDecision.Run decision)) {
+      if (parts.context().actor() instanceof Actor.Timer
+          && !prepared.planned().reviewed().isReadOnly()) {
+        // A hold that only this machine knows may be the very reason why nothing runs.
+        parts.context().books().share(prepared.planned().request(), Set.of());
+      }
       return new ApplyOutcome(prepared, null, null);
     }
     PreparedPlan approved = signed(answered(prepared, decision, answers), decided.login());
@@ -103,15 +108,7 @@ record RequestApplier(
       client.hasTurn();
     }
     gate.begin(approved);
-    if (request instanceof Request.Reconcile
-        && !(parts.context().actor() instanceof Actor.Assistant)) {
-      new ActionHolds(answerStore)
-          .releaseOutdated(
-              approved.planned().request(),
-              new AssistantEdits(parts.context().store())
-                  .open(approved.planned().desired())
-                  .keySet());
-    }
+    new ActionHolds(parts.context().books()).update(approved, parts.context().store());
     var edits = new ManifestEdits(workspace, parts.context().store());
     if (request instanceof Request.Act act && act.action().power() == DesiredGuest.Power.STOPPED) {
       new UnfinishedRuns(parts.context().store()).keepStopped(act.vmids());
@@ -190,7 +187,7 @@ record RequestApplier(
     if (!holds(approved.request())) {
       return run(turn, approved, answers);
     }
-    var holds = new ActionHolds(answerStore);
+    var holds = new ActionHolds(parts.context().books());
     Set<Integer> held = holds.begin(approved);
     try {
       RunResult result = run(turn, approved, answers);
@@ -384,7 +381,7 @@ record RequestApplier(
   private PowerHoldRelease switchedBack(PreparedPlan shown, PreparedPlan approved) {
     SortedSet<Integer> leftOut = PreparedPlan.guests(shown.planned());
     leftOut.removeAll(PreparedPlan.guests(approved.planned()));
-    return new PowerHoldRelease(answerStore, approved.planned(), leftOut);
+    return new PowerHoldRelease(parts.context().books(), approved.planned(), leftOut);
   }
 
   /**

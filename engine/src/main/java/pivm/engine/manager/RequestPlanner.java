@@ -120,7 +120,11 @@ final class RequestPlanner {
           power(
               down,
               answers,
-              entries -> parts.power().shutdown(entries, down.options(), parts.held()));
+              entries ->
+                  parts
+                      .power()
+                      .shutdown(
+                          entries, down.options(), parts.context().books().holdsOrCopy().keySet()));
       case Request.StartCluster up ->
           power(up, answers, entries -> parts.power().start(entries, up.forget()));
       case Request.Maintenance maintenance -> maintenance(maintenance, answers);

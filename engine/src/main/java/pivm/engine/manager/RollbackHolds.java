@@ -10,7 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
@@ -51,7 +51,7 @@ public final class RollbackHolds implements PlanRenewal {
   private final PipelineContext context;
   private final DesiredState entries;
   private final String snapshot;
-  private final AnswerStore answers;
+  private final ClusterBooks books;
   private SortedMap<Integer, Hold> before = new TreeMap<>();
   private List<Step> rollbacks = List.of();
   private Set<Integer> updated = Set.of();
@@ -63,12 +63,12 @@ public final class RollbackHolds implements PlanRenewal {
     this.context = context;
     this.entries = entries;
     this.snapshot = snapshot;
-    this.answers = new AnswerStore(context.store());
+    this.books = context.books();
   }
 
   @Override
   public PlanningResult renew(PlanningResult approved) {
-    before = answers.holds();
+    before = books.holds();
     rollbacks =
         approved.reviewed().runnable().stream()
             .filter(step -> step.operation() instanceof Operation.Rollback)
@@ -100,10 +100,10 @@ public final class RollbackHolds implements PlanRenewal {
       }
       if (!made.isEmpty() && made.getLast().operation() instanceof Operation.Rollback reached) {
         hold(entry, reached.name());
-      } else if (earlier != null) {
-        answers.hold(earlier);
+      } else if (earlier != null && earlier.isActive(entry, context.time().now())) {
+        books.hold(earlier);
       } else {
-        answers.release(entry.vmid());
+        books.release(entry.vmid());
       }
     }
   }
@@ -140,12 +140,12 @@ public final class RollbackHolds implements PlanRenewal {
 
   /** No apply would revert the rollback, but the next update might. */
   private void shorten(DesiredGuest entry) {
-    Hold hold = answers.holds().get(entry.vmid());
+    Hold hold = books.holds().get(entry.vmid());
     if (hold == null || hold.cause() != Hold.Cause.ROLLED_BACK) {
       return;
     }
     if (updated.contains(hold.vmid())) {
-      answers.hold(
+      books.hold(
           new Hold(
               hold.vmid(),
               hold.since(),
@@ -154,7 +154,7 @@ public final class RollbackHolds implements PlanRenewal {
               hold.entry(),
               hold.since().plus(AFTER_UPDATE)));
     } else {
-      answers.release(hold.vmid());
+      books.release(hold.vmid());
     }
   }
 
@@ -196,7 +196,7 @@ public final class RollbackHolds implements PlanRenewal {
 
   private void hold(DesiredGuest entry, String reached) {
     String reason = "rolled back to " + reached + " by " + context.actor().label();
-    answers.hold(
+    books.hold(
         new Hold(
             entry.vmid(), context.time().now(), Hold.Cause.ROLLED_BACK, reason, Hold.entry(entry)));
   }

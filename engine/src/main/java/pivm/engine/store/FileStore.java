@@ -33,9 +33,14 @@ public record FileStore(Path folder) implements Store {
   public Json read(String document) {
     Path file = folder.resolve(document + ".json");
     try {
-      return Files.exists(file)
-          ? JsonText.read(Files.readString(file))
-          : FormerFiles.read(folder.resolve(document));
+      if (!Files.exists(file)) {
+        return FormerFiles.read(folder.resolve(document));
+      }
+      String text = Files.readString(file);
+      if (text.isBlank()) {
+        throw new IOException("it is empty, so its contents were lost. Restore or delete it");
+      }
+      return JsonText.read(text);
     } catch (IOException | JsonText.Malformed unreadable) {
       throw failed("cannot read " + file, unreadable);
     }
@@ -62,6 +67,11 @@ public record FileStore(Path folder) implements Store {
       MovedNote.requireNone(this);
       OwnerOnly.replace(folder.resolve(document + ".json"), JsonText.write(after) + "\n");
     }
+  }
+
+  @Override
+  public String place(String document) {
+    return folder.resolve(document + ".json").toString();
   }
 
   @Override

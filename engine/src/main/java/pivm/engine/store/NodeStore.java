@@ -107,6 +107,11 @@ public final class NodeStore implements Store {
   }
 
   @Override
+  public String place(String document) {
+    return (shares(document) ? shared : local).place(document);
+  }
+
+  @Override
   public List<String> journals() {
     var all = new TreeSet<>(local.journals());
     all.addAll(shared.journals());

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.proxmox.json.Json;
 
 /**
  * Stores the data of a cluster: documents that are replaced as a whole, journals that are only
@@ -14,24 +13,7 @@ import pivm.proxmox.json.Json;
  * <p>Methods throw {@link java.io.UncheckedIOException} if data can't be read or written. An empty
  * result therefore always means that there is no data.
  */
-public interface Store {
-
-  /**
-   * Reads the latest version of a document.
-   *
-   * @param document the document's name in lower-case words: {@code updates/hosts}
-   * @return {@link Json.Null#NULL} if it was never written
-   */
-  Json read(String document);
-
-  /**
-   * Changes a document atomically, so that even a power failure can't leave it half written.
-   * Concurrent changes are applied one after the other, and none is lost.
-   *
-   * @param change receives the result of {@link #read}; nothing is written if it returns an equal
-   *     value
-   */
-  void change(String document, UnaryOperator<Json> change);
+public interface Store extends Documents {
 
   /** Returns the names of all journals, sorted. */
   List<String> journals();

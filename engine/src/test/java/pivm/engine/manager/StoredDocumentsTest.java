@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.image.ImageRecord;
 import pivm.engine.kinds.network.NodeNetwork;
-import pivm.engine.manager.SourceNotice.SourceComment;
+import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduledPlans;
@@ -112,14 +113,14 @@ class StoredDocumentsTest {
   @Test
   void theRepositoryThatAClusterFollows() {
     var source = new GitSource("infra/proxmox", "main", "human:root", AT, null);
-    source.keep(store);
+    ClusterBooks.offline(store).source().change(source);
     assertThat(text("source"))
         .isEqualTo(
             "{\"repository\":\"infra/proxmox\",\"branch\":\"main\",\"by\":\"human:root\","
                 + "\"since\":\"2026-12-24T12:00:00Z\"}");
     assertThat(GitSource.of(store)).isEqualTo(source);
     var paused = source.paused(new GitSource.Pause("human:root", AT, Instant.MAX));
-    paused.keep(store);
+    ClusterBooks.offline(store).source().change(paused);
     assertThat(GitSource.of(store)).isEqualTo(paused);
   }
 
@@ -183,12 +184,12 @@ class StoredDocumentsTest {
     String comment =
         "PIVM: this cluster follows git, infra/proxmox, branch main,"
             + " since 2026-12-24T12:00:00Z by human:root";
-    assertThat(SourceComment.write(source)).isEqualTo(comment);
-    assertThat(SourceComment.read(comment)).isEqualTo(source);
+    assertThat(source.comment()).isEqualTo(comment);
+    assertThat(GitSource.ofComment(comment)).isEqualTo(source);
 
     var paused = source.paused(new GitSource.Pause("human:ann", AT, AT.plusSeconds(3600)));
     comment += "; suspended since 2026-12-24T12:00:00Z until 2026-12-24T13:00:00Z by human:ann";
-    assertThat(SourceComment.write(paused)).isEqualTo(comment);
-    assertThat(SourceComment.read(comment)).isEqualTo(paused);
+    assertThat(paused.comment()).isEqualTo(comment);
+    assertThat(GitSource.ofComment(comment)).isEqualTo(paused);
   }
 }

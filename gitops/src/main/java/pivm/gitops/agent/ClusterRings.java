@@ -199,7 +199,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
         if (ClusterManager.isUnsettled(manager.context().store())) {
           return ring.name() + ", where some guests still need their health check after the change";
         }
-        for (Hold hold : manager.answers().holds().values()) {
+        for (Hold hold : manager.books().holds().values()) {
           DesiredGuest entry = manager.declared().guests().guest(hold.vmid());
           if (entry != null && hold.isActive(entry, now)) {
             return ring.name() + ", where guest " + hold.vmid() + " is held: " + hold.reason();

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -93,6 +94,7 @@ record DriftWatch(CommitRun runs, Store store) {
         unread.addAll(missing.unread());
       }
       corrected = corrected(manager);
+      manager.books().share(planned.request(), Set.of());
       Workspace settings = runs.settings();
       HealthNotices.send(manager, planned.inventory(), ClusterName.notices(settings), "");
       promises = PromiseReport.read(manager, planned.inventory());

@@ -9,12 +9,16 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.notice.NoticeSender;
+import pivm.engine.rails.Actor;
 import pivm.engine.report.StorageContent;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
+import pivm.engine.store.Store;
 import pivm.engine.store.StoreUnavailable;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.ClusterStatus;
@@ -86,6 +90,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   private final @Nullable SharedCluster shared;
   private final SessionApi sessions;
   private volatile @Nullable Instant databaseAway;
+  private final ManagerFactory managers;
   private final ClusterCache cache;
   private final RunTracker tracker;
   private final ClusterIndex index;
@@ -128,6 +133,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     this.loginPlace = nodes.stream().map(Endpoint::address).toList().toString();
     this.neighbours = neighbours;
     this.tracker = new RunTracker(changes, time);
+    this.managers = managers;
     this.cache = new ClusterCache(managers, time, changes, sharing);
     this.visitors =
         new UserLookup(
@@ -425,7 +431,18 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   @Override
   public RequestResult stopAssistants(LoggedInUser visitor, boolean stopped) {
     AccessRights rights = visitors.rightsNow(visitor);
-    RequestResult answered = Assistants.stop(cache.view().store(), rights, stopped);
+    Store store = cache.view().store();
+    RequestResult answered;
+    try (ClusterManager manager = managers.open(new Actor.Human(visitor.user()))) {
+      answered =
+          Assistants.stop(
+              store, ClusterBooks.of(manager.connection(), store, _ -> {}), rights, stopped);
+    } catch (PivmException | ProxmoxException away) {
+      answered = Assistants.stop(store, ClusterBooks.offline(store), rights, stopped);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", interrupted);
+    }
     changes.note();
     return answered;
   }

@@ -15,9 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.GitSource;
+import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.manager.books.GitSource;
+import pivm.engine.manager.books.Reach;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.RehearsalResult;
@@ -383,12 +386,11 @@ final class GuestApi implements GuestService {
     }
     Instant now = time.now();
     Instant end = until.isEmpty() ? null : PageRequests.until(until, now);
-    withManager(
-        visitor,
-        manager ->
-            manager
-                .answers()
-                .hold(
+    Reach reach =
+        withBooks(
+            visitor,
+            books ->
+                books.hold(
                     new Hold(
                         vmid,
                         now,
@@ -396,7 +398,8 @@ final class GuestApi implements GuestService {
                         "held by " + visitor.user(),
                         Hold.entry(entry),
                         end)));
-    return new RequestResult(true, line.name() + " is held.");
+    return new RequestResult(
+        true, reach.warning(line.name() + " is held, but that").orElse(line.name() + " is held."));
   }
 
   @Override
@@ -404,8 +407,16 @@ final class GuestApi implements GuestService {
     AccessRights rights = visitors.rightsNow(visitor);
     GuestLine line = line(index.guests(), rights, vmid);
     may(rights, line);
-    withManager(visitor, manager -> manager.answers().release(vmid));
-    return new RequestResult(true, line.name() + " is released.");
+    ClusterBooks.Release release = withBooks(visitor, books -> books.release(vmid));
+    return new RequestResult(
+        release.stillHeld().isEmpty(),
+        release.sentence(vmid, line.name()) + release.reach().warning(" The release").orElse(""));
+  }
+
+  private <T> T withBooks(LoggedInUser visitor, Function<ClusterBooks, T> change) {
+    List<T> result = new ArrayList<>();
+    withManager(visitor, manager -> result.add(change.apply(manager.books())));
+    return result.getFirst();
   }
 
   /** Same effect as {@code pivm gitops suspend} and {@code resume}. */

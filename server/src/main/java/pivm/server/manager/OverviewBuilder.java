@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.GitSource;
+import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;

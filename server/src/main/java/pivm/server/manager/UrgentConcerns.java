@@ -2,7 +2,7 @@ package pivm.server.manager;
 
 import java.time.Instant;
 import java.util.Map;
-import pivm.engine.manager.GitSource;
+import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;

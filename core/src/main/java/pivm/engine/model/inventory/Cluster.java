@@ -47,6 +47,12 @@ public record Cluster(
   /** The name prefix of the pools that PIVM uses as its lock. */
   public static final String LOCK_POOLS = "pivm-lock-";
 
+  /**
+   * The name prefix of the pools that record holds. Releases up to 1.2.0 neither import nor change
+   * pools with such a name, and don't take them for a lock.
+   */
+  public static final String HOLD_POOLS = LOCK_POOLS + "holds-";
+
   /** The pool whose comment says that the cluster follows git. */
   public static final String SOURCE_POOL = "pivm-source";
 

@@ -25,20 +25,21 @@ public final class HoldRail implements RailRule {
     }
     boolean proceeds =
         hold.isManualChange()
-            && (request.actor() instanceof Actor.Human || hold.cause() == Hold.Cause.UNFINISHED)
+            && (request.actor() instanceof Actor.Human || hold.awaitsResume())
             && (request.named().contains(step.vmid())
                 || request.overrides().reset().contains(step.vmid()));
     // A backup doesn't change the guest.
     if (proceeds
         || BackupPurpose.of(step.operation()) == BackupPurpose.REQUESTED
         || goesFurtherBack(step, hold, request)
-        || keepsRollback(step, hold, request)) {
+        || keepsRollback(step, hold, request)
+        || isPersonsOwnWish(step, hold, request)) {
       return List.of();
     }
     return List.of(
         Verdict.blocked(Rail.HOLD, step.id(), before.subject(step), hold.finding())
             .advising(
-                hold.cause() == Hold.Cause.UNFINISHED
+                hold.awaitsResume()
                     ? Advice.command("if it was interrupted, finish it", "pivm resume")
                         .and("to apply the entry instead: pivm guest release " + step.vmid())
                     : Advice.guest(". Release it: ", "release", step.vmid())));
@@ -56,6 +57,35 @@ public final class HoldRail implements RailRule {
             .filter(one -> one.vmid() == step.vmid())
             .anyMatch(one ->
                 one.operation() instanceof Operation.Rollback || (byPerson && one.restores()));
+  }
+
+  /** A person may stop the guest, finish its restore or undo a run: none applies the manifest. */
+  private static boolean isPersonsOwnWish(Step step, Hold hold, ReviewRequest request) {
+    return (hold.cause() == Hold.Cause.ROLLED_BACK || hold.cause() == Hold.Cause.UNHEALTHY)
+        && request.actor() instanceof Actor.Human
+        && request.named().contains(step.vmid())
+        && (request.overrides().undone().contains(step.vmid())
+            || request.plan().steps().stream()
+                .filter(one -> one.vmid() == step.vmid())
+                .allMatch(HoldRail::keepsData));
+  }
+
+  private static boolean keepsData(Step step) {
+    return switch (step.operation()) {
+      case Operation.Start _,
+          Operation.Shutdown _,
+          Operation.Stop _,
+          Operation.Reboot _,
+          Operation.Configure _,
+          Operation.SetHa _,
+          Operation.JoinHaRule _,
+          Operation.SetPool _,
+          Operation.HandOver _,
+          Operation.TakeSnapshot _,
+          Operation.DeleteSnapshot _ ->
+          true;
+      default -> false;
+    };
   }
 
   /** Starting the guest, or taking or deleting a snapshot on request, doesn't revert a rollback. */

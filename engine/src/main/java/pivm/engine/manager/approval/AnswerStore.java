@@ -5,18 +5,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.BootTime;
-import pivm.engine.rails.Hold;
 import pivm.engine.rails.Question;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.RecordCodec.Adapter;
@@ -24,12 +18,12 @@ import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
-/** Stores questions, approvals, declines and holds. */
+/** Stores questions, approvals and declines. Their document also has the copy of the holds. */
 public final class AnswerStore {
   private static final String CONFIRMATION = "confirmation";
   private static final String APPROVAL = "approved";
   private static final String DECLINE = "declined";
-  private static final String HOLD = "hold";
+
   private static final String STANDING = "standing";
 
   private static final String DOCUMENT = "consents";
@@ -42,7 +36,7 @@ public final class AnswerStore {
 
   private static final RecordCodec CODEC =
       RecordCodec.COMMON
-          .withFlat(Question.Loss.class, BootTime.class, Answer.When.class, Hold.Cause.class)
+          .withFlat(Question.Loss.class, BootTime.class, Answer.When.class)
           .with(
               Adapter.TEXT_OR_EMPTY,
               Adapter.word(GuestType.class, GuestType::name),
@@ -52,13 +46,9 @@ public final class AnswerStore {
                   Answer.When.class,
                   when -> Json.object().put("inWindow", when == Answer.When.WINDOW).build(),
                   json ->
-                      json.asObject().flag("inWindow") ? Answer.When.WINDOW : Answer.When.NEXT_RUN),
-              new Adapter<>(
-                  Hold.Cause.class,
-                  cause -> Json.object().put("cause", cause.name()).build(),
-                  json ->
-                      Hold.Cause.stored(
-                          json.asObject().text("cause"), json.asObject().text("reason", ""))));
+                      json.asObject().flag("inWindow")
+                          ? Answer.When.WINDOW
+                          : Answer.When.NEXT_RUN));
 
   private final Store store;
   private final List<Answer> reserved;
@@ -267,59 +257,6 @@ public final class AnswerStore {
   /** Reads the result of {@link #form(Answer)}. */
   public static Answer approval(Json.Obj form) {
     return CODEC.read(Answer.class, form);
-  }
-
-  public SortedMap<Integer, Hold> holds() {
-    return holdsIn(store.read(DOCUMENT));
-  }
-
-  /** Variant for the document of another store. */
-  public static SortedMap<Integer, Hold> holdsIn(Json document) {
-    var holds = new TreeMap<Integer, Hold>();
-    for (Entry entry : CODEC.list(Entry.class, document)) {
-      if (entry.kind().equals(HOLD)) {
-        Hold hold = CODEC.read(Hold.class, entry.value());
-        holds.put(hold.vmid(), hold);
-      }
-    }
-    return holds;
-  }
-
-  /** Puts a guest on hold, replacing any earlier hold. */
-  public void hold(Hold hold) {
-    hold(List.of(hold));
-  }
-
-  public void hold(Collection<Hold> holds) {
-    Set<Integer> guests = holds.stream().map(Hold::vmid).collect(Collectors.toSet());
-    change(entries -> {
-      var updated = new ArrayList<>(entries);
-      updated.removeIf(one -> isHold(one, old -> guests.contains(old.vmid())));
-      holds.forEach(hold -> updated.add(new Entry(HOLD, CODEC.write(hold))));
-      return updated;
-    });
-  }
-
-  private static boolean isHold(Entry entry, Predicate<Hold> which) {
-    return entry.kind().equals(HOLD) && which.test(CODEC.read(Hold.class, entry.value()));
-  }
-
-  /**
-   * Releases a guest.
-   *
-   * @return whether it was held
-   */
-  public boolean release(int vmid) {
-    return releaseIf(hold -> hold.vmid() == vmid);
-  }
-
-  /** Ends some holds; returns false if there were none. */
-  public boolean releaseIf(Predicate<Hold> which) {
-    boolean held = holds().values().stream().anyMatch(which);
-    if (held) {
-      change(entries -> entries.stream().filter(one -> !isHold(one, which)).toList());
-    }
-    return held;
   }
 
   private List<Entry> read() {

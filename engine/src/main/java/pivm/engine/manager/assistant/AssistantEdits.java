@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.compare.GuestValues;
-import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -101,7 +101,7 @@ public record AssistantEdits(Store store) {
   }
 
   private void requireHoldsKept(DesiredState before, DesiredState after) {
-    for (Hold hold : new AnswerStore(store).holds().values()) {
+    for (Hold hold : ClusterBooks.offline(store).holds().values()) {
       DesiredGuest was = before.guest(hold.vmid());
       DesiredGuest now = after.guest(hold.vmid());
       if (was != null

@@ -40,6 +40,7 @@ import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.ProxmoxException;
 
 /**
  * Holds one run to the assistants' mode, limits and emergency stop. Every run passes through here,
@@ -49,6 +50,7 @@ import pivm.engine.workspace.Workspace;
 public final class AssistantGate {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration CLUSTER_POLL_INTERVAL = Duration.ofSeconds(2);
 
   /** A person has to review each proposal, and they all stay in the repository. */
   private static final int PROPOSALS_AN_HOUR = 20;
@@ -78,8 +80,16 @@ public final class AssistantGate {
    *
    * @throws PivmException in the mode {@code observe}, and after the emergency stop
    */
-  public static void check(Store store) {
-    ApprovalNeed need = ApprovalNeed.ofAnyChange(AssistantPolicy.of(store));
+  public static void check(PipelineContext context) {
+    check(context.store(), context.books().shareEmergencyStop());
+  }
+
+  /** Variant for a caller that has read the emergency stop. */
+  public static void check(Store store, boolean stopped) {
+    AssistantPolicy policy = AssistantPolicy.of(store);
+    ApprovalNeed need =
+        ApprovalNeed.ofAnyChange(
+            new AssistantPolicy(policy.mode(), stopped, policy.hasRead(), policy.limits()));
     if (need != null) {
       throw refusal(need, "");
     }
@@ -104,26 +114,23 @@ public final class AssistantGate {
     }
   }
 
-  /** Lifts the emergency stop, and ends the plans whose time has come during it. */
-  public static List<PlanRecord> resume(Store store, Instant now) {
+  /** Ends the plans whose time has come during the emergency stop. Call this before lifting it. */
+  public static List<PlanRecord> expireMissed(Store store, Instant now) {
     var records = new PlanRecords(store);
-    List<PlanRecord> missed =
-        AssistantPolicy.of(store).stopped()
-            ? new ScheduledPlans(store)
-                .due(now).stream()
-                    .filter(plan ->
-                        plan.ofAssistant()
-                            && records.expire(plan, "Assistants were stopped at its time."))
-                    .toList()
-            : List.of();
-    AssistantPolicy.stop(store, false);
-    return missed;
+    return AssistantPolicy.of(store).stopped()
+        ? new ScheduledPlans(store)
+            .due(now).stream()
+                .filter(plan ->
+                    plan.ofAssistant()
+                        && records.expire(plan, "Assistants were stopped at its time."))
+                .toList()
+        : List.of();
   }
 
   /** Refuses the run before it does anything, such as finishing an interrupted run. */
   public void enter() {
     if (isAssistant()) {
-      check(context.store());
+      check(context);
     }
   }
 
@@ -380,11 +387,18 @@ public final class AssistantGate {
     Thread watch =
         Thread.startVirtualThread(() -> {
           try {
+            long asked = System.nanoTime();
             while (!AssistantPolicy.of(context.store()).stopped()) {
+              if (System.nanoTime() - asked > CLUSTER_POLL_INTERVAL.toNanos()) {
+                if (isStoppedElsewhere()) {
+                  break;
+                }
+                asked = System.nanoTime();
+              }
               context.time().sleep(POLL_INTERVAL);
             }
             stop.ask();
-          } catch (UncheckedIOException unreadable) {
+          } catch (UncheckedIOException | PivmException unreadable) {
             // The run would no longer notice an emergency stop.
             stop.ask();
           } catch (InterruptedException ended) {
@@ -392,5 +406,14 @@ public final class AssistantGate {
           }
         });
     return watch::interrupt;
+  }
+
+  private boolean isStoppedElsewhere() {
+    try {
+      return context.books().assistantsStopped();
+    } catch (ProxmoxException away) {
+      // The run can't send anything either, and may be waiting for a node to restart.
+      return false;
+    }
   }
 }

@@ -10,7 +10,8 @@ import pivm.proxmox.json.Json;
  * The permissions of AI assistants on a cluster. They are stored with the cluster's approvals,
  * where an assistant's tools can't change them.
  *
- * @param stopped true if no plan of an assistant may start
+ * @param stopped true if no plan of an assistant may start, as of the last reading of the cluster's
+ *     books
  * @param hasRead true if an assistant has read untrusted text, which may contain instructions
  */
 public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, AssistantLimits limits) {
@@ -61,11 +62,6 @@ public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, Assis
   /** Sets the mode and keeps the other settings. */
   public static void allow(Store store, Mode mode) {
     change(store, "mode", Json.of(mode.word()));
-  }
-
-  /** Turns the emergency stop on or off. */
-  public static void stop(Store store, boolean stopped) {
-    change(store, "stopped", Json.of(stopped));
   }
 
   /** Records that an assistant has read untrusted text, or that a person has cleared that flag. */

@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -316,9 +318,17 @@ public record ClusterConnection(
             + MachineName.get()
             + ", process "
             + ProcessHandle.current().pid();
-    return node != null && (proxmox instanceof CommandProxmox || proxmox instanceof ApiReads)
-        ? PoolLock.over(proxmox, node::pools, TimeSource.system(), holder, store)
-        : PoolLock.over(proxmox, TimeSource.system(), holder, store);
+    return PoolLock.over(proxmox, this::pools, TimeSource.system(), holder, store);
+  }
+
+  /** Reads the comments of the pools that the user may see, by name. */
+  public Map<String, String> pools() {
+    if (node != null && (proxmox instanceof CommandProxmox || proxmox instanceof ApiReads)) {
+      return node.pools();
+    }
+    return proxmox.call(ApiCall.get("/pools")).objects().stream()
+        .collect(
+            Collectors.toMap(pool -> pool.text("poolid", ""), pool -> pool.text("comment", "")));
   }
 
   /** Returns the settings for access over HTTPS. */

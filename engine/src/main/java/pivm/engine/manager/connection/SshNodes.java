@@ -46,7 +46,8 @@ public final class SshNodes implements NodeShell {
   private final SshSettings settings;
   private final Proxmox api;
   private @Nullable SshShell shell;
-  private volatile boolean silent;
+  private volatile @Nullable IOException failure;
+  private volatile long failedAt;
 
   private SshNodes(Workspace workspace, SshSettings settings, Proxmox api) {
     this.workspace = workspace;
@@ -161,7 +162,7 @@ public final class SshNodes implements NodeShell {
    */
   @Override
   public boolean reaches(String node) {
-    return !silent;
+    return failure == null;
   }
 
   @Override
@@ -180,26 +181,39 @@ public final class SshNodes implements NodeShell {
     return shell().route(node);
   }
 
-  /** Returns the output of a command that any node can run. */
-  public String output(List<String> command) throws IOException, InterruptedException {
-    String node;
+  /**
+   * Logs in to any node, and returns its name. A failure stands for a while, since each attempt may
+   * take long.
+   */
+  public String anyNode() throws IOException, InterruptedException {
+    IOException recent = failure;
+    if (recent != null && System.nanoTime() - failedAt < LIMIT.toNanos()) {
+      throw recent;
+    }
     try {
-      node = shell().anyNode();
-      silent = false;
+      String node = shell().anyNode();
+      failure = null;
+      return node;
     } catch (IOException failed) {
-      silent = true;
+      failedAt = System.nanoTime();
+      failure = failed;
       throw failed;
     }
-    Result result = run(node, new Task(command, null, LIMIT));
+  }
+
+  /** Returns the output of a command that any node can run. */
+  public String output(List<String> command) throws IOException, InterruptedException {
+    return output(command, null);
+  }
+
+  public String output(List<String> command, @Nullable String input)
+      throws IOException, InterruptedException {
+    Result result = run(anyNode(), new Task(command, input, LIMIT));
     if (!result.ok()) {
       throw new IOException(
           command.getFirst() + " has failed on the node: " + result.errors().strip());
     }
     return result.output();
-  }
-
-  public void warn(String warning) {
-    workspace.remark("warning: " + warning);
   }
 
   /**

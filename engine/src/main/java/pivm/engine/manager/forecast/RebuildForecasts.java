@@ -17,7 +17,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.GitSource;
+import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.query.BackupCoverage;
 import pivm.engine.model.inventory.ClusterVotes;

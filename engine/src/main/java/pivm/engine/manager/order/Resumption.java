@@ -15,9 +15,9 @@ import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ActionHolds;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.GitSource;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.RollbackHolds;
+import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.report.PrintableText;
@@ -174,7 +174,7 @@ public final class Resumption {
     // Release 1.1 also held the guests whose sets follow an action.
     SortedSet<Integer> followers = begun.guests();
     followers.removeAll(begun.targets());
-    new ActionHolds(manager.answers()).release(followers);
+    new ActionHolds(manager.books()).release(followers);
     runs.unchecked(begun).stream()
         .filter(warned::add)
         .forEach(vmid ->
@@ -248,7 +248,7 @@ public final class Resumption {
         return ExitCode.of(List.of(exit, ExitCode.PARTLY_DONE));
       }
       if (exit == ExitCode.DONE) {
-        new ActionHolds(own.answers()).release(begun.guests());
+        new ActionHolds(own.books()).release(begun.guests());
         if (rest == null && begun.request() instanceof Request.Act act) {
           RollbackHolds.afterResume(own, act);
         }

@@ -129,17 +129,14 @@ public final class Pipeline {
   public record ReviewInput(
       List<Answer> given,
       List<Answer> approvals,
-      SortedMap<Integer, Hold> holds,
+      boolean obeysHolds,
       SortedSet<Integer> named,
       SortedSet<Integer> reset,
       List<Answer> declines,
       SortedSet<Integer> undone) {
     public ReviewInput(
-        List<Answer> given,
-        List<Answer> approvals,
-        SortedMap<Integer, Hold> holds,
-        SortedSet<Integer> named) {
-      this(given, approvals, holds, named, new TreeSet<>(), List.of(), new TreeSet<>());
+        List<Answer> given, List<Answer> approvals, boolean obeysHolds, SortedSet<Integer> named) {
+      this(given, approvals, obeysHolds, named, new TreeSet<>(), List.of(), new TreeSet<>());
     }
 
     public static ReviewInput none() {
@@ -151,21 +148,21 @@ public final class Pipeline {
      * guests.
      */
     public static ReviewInput forGuests(SortedSet<Integer> named) {
-      return new ReviewInput(List.of(), List.of(), new TreeMap<>(), named);
+      return new ReviewInput(List.of(), List.of(), false, named);
     }
 
     /** Returns a copy that lists the guests to reset to their declared state. */
     public ReviewInput resetting(SortedSet<Integer> guests) {
-      return new ReviewInput(given, approvals, holds, named, guests, declines, undone);
+      return new ReviewInput(given, approvals, obeysHolds, named, guests, declines, undone);
     }
 
     public ReviewInput declining(List<Answer> answers) {
-      return new ReviewInput(given, approvals, holds, named, reset, answers, undone);
+      return new ReviewInput(given, approvals, obeysHolds, named, reset, answers, undone);
     }
 
     /** Returns a copy that lists the guests whose earlier changes are undone. */
     public ReviewInput undoing(SortedSet<Integer> guests) {
-      return new ReviewInput(given, approvals, holds, named, reset, declines, guests);
+      return new ReviewInput(given, approvals, obeysHolds, named, reset, declines, guests);
     }
   }
 
@@ -529,6 +526,12 @@ public final class Pipeline {
             .details(inventory, needs.and(UnreportedGuests.on(needs.nodes(), inventory)));
   }
 
+  private SortedMap<Integer, Hold> holds(Plan plan, Inventory inventory) {
+    return SshFacts.isOfPowerCut(plan)
+        ? context.books().holdsOrCopy()
+        : context.books().holds(inventory, !plan.steps().isEmpty());
+  }
+
   private ReviewRequest request(
       Plan plan, Inventory inventory, DesiredState desired, ReviewInput input) {
     ReviewRequest request =
@@ -536,7 +539,7 @@ public final class Pipeline {
                 plan, inventory, desired, context.policy(), context.actor(), context.time().now())
             .withGiven(input.given())
             .withApprovals(input.approvals())
-            .withHolds(input.holds())
+            .withHolds(input.obeysHolds() ? holds(plan, inventory) : new TreeMap<>())
             .withNamed(input.named())
             .withReset(input.reset())
             .withDeclines(input.declines())

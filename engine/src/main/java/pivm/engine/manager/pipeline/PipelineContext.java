@@ -2,6 +2,7 @@ package pivm.engine.manager.pipeline;
 
 import java.time.ZoneId;
 import java.util.TreeSet;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
@@ -36,7 +37,8 @@ public record PipelineContext(
     PreflightSource preflights,
     ClusterLock clusterLock,
     NodeShell shell,
-    UsesSource uses) {
+    UsesSource uses,
+    ClusterBooks books) {
   /** Variant for a caller that doesn't know where PIVM connects from. */
   public PipelineContext(
       RunConnection connection,
@@ -56,7 +58,8 @@ public record PipelineContext(
         preflights,
         clusterLock,
         shell,
-        UsesSource.UNKNOWN);
+        UsesSource.UNKNOWN,
+        ClusterBooks.offline(store));
   }
 
   public Proxmox proxmox() {
@@ -92,7 +95,8 @@ public record PipelineContext(
         preflights,
         clusterLock,
         shell,
-        uses);
+        uses,
+        books);
   }
 
   public PipelineContext withWorkers(OperationWorkers other) {
@@ -105,17 +109,18 @@ public record PipelineContext(
         preflights,
         clusterLock,
         shell,
-        uses);
+        uses,
+        books);
   }
 
   public PipelineContext withLock(ClusterLock other) {
     return new PipelineContext(
-        connection, settings, services, time, store, preflights, other, shell, uses);
+        connection, settings, services, time, store, preflights, other, shell, uses, books);
   }
 
   public PipelineContext withShell(NodeShell other) {
     return new PipelineContext(
-        connection, settings, services, time, store, preflights, clusterLock, other, uses);
+        connection, settings, services, time, store, preflights, clusterLock, other, uses, books);
   }
 
   /** Returns a context for a run that doesn't wait for other runs or for quorum. */
@@ -123,7 +128,16 @@ public record PipelineContext(
     ClusterLock seizing =
         (_, _) -> lacksQuorum() ? ClusterLock.NONE : clusterLock.seize(own.locked());
     return new PipelineContext(
-        connection, settings, services, time, own, preflights, seizing, shell, uses);
+        connection,
+        settings,
+        services,
+        time,
+        own,
+        preflights,
+        seizing,
+        shell,
+        uses,
+        ClusterBooks.offline(own));
   }
 
   /** Without quorum, Proxmox takes ten seconds to refuse each attempt to write a lock. */

@@ -6,7 +6,6 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.adopt.AppliedEntries;
-import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.memory.Run;
@@ -84,7 +83,7 @@ public final class PlanApplier implements AutoCloseable {
               stop,
               pipelineContext.services().unlocker(),
               pipelineContext.services().workers());
-      SortedMap<Integer, Hold> holds = new AnswerStore(pipelineContext.store()).holds();
+      SortedMap<Integer, Hold> holds = pipelineContext.books().holds();
       List<RunResumer.Report> reports = new ArrayList<>();
       for (Run run : history.unfinished()) {
         try (RunJournal journal = history.open(run.id())) {

@@ -8,7 +8,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
@@ -42,7 +41,7 @@ final class RailGuard implements StepGuard {
   private final PipelineContext context;
   private final ReviewedPlan reviewed;
   private final SortedMap<Integer, Hold> holds;
-  private final AnswerStore answerStore;
+
   private final MemoryLedger ledger;
   private final SortedSet<String> done = new TreeSet<>();
   private @Nullable Reading latest;
@@ -60,7 +59,7 @@ final class RailGuard implements StepGuard {
     this.context = context;
     this.reviewed = reviewed;
     this.holds = holds;
-    this.answerStore = new AnswerStore(context.store());
+
     this.ledger = ledger;
   }
 
@@ -196,7 +195,12 @@ final class RailGuard implements StepGuard {
             Rails.afterNewStorage(reviewed, step, finished),
             with(step, node, guest, reading.inventory(), more));
     var facts =
-        new FreshReadings(inventory, reading.begun(), context.window(), holds(step), finished);
+        new FreshReadings(
+            inventory,
+            reading.begun(),
+            context.window(),
+            holds(step, reading.inventory()),
+            finished);
     return Rails.recheck(reviewed, step, facts, ledger).stream()
         .filter(verdict -> verdict.result() != Verdict.Result.ALLOWED)
         .map(verdict ->
@@ -209,8 +213,8 @@ final class RailGuard implements StepGuard {
    * this run has shut down can be started again, but not destroyed. If a guest was put on hold
    * because it is being rolled back, that hold doesn't block the rollback.
    */
-  private SortedMap<Integer, Hold> holds(Step step) {
-    var all = new TreeMap<>(answerStore.holds());
+  private SortedMap<Integer, Hold> holds(Step step, Inventory seen) {
+    var all = new TreeMap<>(context.books().holds(seen, false));
     SortedSet<String> finished = finished();
     boolean destroys = step.operation().destroysGuest();
     if (reviewed.plan().steps().stream()
@@ -220,7 +224,8 @@ final class RailGuard implements StepGuard {
                 || (!destroys && finished.contains(one.id()) && ends(one)))) {
       all.remove(step.vmid());
     }
-    all.putAll(holds);
+    holds.forEach(
+        (vmid, known) -> all.merge(vmid, known, (now, _) -> now.awaitsResume() ? known : now));
     return all;
   }
 

@@ -239,7 +239,7 @@ record GuestStart(Stages stages, FormerCluster former) {
     boolean declared =
         entry != null
             && entry.power() != DesiredGuest.Power.UNMANAGED
-            && (ran == null || !stages.manager().answers().holds().containsKey(guest.vmid()));
+            && (ran == null || !stages.manager().books().holds().containsKey(guest.vmid()));
     if (entry != null && declared) {
       return !now.template() && entry.power() == DesiredGuest.Power.RUNNING;
     }

@@ -61,7 +61,7 @@ record KitStages(Stages stages, Kit kit) {
         () -> {
           var restore = new KitRestore(kit);
           restore.store(context().store());
-          stages.manager().answers().hold(kit.holds());
+          stages.manager().books().hold(kit.holds());
           try {
             restore.namedFiles();
             return List.of();

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.BootTime;
@@ -29,6 +30,10 @@ class AnswerStoreTest {
   private static final Instant NOW = Instant.parse("2026-01-17T12:00:00.123Z");
 
   @TempDir Path folder;
+
+  private ClusterBooks books() {
+    return ClusterBooks.offline(new FileStore(folder.resolve("state")));
+  }
 
   private AnswerStore store() {
     return new AnswerStore(new FileStore(folder.resolve("state")));
@@ -142,12 +147,12 @@ class AnswerStoreTest {
   @Test
   void aHoldLastsUntilItIsReleased() {
     var hold = new Hold(210, NOW, Hold.Cause.ROLLED_BACK, "rolled back by human:root", "e");
-    store().hold(hold);
-    store().hold(new Hold(211, NOW, Hold.Cause.HELD, "held by ann", "f"));
-    assertThat(store().holds()).containsOnlyKeys(210, 211).containsEntry(210, hold);
-    assertThat(store().release(210)).isTrue();
-    assertThat(store().release(210)).isFalse();
-    assertThat(store().holds()).containsOnlyKeys(211);
+    books().hold(hold);
+    books().hold(new Hold(211, NOW, Hold.Cause.HELD, "held by ann", "f"));
+    assertThat(books().holds()).containsOnlyKeys(210, 211).containsEntry(210, hold);
+    assertThat(books().release(210).found()).containsExactly(210);
+    assertThat(books().release(210).found()).isEmpty();
+    assertThat(books().holds()).containsOnlyKeys(211);
   }
 
   @ParameterizedTest
@@ -171,15 +176,15 @@ class AnswerStoreTest {
             .build();
     Json.Obj entry = Json.object().put("kind", "hold").put("value", hold).build();
     new FileStore(folder.resolve("state")).change("consents", _ -> Json.array(List.of(entry)));
-    assertThat(store().holds())
+    assertThat(books().holds())
         .containsEntry(210, new Hold(210, NOW, cause, reason, "9c829490a289"));
   }
 
   @Test
   void theCauseOfAHoldIsNotReadFromItsReason() {
     var hold = new Hold(210, NOW, Hold.Cause.HELD, "started by mara, leave it", "e");
-    store().hold(hold);
-    assertThat(store().holds()).containsEntry(210, hold);
+    books().hold(hold);
+    assertThat(books().holds()).containsEntry(210, hold);
     assertThat(hold.isManualChange()).isFalse();
   }
 }

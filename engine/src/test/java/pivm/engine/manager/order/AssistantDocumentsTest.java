@@ -14,6 +14,7 @@ import pivm.engine.manager.assistant.AssistantLimits;
 import pivm.engine.manager.assistant.AssistantPolicy;
 import pivm.engine.manager.assistant.CallLog;
 import pivm.engine.manager.assistant.ClientTokens;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.JsonText;
@@ -48,7 +49,7 @@ class AssistantDocumentsTest {
         new AssistantLimits(words("test"), words(), words("pve-1"), words("guest", "image"), 5);
     AssistantPolicy.allow(store, AssistantPolicy.Mode.OPERATE);
     AssistantPolicy.limit(store, limits);
-    AssistantPolicy.stop(store, true);
+    ClusterBooks.offline(store).stopAssistants(true);
     assertThat(text("assistant"))
         .isEqualTo(
             "{\"mode\":\"operate\",\"limits\":{\"pools\":[\"test\"],\"tags\":[],"

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.RestorePlanner;
-import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.plan.StepStatus;
@@ -249,7 +248,9 @@ class BackupBeforeDestroyTest {
           if (event instanceof RunEvent.StepEnded end
               && end.result().step().equals("210/shutdown")) {
             String entry = Hold.entry(Manager.read(ABSENT).guests().getFirst());
-            new AnswerStore(manager.context.store())
+            manager
+                .context
+                .books()
                 .hold(new Hold(210, manager.proxmox.now(), Hold.Cause.HELD, "still needed", entry));
           }
         });

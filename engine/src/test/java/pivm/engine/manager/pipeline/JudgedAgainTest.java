@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
@@ -125,7 +125,7 @@ class JudgedAgainTest {
             "held by ann",
             Hold.entry(held));
     Manager manager =
-        manager("101/config", () -> new AnswerStore(new FileStore(folder)).hold(hold));
+        manager("101/config", () -> ClusterBooks.offline(new FileStore(folder)).hold(hold));
 
     RunResult result = manager.apply(CHANGED);
 

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,8 +102,7 @@ class PutOffRestartTest {
         List.of(
             Answer.approval(asked(planned), new Actor.Human("eva"), planned.request().now())
                 .forWindow());
-    var words =
-        new Pipeline.ReviewInput(List.of(), approved, new TreeMap<>(), new TreeSet<>(List.of(101)));
+    var words = new Pipeline.ReviewInput(List.of(), approved, false, new TreeSet<>(List.of(101)));
     PlanningResult snapshot =
         manager.pipeline.planDirectly(
             Manager.read(CHANGED),
@@ -118,7 +116,7 @@ class PutOffRestartTest {
 
   private static List<String> runnable(Manager manager, List<Answer> approved)
       throws InterruptedException {
-    var words = new Pipeline.ReviewInput(List.of(), approved, new TreeMap<>(), new TreeSet<>());
+    var words = new Pipeline.ReviewInput(List.of(), approved, false, new TreeSet<>());
     return manager.pipeline.plan(Manager.read(CHANGED), words).reviewed().runnable().stream()
         .map(Step::id)
         .toList();

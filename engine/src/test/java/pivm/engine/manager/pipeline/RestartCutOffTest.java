@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.guest.GuestActionPlanner;
-import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
@@ -262,8 +261,7 @@ class RestartCutOffTest {
     Manager manager = on("pve-01");
     killed(manager, false);
     Instant now = manager.context.time().now();
-    new AnswerStore(manager.context.store())
-        .hold(new Hold(209, now, Hold.Cause.HELD, "repair", ""));
+    manager.context.books().hold(new Hold(209, now, Hold.Cause.HELD, "repair", ""));
 
     settle(manager);
 

@@ -4,6 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanTopic;
@@ -60,19 +61,22 @@ public final class Assistants {
    * Stopping assistants is harmless, so anyone may do it; resuming them needs the same permissions
    * as a run.
    */
-  public static RequestResult stop(Store store, AccessRights rights, boolean stopped) {
+  public static RequestResult stop(
+      Store store, ClusterBooks books, AccessRights rights, boolean stopped) {
     if (!stopped && !rights.has(PATH, PRIVILEGE)) {
       throw new AccessRefused(
           false,
           "You don't have permission to resume assistants: this requires " + PRIVILEGE + ".");
     }
-    if (stopped) {
-      AssistantPolicy.stop(store, true);
-    } else {
-      AssistantGate.resume(store, TimeSource.system().now());
+    if (!stopped) {
+      AssistantGate.expireMissed(store, TimeSource.system().now());
     }
     return new RequestResult(
-        true, stopped ? "All assistants are stopped." : "Assistants can continue.");
+        true,
+        books
+            .stopAssistants(stopped)
+            .warning(stopped ? "Assistants are stopped here, but that" : "The end of the stop")
+            .orElse(stopped ? "All assistants are stopped." : "Assistants can continue."));
   }
 
   private Assistants() {}

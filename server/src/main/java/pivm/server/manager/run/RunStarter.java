@@ -291,7 +291,7 @@ public final class RunStarter {
         run ->
             runOrder.holds().stream()
                 .filter(one -> one.isDue(run))
-                .forEach(one -> manager.answers().hold(one.hold()));
+                .forEach(one -> manager.books().hold(one.hold()));
 
     ApplyOutcome outcome =
         manager.apply(runOrder.request(), List.of(), client(runOrder, accepted, afterwards));

@@ -1,0 +1,277 @@
+package pivm.engine.manager.books;
+
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
+import pivm.engine.manager.books.StoredHolds.Copy;
+import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.manager.connection.SshNodes;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Hold;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.store.Documents;
+import pivm.engine.store.NodeStore;
+import pivm.engine.store.Store;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TimeSource;
+
+/**
+ * A cluster's holds, its emergency stop, and the repository that it follows.
+ *
+ * <p>Reading never changes the cluster, and fails if a record is damaged or the API is away. A
+ * change only fails if this machine can't store it; its {@link Reach} says whom it has missed.
+ */
+public final class ClusterBooks {
+  private final Store store;
+  private final @Nullable Pools pools;
+  private final @Nullable SshNodes ssh;
+  private final boolean tokenOnly;
+  private final Consumer<String> remarks;
+  private final TimeSource time = TimeSource.system();
+  private final Set<String> remarked = ConcurrentHashMap.newKeySet();
+
+  private ClusterBooks(
+      Store store,
+      @Nullable Pools pools,
+      @Nullable SshNodes ssh,
+      boolean tokenOnly,
+      Consumer<String> remarks) {
+    this.store = store;
+    this.pools = pools;
+    this.ssh = ssh;
+    this.tokenOnly = tokenOnly;
+    this.remarks = remarks;
+  }
+
+  /**
+   * @param remarks gets a line for each place that was missed
+   */
+  public static ClusterBooks of(
+      ClusterConnection connection, Store store, Consumer<String> remarks) {
+    boolean onNode = store instanceof NodeStore;
+    return new ClusterBooks(
+        store,
+        connection.hasApi()
+            ? new Pools(
+                connection.proxmox(), connection::pools, "root@pam".equals(connection.user()))
+            : null,
+        onNode ? null : connection.ssh(),
+        !onNode && !connection.hasRoot(),
+        remarks);
+  }
+
+  /** Returns this machine's copy, for work that can't wait for the cluster. */
+  public static ClusterBooks offline(Store store) {
+    return new ClusterBooks(store, null, null, true, _ -> {});
+  }
+
+  /** Returns the holds, including those that have expired or whose entries have changed. */
+  public SortedMap<Integer, Hold> holds() {
+    return read(visit(true), true).holds(time.now());
+  }
+
+  /**
+   * Like {@link #holds()}, but sends no request if a fresh inventory shows that there are none.
+   *
+   * @param overSsh false to do without those that only the nodes' copy has
+   */
+  public SortedMap<Integer, Hold> holds(Inventory seen, boolean overSsh) {
+    return read(visit(overSsh), hasHolds(seen)).holds(time.now());
+  }
+
+  /**
+   * Returns the holds for a shutdown on battery, which neither ssh nor a damaged pool may delay.
+   */
+  public SortedMap<Integer, Hold> holdsOrCopy() {
+    try {
+      return visit(false).read(true).holds(time.now());
+    } catch (ProxmoxException | PivmException unread) {
+      return offline(store).holds();
+    }
+  }
+
+  private static boolean hasHolds(Inventory seen) {
+    return seen.cluster().pools().stream().anyMatch(HoldPools::isOwn);
+  }
+
+  /** Puts a guest on hold, replacing any earlier hold. */
+  public Reach hold(Hold hold) {
+    return hold(List.of(hold));
+  }
+
+  public Reach hold(Collection<Hold> holds) {
+    BooksVisit visit = visit(true);
+    var byGuest = new TreeMap<Integer, Hold>();
+    holds.forEach(hold -> byGuest.put(hold.vmid(), hold));
+    if (!holds.isEmpty()) {
+      visit.write(byGuest.keySet(), byGuest, _ -> true);
+    }
+    Reach reach = visit.reach(tokenOnly);
+    if (holds.stream().anyMatch(hold -> hold.cause() != Hold.Cause.UNFINISHED)) {
+      warn(reach.warning("the hold"));
+    }
+    return reach;
+  }
+
+  /**
+   * The result of a release.
+   *
+   * @param found the guests that had a hold
+   * @param stillHeld those whose hold is still in the cluster
+   */
+  public record Release(SortedSet<Integer> found, Set<Integer> stillHeld, Reach reach) {
+    /** Says no more about a guest than is known. */
+    public String sentence(int vmid, String name) {
+      if (stillHeld.contains(vmid)) {
+        return name + " is still held in the cluster.";
+      }
+      if (found.contains(vmid)) {
+        return name + (reach.cluster() == null ? " is released." : " is released on this machine.");
+      }
+      return name
+          + (reach.isComplete() ? " was not held." : " has no hold that this machine can see.");
+    }
+  }
+
+  public Release release(int vmid) {
+    return releaseIf(hold -> hold.vmid() == vmid);
+  }
+
+  public Release releaseIf(Predicate<Hold> which) {
+    BooksVisit visit = visit(true);
+    BooksReading reading;
+    try {
+      reading = visit.read(true);
+    } catch (ProxmoxException away) {
+      // The release is sent later.
+      reading = new BooksVisit(store, null, null).read(false);
+    }
+    SortedMap<Integer, Hold> holds = reading.holds(time.now());
+    var found = new TreeSet<Integer>();
+    holds.values().stream().filter(which).forEach(hold -> found.add(hold.vmid()));
+    // What was released in one place may be left in another.
+    var keys = new TreeSet<>(found);
+    reading
+        .everywhere()
+        .filter(hold -> !holds.containsKey(hold.vmid()) && which.test(hold))
+        .forEach(hold -> keys.add(hold.vmid()));
+    Set<Hold> known = reading.everywhere().collect(Collectors.toSet());
+    visit.write(keys, Map.of(), known::contains);
+    Reach reach = visit.reach(tokenOnly);
+    Set<Integer> inCluster = keys.stream().filter(reading::isInCluster).collect(Collectors.toSet());
+    found.addAll(inCluster);
+    if (!inCluster.isEmpty()) {
+      warn(reach.warning("the release"));
+    }
+    return new Release(found, reach.cluster() == null ? Set.of() : inCluster, reach);
+  }
+
+  /** Tells whoever asked for a change whom it has missed, unless that has been said. */
+  public void explain(Reach reach, String change) {
+    reach.remark(change).ifPresent(this::remark);
+  }
+
+  /**
+   * Before a run: sends the changes that the cluster lacks, such as the holds of an earlier
+   * release.
+   *
+   * @param ended this machine's holds that no longer bind others, since their entries have changed
+   */
+  public void share(ReviewRequest review, Set<Hold> ended) {
+    Set<Hold> inForce =
+        review.holds().values().stream()
+            .filter(hold -> review.activeHold(hold.vmid()) != null)
+            .collect(Collectors.toSet());
+    try {
+      var own = new StoredHolds(store);
+      SortedMap<Integer, Copy> turning = own.read();
+      turning
+          .values()
+          .removeIf(copy ->
+              copy.hold() == null || !(copy.lapsed() ? inForce : ended).contains(copy.hold()));
+      own.change(
+          turning.keySet(),
+          (vmid, copy) ->
+              copy.equals(turning.get(vmid))
+                  ? new Copy(copy.hold(), !copy.lapsed(), copy.agreed())
+                  : copy);
+      BooksVisit visit = visit(!review.plan().steps().isEmpty() || !review.holds().isEmpty());
+      visit.share(visit.read(hasHolds(review.inventory())), inForce::contains);
+    } catch (UncheckedIOException | ProxmoxException away) {
+      // The next run tries again.
+    }
+    if (review.actor() instanceof Actor.Commit) {
+      source().share();
+    }
+  }
+
+  /** Reads the emergency stop, and so brings the store's {@code AssistantPolicy} up to date. */
+  public boolean assistantsStopped() {
+    return visit(false).read(true).assistantsStopped();
+  }
+
+  /** Like {@link #assistantsStopped}, but also passes on what only a copy has. */
+  public boolean shareEmergencyStop() {
+    BooksVisit visit = visit(true);
+    BooksReading reading = read(visit, true);
+    visit.share(reading, _ -> false);
+    return reading.assistantsStopped();
+  }
+
+  /** Turns the emergency stop on or off. */
+  public Reach stopAssistants(boolean stopped) {
+    BooksVisit visit = visit(true);
+    visit.write(
+        Set.of(HoldForm.ASSISTANTS),
+        stopped ? Map.of(HoldForm.ASSISTANTS, HoldForm.STOP) : Map.of(),
+        _ -> true);
+    return visit.reach(tokenOnly);
+  }
+
+  /** Returns the record of the repository that the cluster follows. */
+  public SourceRecord source() {
+    return new SourceRecord(store, pools, nodes());
+  }
+
+  private BooksVisit visit(boolean overSsh) {
+    return new BooksVisit(store, pools, overSsh ? nodes() : null);
+  }
+
+  private @Nullable Documents nodes() {
+    return ssh == null ? null : new NodeDocuments(ssh);
+  }
+
+  private BooksReading read(BooksVisit visit, boolean expectsPools) {
+    BooksReading reading = visit.read(expectsPools);
+    warn(
+        Optional.ofNullable(visit.reach(tokenOnly).nodes())
+            .map(why ->
+                "holds that PIVM 1.2.0 or earlier has set on the nodes are unknown, because "
+                    + why));
+    return reading;
+  }
+
+  private void warn(Optional<String> warning) {
+    warning.ifPresent(text -> remark("warning: " + text));
+  }
+
+  private void remark(String line) {
+    if (remarked.add(line)) {
+      remarks.accept(line);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package pivm.engine.manager.books;
+
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import pivm.engine.rails.Hold;
+import pivm.proxmox.json.Json;
+
+/**
+ * The stored forms of a hold. The emergency stop is kept as a hold on {@link #ASSISTANTS}, so that
+ * it follows the same rules.
+ */
+final class HoldForm {
+  /** No guest has this number. */
+  static final int ASSISTANTS = 0;
+
+  static final Hold STOP =
+      new Hold(ASSISTANTS, Instant.EPOCH, Hold.Cause.HELD, "emergency stop", Hold.ANY_ENTRY);
+
+  /** Releases up to 1.2.0 only respect a hold for another entry if it has an end. */
+  private static final Instant NO_END = Instant.parse("9999-01-01T00:00:00Z");
+
+  private HoldForm() {}
+
+  /** The form in a pool, which guests that were held together have in common. */
+  static Json.Obj inPool(Hold hold) {
+    return Json.object()
+        .put("since", hold.since().toString())
+        .put("cause", hold.cause().name())
+        .put("reason", hold.reason())
+        .putIfPresent("until", hold.until() == null ? null : hold.until().toString())
+        .build();
+  }
+
+  static Json.Obj inStore(Hold hold) {
+    Json.Obj form =
+        inPool(hold).with("vmid", Json.of(hold.vmid())).with("entry", Json.of(hold.entry()));
+    return hold.isForAnyEntry() && hold.until() == null
+        ? form.with("until", Json.of(NO_END.toString()))
+        : form;
+  }
+
+  /**
+   * @throws IllegalArgumentException if the form is damaged
+   */
+  static Hold read(Json vmid, Json.Obj form) {
+    if (!String.valueOf(vmid.asText()).matches("\\d{1,9}")) {
+      throw new IllegalArgumentException("a hold names no guest");
+    }
+    int guest = Integer.parseInt(String.valueOf(vmid.asText()));
+    String reason = form.text("reason", "");
+    try {
+      Instant until = form.get("until").isNull() ? null : Instant.parse(form.text("until", ""));
+      boolean endless = NO_END.equals(until);
+      return guest == ASSISTANTS
+          ? STOP
+          : new Hold(
+              guest,
+              Instant.parse(form.text("since", "")),
+              Hold.Cause.stored(form.text("cause"), reason),
+              reason.replaceAll("\\p{Cc}", " "),
+              endless ? Hold.ANY_ENTRY : form.text("entry", Hold.ANY_ENTRY),
+              endless ? null : until);
+    } catch (DateTimeParseException wrong) {
+      throw new IllegalArgumentException(
+          "the hold on guest " + guest + " has an invalid time", wrong);
+    }
+  }
+}
