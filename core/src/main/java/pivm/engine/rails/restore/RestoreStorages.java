@@ -39,13 +39,13 @@ record RestoreStorages(IntendedRestore restore, Inventory inventory) {
     }
     restore
         .sizes()
-        .forEach((id, bytes) -> {
+        .forEach((id, _) -> {
           String unusable = unusable(id, type, restore.node(), inventory);
           Storage storage = inventory.storage(id);
           if (unusable != null) {
             problems.add(unusable + CHOOSE);
           } else if (storage != null) {
-            new RestoreRoom(restore, inventory).check(storage, bytes, problems, warnings);
+            RestoreRoom.check(restore, storage, inventory, problems, warnings);
           }
         });
   }

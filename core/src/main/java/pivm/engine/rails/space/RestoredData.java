@@ -60,12 +60,7 @@ public final class RestoredData {
         claims.add(new SpaceClaim(DISKS, id, step.node(), need, 0, SpaceClaim.Swelling.ALWAYS));
         return;
       }
-      long freed = deleted.stream().mapToLong(data -> reserves ? data.size() : data.most()).sum();
-      long more = (reserves ? size : Math.min(size, packed)) - freed;
-      if (container) {
-        // It gets its empty volumes while the old ones exist, and is removed if that fails.
-        more = reserves ? size : Math.max(1, more);
-      }
+      long more = new RestoreRoom(reserves, size, deleted, container).least(packed);
       if (more > 0) {
         claims.add(new SpaceClaim(DISKS, id, step.node(), SpaceNeed.exactly(more), more));
       }
@@ -85,15 +80,16 @@ public final class RestoredData {
         .sum();
   }
 
-  /** Returns the nominal size of the replaced guest's disks that are deleted from a storage. */
-  static long freed(IntendedRestore restore, Storage storage, Inventory inventory) {
+  static RestoreRoom room(IntendedRestore restore, Storage storage, Inventory inventory) {
     ObservedGuest old = restore.replaced();
+    GuestType type = restore.saved().type();
     boolean overwrites = restore.manner() == IntendedRestore.Manner.OVERWRITE;
-    return old != null && (storage.shared() || old.node().equals(restore.node()))
-        ? deleted(old, restore.saved(), overwrites, storage.id(), inventory).stream()
-            .mapToLong(DiskData::size)
-            .sum()
-        : 0;
+    boolean there = old != null && (storage.shared() || old.node().equals(restore.node()));
+    return new RestoreRoom(
+        Provisioning.reserves(storage, type),
+        restore.sizes().getOrDefault(storage.id(), 0L),
+        deleted(there ? old : null, restore.saved(), overwrites, storage.id(), inventory),
+        overwrites && type == GuestType.LXC);
   }
 
   /** A VM that is overwritten keeps the volumes that its backup has no disk for. */
