@@ -46,7 +46,10 @@ final class BackupRecheck {
 
   private static boolean makesWay(Step step, Plan plan) {
     List<StepId> ids = plan.steps().stream().map(Step::stepId).toList();
-    return !(step.operation() instanceof Operation.Backup)
-        && RestartSteps.whileIntact(step.vmid(), ids).contains(step.stepId());
+    // One look is enough, before the first step that can't be taken back.
+    return RestartSteps.whileIntact(step.vmid(), ids).stream()
+        .filter(one -> one.vmid() == step.vmid() && !one.is(Operation.Backup.class))
+        .limit(1)
+        .anyMatch(step.stepId()::equals);
   }
 }
