@@ -2,13 +2,18 @@ package pivm.engine.rails.backup;
 
 import java.util.List;
 import java.util.Set;
+import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.prediction.PredictedState;
+import pivm.proxmox.GuestType;
 
 /**
  * A person's way to go on if a safety backup can't be made: see {@link
@@ -45,9 +50,34 @@ public final class WithoutBackup {
             && request.inventory().guest(step.vmid()) != null
         ? List.of(
             new DestructiveAction(
-                    DestructiveAction.Kind.WORSEN, "make no safety backup (" + OPTION + ")")
+                    DestructiveAction.Kind.WORSEN,
+                    "make no safety backup (" + OPTION + ")" + lostVolumes(step, request))
                 .about(OPTION))
         : List.of();
+  }
+
+  /**
+   * Names the volumes that a restore deletes and its backup lacks. An overwritten VM keeps them.
+   */
+  private static String lostVolumes(Step step, ReviewRequest request) {
+    ObservedGuest old = request.inventory().guest(step.vmid());
+    List<Step> steps = request.plan().steps();
+    if (old == null
+        || (old.type() == GuestType.QEMU && step.restores())
+        || steps.stream().noneMatch(Step::restores)) {
+      return "";
+    }
+    ObservedGuest restored =
+        PredictedState.after(request.inventory(), steps, request.now()).guest(step.vmid());
+    if (restored == null || GuestDisk.of(restored).isEmpty()) {
+      return "";
+    }
+    List<String> lost =
+        GuestDisk.of(old).stream()
+            .filter(disk -> disk.belongsTo(old.vmid()) && restored.value(disk.key()) == null)
+            .map(GuestDisk::key)
+            .toList();
+    return lost.isEmpty() ? "" : ", delete " + SpelledNumbers.list(lost) + " for good";
   }
 
   /** True if a verdict asks to go without a backup, which can't be approved for a later run. */
