@@ -70,7 +70,7 @@ record RelativeAmount(List<String> path, String amount) {
    */
   Json sum(DesiredGuest guest, @Nullable GuestConfig actual) {
     if (actual != null && addsFirstTags(guest)) {
-      return Json.of(tags(guest.vmid(), String.join(";", actual.tags())));
+      return tags(String.join(";", actual.tags()));
     }
     if (actual != null) {
       requireSameBase(guest, actual);
@@ -81,7 +81,7 @@ record RelativeAmount(List<String> path, String amount) {
   private Json sum(@Nullable DesiredGuest guest, int vmid) {
     String declared = guest == null ? null : DeclaredField.declaredValue(guest, path);
     if (guest != null && path.equals(TAGS)) {
-      return Json.of(tags(vmid, Objects.requireNonNullElse(declared, "")));
+      return tags(Objects.requireNonNullElse(declared, ""));
     }
     if (guest == null || declared == null || declared.isEmpty()) {
       throw refused(vmid, "declares none");
@@ -123,18 +123,14 @@ record RelativeAmount(List<String> path, String amount) {
     }
   }
 
-  private String tags(int vmid, String declared) {
+  private Json tags(String declared) {
     var tags = new TreeSet<>(split(declared));
     if (amount.startsWith("+")) {
       tags.addAll(split(amount.substring(1)));
     } else if (tags.removeAll(split(amount.substring(1))) && tags.isEmpty()) {
-      throw new IllegalArgumentException(
-          this
-              + ": guest "
-              + vmid
-              + " has no other tag; remove the field, and then the tag in Proxmox");
+      return Json.Null.NULL;
     }
-    return String.join(";", tags);
+    return Json.of(String.join(";", tags));
   }
 
   private static List<String> split(String tags) {
