@@ -272,9 +272,14 @@ final class StartAttempt {
           iso ? Cause.ISO : Cause.SNIPPET,
           item.key(),
           item.name() + role + " is missing on " + node,
-          atHome()
-              ? "put the file there, or " + (iso ? "empty " : "remove ") + item.key()
-              : "copy the file there, or put it on shared storage");
+          FileRole.ownName(item.name()) != null
+              ? "let pivm apply copy the file there"
+              : atHome()
+                  ? "put the file there, or " + (iso ? "empty " : "remove ") + item.key()
+                  : "copy the file there, or put it on shared storage"
+                      + (iso
+                          ? ""
+                          : "; PIVM copies a file that the guest's entry declares to every node"));
     }
   }
 

@@ -162,6 +162,11 @@ public final class LockRail implements RailRule {
   }
 
   public static String unlock(ObservedGuest guest) {
+    return "use pivm guest unlock " + guest.vmid() + ", or " + unlockOnNode(guest);
+  }
+
+  /** The advice for whoever has no root shell. */
+  public static String unlockOnNode(ObservedGuest guest) {
     return "run as root on "
         + guest.node()
         + ": "

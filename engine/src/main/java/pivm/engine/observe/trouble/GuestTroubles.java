@@ -50,7 +50,9 @@ record GuestTroubles(Proxmox proxmox, Observer observer, boolean hasRoot) {
             Risk.of(
                     guest,
                     ClusterHealth.Cause.STALE_LOCK,
-                    "it " + LockRail.stale(guest) + (hasRoot ? "" : "; " + LockRail.unlock(guest)))
+                    "it "
+                        + LockRail.stale(guest)
+                        + (hasRoot ? "" : "; " + LockRail.unlockOnNode(guest)))
                 .advising(hasRoot ? "pivm guest unlock " + guest.vmid() : ""));
       }
       if (guest.lock() != null && !hosted.rights().has("/nodes/" + guest.node(), "Sys.Audit")) {

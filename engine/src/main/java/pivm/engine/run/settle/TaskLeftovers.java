@@ -148,9 +148,7 @@ public final class TaskLeftovers {
       if (guest.isBeingCreated()) {
         return List.of(
             guest.subject()
-                + " may be incomplete, so it stays locked; unlock it ("
-                + guest.type().command()
-                + " unlock "
+                + " may be incomplete, so it stays locked; unlock it (pivm guest unlock "
                 + vmid
                 + "), then restore it again");
       }
