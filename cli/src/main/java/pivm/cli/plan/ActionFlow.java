@@ -4,8 +4,10 @@ import java.io.IOException;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.WaitingEdits;
 import pivm.engine.model.action.Action;
 import pivm.engine.request.Request;
 
@@ -24,11 +26,15 @@ public record ActionFlow(CommandCall call, ClusterManager manager, FollowedClust
     ApplyFlow.declare(options).manifest();
   }
 
-  public ExitCode run(Request request) throws IOException, InterruptedException {
+  public ExitCode run(Request asked) throws IOException, InterruptedException {
     String at = call.parsed().given(AT);
     if (at != null) {
-      return new ScheduleFlow(call, manager, followed.proposals(call) != null).run(request, at);
+      return new ScheduleFlow(call, manager, followed.proposals(call) != null).run(asked, at);
     }
+    Request request =
+        asked instanceof Request.Act act && act.action() instanceof GuestActionPlanner.Reboot
+            ? new WaitingEdits(manager).with(act)
+            : asked;
     var flow = new ApplyFlow(call, manager, request);
 
     ExitCode exit = flow.apply();

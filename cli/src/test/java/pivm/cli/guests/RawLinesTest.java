@@ -46,6 +46,24 @@ class RawLinesTest extends GuestFilesScene {
   }
 
   @Test
+  void aLineAndTheValuesThatWaitWithItTakeEffectAtOneReboot() throws IOException {
+    container("'options': {'mp0': '/srv,mp=/srv'}");
+    done("apply", "--yes");
+    assertThat(said("guest", "set", "210", "mp0=null", "lxc=" + MOUNT, "--apply", "--yes"))
+        .doesNotContain("taken back");
+    assertThat(this.<String>guest(210, one -> one.config().text())).doesNotContain("delete");
+    done("guest", "set", "210", "cpuunits=70");
+    done("guest", "reboot", "210", "--yes");
+    assertThat(lines(210)).containsExactly(MOUNT);
+    assertThat(this.<String>guest(210, one -> one.config().text()))
+        .doesNotContain("mp0", "cpuunits");
+
+    simulation.cluster().addRawLine(210, DROP);
+    assertThat(done("guest", "reboot", "210", "--yes")).contains("stay as they are");
+    assertThat(lines(210)).containsExactly(MOUNT, DROP);
+  }
+
+  @Test
   void undeclaredLinesSurviveARecreation() throws IOException {
     container("'others': 'remove'");
     done("apply", "--yes");

@@ -274,7 +274,10 @@ public final class GuestChangePlanner {
     } else if (restart) {
       steps.checkDevices(differences);
     }
-    steps.change(differences, running, stopNeeded);
+    steps.change(
+        running ? RawLineComparison.sentWhileRunning(differences) : differences,
+        running,
+        stopNeeded);
     differences.forEach(
         difference -> fields.addAll(withRestartPolicy(difference.fields(), restart)));
     return restart;

@@ -3,6 +3,7 @@ package pivm.engine.kinds.guest.compare;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -102,6 +103,12 @@ public final class GuestValues {
       keys.addAll(Set.of(RESTART, OTHERS, CLOUD_INIT));
     }
     return requested.within(keys);
+  }
+
+  /** Returns the request for the keys of some planned changes. */
+  public static FieldSelection selecting(List<FieldChange> changes) {
+    return FieldSelection.of(
+        changes.stream().map(one -> field(FieldSelection.key(one.path()))).toList());
   }
 
   private static boolean changesCloudInitDrive(FieldChange field) {

@@ -118,4 +118,35 @@ public final class RawLineComparison {
       chain.changeLast(start -> start.following(List.of(previous.id())).requiring(stops));
     }
   }
+
+  /**
+   * Returns the differences that are sent to a running container. While its raw lines wait, no
+   * value is made pending in Proxmox: any restart would apply it without them, such as the removal
+   * of a mount point that a line replaces.
+   */
+  public static List<KeyDifference> sentWhileRunning(List<KeyDifference> all) {
+    return all.stream()
+            .noneMatch(
+                one -> one instanceof KeyDifference.NeedsStop && one.key().equals(GuestConfig.RAW))
+        ? all
+        : all.stream()
+            .filter(one ->
+                !(one instanceof KeyDifference.Set || one instanceof KeyDifference.Delete)
+                    || one.fields().stream()
+                        .noneMatch(field -> field.effect() == ChangeEffect.PENDING))
+            .toList();
+  }
+
+  /**
+   * True if the lines differ because of an edit, as far as that can be told. People also edit a
+   * container's file and then restart it, which must not revert their work.
+   *
+   * @param written the lines that PIVM wrote last; null if unknown
+   */
+  public static boolean isEdit(
+      List<String> declared, List<String> present, @Nullable List<String> written) {
+    return !declared.equals(present)
+        && !declared.equals(written)
+        && (present.equals(written) || declared.containsAll(present));
+  }
 }
