@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -28,10 +29,13 @@ import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanRuns;
 import pivm.engine.manager.order.ReservedVmids;
 import pivm.engine.manager.order.Task;
+import pivm.engine.manager.query.ClusterCopies;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.SnapshotTree;
+import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.run.history.History;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeCommand;
@@ -220,6 +224,24 @@ final class PlanTools {
         before, asked, same == null ? asked.with(completed(task)) : same.orders().getLast());
   }
 
+  /** Returns the safety copy that a rollback goes to, unless a user's snapshot is newer. */
+  private String newestWayBack(int vmid) throws InterruptedException {
+    SafetyCopy copy =
+        ClusterCopies.read(context.manager().connection().observer(), new TreeSet<>(List.of(vmid)))
+            .wayBack(vmid);
+    return SnapshotTree.latestFirst(Objects.requireNonNullElse(context.snapshots(vmid), List.of()))
+        .stream()
+        .takeWhile(one ->
+            copy == null
+                || (copy.form() == SafetyCopy.Form.BACKUP
+                    ? copy.isBefore(one.taken())
+                    : !copy.id().equals(one.name())))
+        .filter(one -> !OwnSnapshot.is(one))
+        .map(Snapshot::name)
+        .findFirst()
+        .orElse(copy == null ? OwnSnapshot.NAME : copy.id());
+  }
+
   /** Fills in what may mean something else later, such as "yesterday" or the newest snapshot. */
   private Task completed(Task task) throws InterruptedException {
     String detail = task.detail();
@@ -227,10 +249,8 @@ final class PlanTools {
       return task.with(Parameter.NEW_SNAPSHOT, "assistant_" + MINUTE.format(now()));
     }
     if (task.action() == Action.ROLL_BACK && detail.isEmpty()) {
-      List<Snapshot> all = context.snapshots(context.manager().guests(task.targets()).first());
       return task.with(
-          Parameter.SNAPSHOT,
-          all == null || all.isEmpty() ? OwnSnapshot.NAME : all.getLast().name());
+          Parameter.SNAPSHOT, newestWayBack(context.manager().guests(task.targets()).first()));
     }
     if (task.values().containsKey(Parameter.BACKUP) && !detail.contains(":backup/")) {
       try {

@@ -295,7 +295,7 @@ class ArchitectureTest {
             // These ping the guest agent, or describe PIVM's own snapshot.
             "GuestSession",
             "InsideCheck",
-            "RunSnapshot",
+            "UpdateCopy",
             // It deletes volumes that belong to no configuration; unused disks go through the
             // sender.
             "VolumeWorker");

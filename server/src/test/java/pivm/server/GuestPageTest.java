@@ -5,12 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.rails.CopyPurpose;
+import pivm.engine.rails.backup.BackupNotes;
+import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.state.Access;
+import pivm.simulator.state.Backups;
 import pivm.simulator.state.ExtraLoad;
 import pivm.simulator.state.Guest;
 
@@ -147,6 +154,47 @@ class GuestPageTest {
         .contains("Roll ct100 back to before", "Type <strong>ct100</strong> to approve")
         .contains("If you leave this empty, it is not rolled back.", ">rolled back <b>")
         .doesNotContain("it is kept", "destroyed <b>");
+  }
+
+  @Test
+  void aRollbackToABackupNeedsThePrivilegesOfARestore() throws Exception {
+    site.simulation
+        .cluster()
+        .change(cluster -> {
+          cluster.access().addUser("eva@pve").password("eva");
+          cluster
+              .access()
+              .roles()
+              .put(
+                  "Back",
+                  new TreeSet<>(List.of("VM.Audit", "VM.Snapshot", "VM.Snapshot.Rollback")));
+          cluster.access().grant(new Access.Entry("/vms/100", "user", "eva@pve", "Back", true));
+        });
+    Visitor root = site.root();
+    site.simulation
+        .cluster()
+        .handle(
+            SimRequest.of("POST", "/nodes/pve-1/vzdump")
+                .root()
+                .with("vmid", "100")
+                .with("storage", "local")
+                .with("notes-template", new BackupNotes("1a", "2b", CopyPurpose.UPDATE).text()));
+    site.simulation.cluster().advance(Duration.ofMinutes(5));
+    String volume =
+        site.simulation
+            .cluster()
+            .with(cluster ->
+                Backups.of(
+                        Objects.requireNonNull(cluster.findGuest(100)),
+                        cluster.storages().get("local"))
+                    .getFirst()
+                    .id());
+    site.await(() -> root.get("/guests/100").body().contains("Roll back"));
+    String plan = "/plan?do=roll-back&of=100&with=" + volume;
+    assertThat(root.get(plan).body()).contains("Type <strong>ct100</strong> to approve");
+    Visitor eva = new Visitor(site);
+    eva.login("eva@pve", "eva");
+    assertThat(eva.get(plan).statusCode()).isEqualTo(403);
   }
 
   @Test

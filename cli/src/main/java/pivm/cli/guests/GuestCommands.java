@@ -234,7 +234,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "snapshot expire",
             "delete old safety snapshots",
-            "Only deletes snapshots that PIVM took before its own changes and updates.",
+            "Only deletes the snapshots that PIVM took before its own changes and updates, and the backups in their place. A guest's newest backup stays.",
             () -> new SnapshotExpireCommand(followed),
             "pivm snapshot expire",
             "those over 30 days old",
@@ -250,10 +250,10 @@ public final class GuestCommands {
         CommandEntry.of(
             "rollback",
             "roll back a guest to a snapshot",
-            "A rollback needs approval, because all changes made since the snapshot are lost. Afterwards, the guest is put on hold.",
+            "If PIVM made a backup in place of a snapshot, that is restored. A rollback needs approval, because all changes made since the snapshot are lost. Afterwards, the guest is put on hold.",
             () -> new RollbackCommand(followed),
             "pivm rollback 210",
-            "roll back to the snapshot taken before the last change",
+            "go back to before the last change or update",
             "pivm rollback 210 --to before-upgrade",
             "to another snapshot"),
         CommandEntry.of(

@@ -115,7 +115,8 @@ public final class GuestRestoreCommand implements Command {
           given.has("--live"),
           given.has("--start"),
           given.has("--" + RestoreOptions.SKIP_FILES),
-          true);
+          true,
+          null);
     } catch (IllegalArgumentException wrong) {
       throw given.usage(String.valueOf(wrong.getMessage()));
     }

@@ -9,18 +9,16 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
-import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.Snapshot;
-import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.Observer;
+import pivm.engine.manager.query.ClusterCopies;
+import pivm.engine.manager.request.ActionRequests;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.backup.SafetyCopy;
+import pivm.engine.report.SameReasons;
 import pivm.engine.request.Request;
 
-/** {@code pivm rollback}: rolls a guest back to a snapshot. */
+/** {@code pivm rollback}: rolls a guest back to a snapshot or a safety backup. */
 public final class RollbackCommand implements Command {
   private final FollowedCluster followed;
 
@@ -32,7 +30,10 @@ public final class RollbackCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("GUEST [SNAPSHOT]", 1, 2, "its VMID or name, and the snapshot as for --to")
-        .value("--to", "SNAPSHOT", "default: the one that PIVM took before its last change");
+        .value(
+            "--to",
+            "SNAPSHOT",
+            "a snapshot, or a backup's volume (default: the safety copy from before PIVM's last change)");
     ApplyFlow.declare(options).manifest();
   }
 
@@ -46,10 +47,12 @@ public final class RollbackCommand implements Command {
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       String named = call.parsed().text("--to", words.size() > 1 ? words.get(1) : "");
-      String snapshot = named.isEmpty() ? latest(vmid, manager) : named;
-      Request request = new Request.Act(vmid, new GuestActionPlanner.Rollback(snapshot));
+      Request request = request(call, manager, vmid, named);
       Hold before = manager.books().holds().get(vmid);
       ExitCode exit = new ApplyFlow(call, manager, request).apply();
+      if (exit == ExitCode.DONE && request instanceof Request.Restore) {
+        KeptBackups.print(call, manager.connection().observer(), vmid, true);
+      }
       Hold hold = manager.books().holds().get(vmid);
       if (hold != null && !hold.equals(before)) {
         call.printProgress(
@@ -66,17 +69,19 @@ public final class RollbackCommand implements Command {
     }
   }
 
-  private static String latest(int vmid, ClusterManager manager) {
-    Observer observer = manager.connection().observer();
+  private static Request request(CommandCall call, ClusterManager manager, int vmid, String named) {
     var vmids = new TreeSet<>(Set.of(vmid));
-    ObservedGuest guest =
-        observer
-            .details(
-                observer.observe(ObservationRequest.of(new TreeSet<>())),
-                PlanningNeeds.snapshotsOf(vmids))
-            .guest(vmid);
-    List<Snapshot> all = guest == null ? null : guest.snapshots();
-    Snapshot latest = all == null ? null : OwnSnapshot.latest(all);
-    return latest == null ? OwnSnapshot.NAME : latest.name();
+    String target = named;
+    if (named.isEmpty()) {
+      var copies = ClusterCopies.read(manager.connection().observer(), vmids);
+      SameReasons.unread(copies.unread()).forEach(call::printProgress);
+      SafetyCopy copy = copies.wayBack(vmid);
+      target = copy == null ? OwnSnapshot.NAME : copy.id();
+    }
+    try {
+      return ActionRequests.rollback(vmids, target);
+    } catch (IllegalArgumentException wrong) {
+      throw call.parsed().usage(String.valueOf(wrong.getMessage()));
+    }
   }
 }

@@ -3,8 +3,10 @@ package pivm.cli.guests;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.cli.plan.ApplyFlow;
+import pivm.cli.plan.CopyExpiry;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -12,14 +14,13 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.query.OldSnapshots;
+import pivm.engine.manager.query.ClusterCopies;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.request.Request;
 
-/** {@code pivm snapshot expire}: deletes PIVM's own old snapshots. */
+/** {@code pivm snapshot expire}: deletes old safety copies. */
 record SnapshotExpireCommand(FollowedCluster followed) implements Command {
   @Override
   public void declare(CommandOptions options) {
@@ -27,8 +28,8 @@ record SnapshotExpireCommand(FollowedCluster followed) implements Command {
         .value(
             "--before",
             "TIME",
-            "an age such as 7d, or a day such as 2026-12-17 (default: "
-                + OldSnapshots.USUAL_DAYS
+            "an age such as 7d, or a day such as 2026-12-17 (default: rails.expireSafetyCopies, or "
+                + CopyExpiry.USUAL_DAYS
                 + "d)")
         .values("--guest", "GUEST", "only this guest, tag:NAME or pool:NAME");
     ApplyFlow.declare(options).manifest();
@@ -37,31 +38,29 @@ record SnapshotExpireCommand(FollowedCluster followed) implements Command {
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
     Instant before =
-        call.parsed()
-            .moment("--before", OldSnapshots.USUAL_DAYS + "d", call.output().dates())
-            .truncatedTo(ChronoUnit.SECONDS);
+        call.parsed().has("--before")
+            ? call.parsed()
+                .moment("--before", "", call.output().dates())
+                .truncatedTo(ChronoUnit.SECONDS)
+            : CopyExpiry.cutOff(call);
     List<String> named = call.parsed().texts("--guest");
     try (ClusterManager manager = followed.acting(call)) {
       Observer observer = manager.connection().observer();
       Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
-      OldSnapshots old =
-          OldSnapshots.read(
+      var copies =
+          ClusterCopies.read(
               observer,
-              seen,
-              named.isEmpty() ? seen.guests().keySet() : manager.guests(named),
-              before);
-      ExitCode read = call.printUnread(old.unread());
-      if (old.guests().isEmpty()) {
+              named.isEmpty() ? new TreeSet<>(seen.guests().keySet()) : manager.guests(named));
+      ExitCode read = call.printUnread(copies.unread());
+      SortedSet<Integer> guests = copies.withExpired(before);
+      if (guests.isEmpty()) {
         call.printProgress(
             "No safety snapshot from before "
                 + call.output().dates().moment(before)
                 + " was found.");
         return read;
       }
-      var request =
-          new Request.Act(
-              new TreeSet<>(old.guests().stream().map(ObservedGuest::vmid).toList()),
-              new GuestActionPlanner.ExpireSnapshots(before));
+      var request = new Request.Act(guests, new GuestActionPlanner.ExpireSnapshots(before));
       return ExitCode.of(List.of(read, new ApplyFlow(call, manager, request).apply()));
     }
   }

@@ -2,6 +2,7 @@ package pivm.cli.install;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -22,12 +23,15 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.model.manifest.edit.SectionEditor;
+import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.store.MachineName;
 import pivm.engine.store.OwnerOnly;
+import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.SavedLogin;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
@@ -122,11 +126,20 @@ public final class LoginCommand implements Command {
       call.printProgress("Next: pivm");
       return ExitCode.DONE;
     }
+    Path settings = folder.resolve("variables.json");
+    boolean hadSettings = Files.exists(settings);
     ExitCode exit =
         folder.equals(Workspace.treeAbove(folder))
             ? ExitCode.DONE
             : new CommandLineInterface(call.output().json() ? call.shell().silent() : call.shell())
                 .run("init", folder.toString(), "--import");
+    if (!hadSettings && Files.exists(settings)) {
+      // Old snapshots keep Proxmox from making a template, or deleting a moved disk.
+      SettingKey key = SettingKeys.EXPIRE_COPIES;
+      SafeFile.write(
+          settings,
+          SectionEditor.set(Files.readString(settings), key.section(), key.name(), key.json("7d")));
+    }
     if (folder.equals(Workspace.treeAbove(folder)) && claim(call, folder)) {
       new SavedLogin(address, fingerprint, token, folder.toString(), ssh).write(file, null);
       call.printProgress("Outside of manifest folders, PIVM now uses " + folder + ".");

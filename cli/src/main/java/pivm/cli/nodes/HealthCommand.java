@@ -1,12 +1,12 @@
 package pivm.cli.nodes;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.plan.CopyExpiry;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -17,8 +17,8 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.forecast.RebuildForecasts;
 import pivm.engine.manager.query.BackupCoverage;
+import pivm.engine.manager.query.ClusterCopies;
 import pivm.engine.manager.query.ClusterQueries;
-import pivm.engine.manager.query.OldSnapshots;
 import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.ClusterHealth;
@@ -83,8 +83,7 @@ public final class HealthCommand implements Command {
     BackupStatus backups;
     PromiseReport promises;
     RebuildForecast rebuild = null;
-    Instant longAgo = TimeSource.system().now().minus(Duration.ofDays(OldSnapshots.USUAL_DAYS));
-    var snapshots = new OldSnapshots(List.of(), List.of());
+    ClusterCopies snapshots = null;
     Store store;
     try (ClusterConnection connection = ClusterConnection.open(call.connected())) {
       seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
@@ -115,14 +114,13 @@ public final class HealthCommand implements Command {
       backups = BackupCoverage.read(connection, store, seen, TimeSource.system().now());
       if (configured != null) {
         snapshots =
-            OldSnapshots.read(
+            ClusterCopies.snapshots(
                 connection.observer(),
                 configured,
                 configured.guests().values().stream()
                     .filter(one -> one.config() != null)
                     .map(ObservedGuest::vmid)
-                    .toList(),
-                longAgo);
+                    .toList());
         try (ClusterManager manager = ClusterManager.open(manifests, call.caller())) {
           rebuild =
               new RebuildForecasts(manager, RebuildForecasts.Depth.QUICK).ifReadable(configured);
@@ -135,11 +133,13 @@ public final class HealthCommand implements Command {
     }
     show(call, health, outages, backups, promises, rebuild);
     if (!call.output().json()) {
-      if (!snapshots.guests().isEmpty()) {
-        call.output()
-            .line("\n" + snapshots.cost(longAgo) + " To delete them: pivm snapshot expire");
+      if (snapshots != null) {
+        String cost = snapshots.cost(CopyExpiry.cutOff(call));
+        if (!cost.isEmpty()) {
+          call.output().line("\n" + cost + " To delete them: pivm snapshot expire");
+        }
+        SameReasons.unread(snapshots.unread()).forEach(call::printProgress);
       }
-      SameReasons.unread(snapshots.unread()).forEach(call::printProgress);
       footnotes(call, store, seen);
       if (health.risks().stream()
               .anyMatch(one -> one.cause() == ClusterHealth.Cause.MEMORY_PROMISED)

@@ -59,6 +59,9 @@ public final class ApplyCommand implements Command {
       }
       ExitCode exit = dry ? flow.shown() : flow.partial(!skipped.isEmpty()).apply();
       if (skipped.isEmpty()) {
+        if (exit == ExitCode.DONE && !dry && request.resources().contains(ResourceKinds.GUESTS)) {
+          new CopyExpiry(call, manager).offer();
+        }
         return exit;
       }
       call.printReason(skipped);

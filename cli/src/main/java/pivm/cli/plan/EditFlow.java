@@ -21,6 +21,7 @@ import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.report.PrintableText;
+import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
 import pivm.engine.workspace.AllManifests;
 import pivm.gitops.proposal.GitProposals;
@@ -143,7 +144,7 @@ public final class EditFlow {
 
   /**
    * A timer applies whatever the manifests say, so the edit is only written once a person agrees,
-   * and is taken back if nothing runs.
+   * and is taken back if nothing runs. One that only waits for a restart stays.
    */
   private ExitCode apply(List<ManifestChange> changes) throws IOException, InterruptedException {
     Actors.needPerson(call, "edit and apply in one command");
@@ -175,11 +176,17 @@ public final class EditFlow {
       Runnable takeBack = draft.declare();
       manager.declared().forget();
       ExitCode exit = ExitCode.FAILED;
+      boolean waits = false;
       try {
         exit = flow.apply();
+        PlanReport report = PlanPrinter.report(flow.outcome().prepared().planned());
+        waits = report.isEmpty() && !report.waiting().isEmpty();
+        if (exit == ExitCode.DONE && request.resources().contains(ResourceKinds.GUESTS)) {
+          new CopyExpiry(call, manager).offer();
+        }
         return exit;
       } finally {
-        if (exit != ExitCode.DONE && !flow.hasBegun()) {
+        if (exit != ExitCode.DONE && !flow.hasBegun() && !waits) {
           takeBack.run();
           call.printReason(
               "The edit was taken back. To keep it, or to approve it later, leave out "

@@ -214,7 +214,10 @@ class LoginTest {
         .contains("Accepted: unprovenBackups (tested-by-hand)")
         .doesNotContain("never proven");
     done("config set accepted.unprovenBackups=", "");
-    assertThat(home.resolve("proxmox/variables.json")).content().doesNotContain("unproven");
+    assertThat(home.resolve("proxmox/variables.json"))
+        .content()
+        .contains("expireSafetyCopies")
+        .doesNotContain("unproven");
   }
 
   @Test

@@ -313,7 +313,9 @@ class SafetyBackupTest {
       assertThat(scene.run("guest set 102 cores=3 --apply --yes"))
           .contains("stays until", "is removed");
       assertThat(scene.run("rollback 102"))
-          .containsSubsequence("before the update of", "pivm guest restore 102 --backup " + volume);
+          .contains(
+              "It goes back to before the change",
+              "--to " + volume + " goes back to before the update of");
     }
   }
 

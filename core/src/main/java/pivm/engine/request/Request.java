@@ -70,6 +70,15 @@ public sealed interface Request {
     };
   }
 
+  /** Returns the snapshot or backup that a rollback goes to; null for any other request. */
+  default @Nullable String rollbackTarget() {
+    return switch (this) {
+      case Act(_, GuestActionPlanner.Rollback(String snapshot), _) -> snapshot;
+      case Restore(_, RestoreOptions options) when options.rollback() != null -> options.backup();
+      default -> null;
+    };
+  }
+
   /** True if this request takes precedence over other runs and can run without quorum. */
   default boolean urgent() {
     return this instanceof ShutDownCluster down && down.options().unattended();

@@ -3,6 +3,7 @@ package pivm.engine.manager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -15,6 +16,8 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.guest.change.GuestRemoval;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
+import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.TemporaryEntry;
 import pivm.engine.manager.pipeline.BackgroundObservation;
@@ -85,9 +88,19 @@ final class RequestPlanner {
       case Request.Recreate recreate ->
           PreparedPlan.of(recreate, recovery().recreate(recreate.vmid(), answers));
       case Request.Restore restore ->
-          PreparedPlan.of(restore, recovery().restore(restore, answers));
-      case Request.Resume resume ->
-          PreparedPlan.of(resume, recovery().resume(resume.vmid(), answers));
+          restoring(
+              restore,
+              restore.vmid(),
+              restore.options(),
+              recovery().restore(withPower(restore), answers));
+      case Request.Resume resume -> {
+        UnfinishedRestore open = parts.unfinishedRestores().of(resume.vmid());
+        yield restoring(
+            resume,
+            resume.vmid(),
+            open == null ? null : open.options(),
+            recovery().resume(resume.vmid(), answers));
+      }
       case Request.Rebuild rebuild ->
           PreparedPlan.of(rebuild, recovery().rebuild(rebuild.stage(), answers));
       case Request.BackUp backUp -> PreparedPlan.of(backUp, recovery().backUp(backUp, answers));
@@ -194,11 +207,29 @@ final class RequestPlanner {
                       .in(plans.size() == 1 ? plans.getFirst() : Planner.together(plans));
                 },
                 answers.with(vmids));
-    PlanRenewal renewal =
-        request.action() instanceof GuestActionPlanner.Rollback(String snapshot)
-            ? new RollbackHolds(parts.context(), declared.guests().only(vmids), snapshot)
-            : PlanRenewal.none();
+    PlanRenewal renewal = holds(vmids, request.rollbackTarget());
     return new PreparedPlan(request, planned, settled, new TreeMap<>(), null, renewal);
+  }
+
+  private PreparedPlan restoring(
+      Request request, int vmid, @Nullable RestoreOptions options, PlanningResult planned) {
+    String target = options == null ? null : new Request.Restore(vmid, options).rollbackTarget();
+    return new PreparedPlan(
+        request,
+        planned,
+        List.of(),
+        new TreeMap<>(),
+        null,
+        holds(new TreeSet<>(List.of(vmid)), target));
+  }
+
+  /**
+   * @param target the snapshot or backup of a rollback; null for other requests
+   */
+  private PlanRenewal holds(SortedSet<Integer> vmids, @Nullable String target) {
+    return target == null
+        ? PlanRenewal.none()
+        : new RollbackHolds(parts.context(), declared.guests().only(vmids), target);
   }
 
   private Plan plan(GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {
@@ -219,9 +250,10 @@ final class RequestPlanner {
         target == null
             ? inventory
             : parts.context().observer().details(inventory, WayBack.listings(target, guest));
+    boolean owedStart = owedStarts().contains(guest.vmid());
     return rollback.plan(
         pipeline.files(inventory).rawLines(List.of(guest.vmid())).completed(guest),
-        target == null || !guest.running()
+        target == null || !(guest.running() || owedStart)
             ? listed
             : parts
                 .context()
@@ -230,7 +262,19 @@ final class RequestPlanner {
                     listed,
                     List.of(guest.withConfig(GuestConfig.of(guest.type(), target.config()))),
                     List.of()),
-        UnlistedSnapshots.after(rollback.name(), guest, inventory, parts.context().shell()));
+        UnlistedSnapshots.after(rollback.name(), guest, inventory, parts.context().shell()),
+        owedStart);
+  }
+
+  private Set<Integer> owedStarts() {
+    return Set.of();
+  }
+
+  /** After a rollback, a guest runs if it ran before the change. */
+  private Request.Restore withPower(Request.Restore restore) {
+    return restore.rollbackTarget() != null && owedStarts().contains(restore.vmid())
+        ? new Request.Restore(restore.vmid(), restore.options().startingEvenIfOff())
+        : restore;
   }
 
   private RunOptions runOptions(@Nullable RunOptions asked) {

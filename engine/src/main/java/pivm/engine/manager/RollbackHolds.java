@@ -32,6 +32,8 @@ import pivm.engine.observe.Observer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
+import pivm.engine.rails.backup.SafetyCopies;
+import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
@@ -71,7 +73,7 @@ public final class RollbackHolds implements PlanRenewal {
     before = books.holds();
     rollbacks =
         approved.reviewed().runnable().stream()
-            .filter(step -> step.operation() instanceof Operation.Rollback)
+            .filter(step -> step.operation() instanceof Operation.Rollback || step.restores())
             .toList();
     for (DesiredGuest entry : entries.guests()) {
       if (!of(entry).isEmpty()) {
@@ -160,11 +162,17 @@ public final class RollbackHolds implements PlanRenewal {
 
   /** True if PIVM has upgraded the guest's packages since the snapshot. */
   private boolean revertsUpdate(int vmid, Inventory seen) {
+    SafetyCopies copies = SafetyCopies.of(vmid, seen);
+    if (copies.revertsUpdate(snapshot)) {
+      // The update's journal may be on another machine.
+      return true;
+    }
     Instant taken =
         Optional.ofNullable(seen.guest(vmid))
             .map(ObservedGuest::snapshots)
             .map(all -> SnapshotTree.named(snapshot, all))
             .map(Snapshot::taken)
+            .or(() -> Optional.ofNullable(copies.named(snapshot)).map(SafetyCopy::taken))
             .orElse(Instant.EPOCH);
     JournalRecord.Intent upgrade = null;
     for (Run run : new History(context.store()).runsAffecting(vmid)) {

@@ -45,7 +45,8 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.backup.BackupName;
 import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.rails.backup.KnownBackups;
-import pivm.engine.rails.backup.OwnBackups;
+import pivm.engine.rails.backup.SafetyCopies;
+import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.rails.restore.UsableBackups;
 import pivm.engine.request.Request;
@@ -423,7 +424,7 @@ public final class UndoTarget {
 
   private static String backupAdvice(int vmid, Inventory inventory) {
     ObservedGuest guest = inventory.guest(vmid);
-    Storage.Volume own = guest == null ? null : OwnBackups.beforeUpdate(guest, inventory);
+    SafetyCopy own = SafetyCopies.of(vmid, inventory).backups().beforeUpdate();
     if (guest != null && own != null) {
       return RestoreAdvice.of(own, guest);
     }

@@ -73,6 +73,7 @@ final class CallRunner {
               .runPart(new StepAttempts(step.on(node), call, options));
         };
     return new WorkContext(
+        run.run(),
         step.id(),
         AccessWrites.of(step, run),
         run.connection().observer(),

@@ -198,7 +198,10 @@ final class GuestSidebar {
             : Html.when(
                 !one.snapshot() && forms.may(Action.RESTORE),
                 Html.of(
-                    "<br>{}{}{}",
+                    "<br>{}{}{}{}",
+                    Html.when(
+                        one.isSafetyBackup() && forms.may(Action.ROLL_BACK),
+                        Html.of("{} · ", restore(Action.ROLL_BACK, one))),
                     restore(Action.RESTORE, one),
                     Html.when(
                         forms.may(Action.RESTORE_COPY),

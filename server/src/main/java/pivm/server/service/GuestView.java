@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.rails.backup.BackupNotes;
 import pivm.server.service.Overview.NodeView;
 
 /**
@@ -102,6 +103,11 @@ public record GuestView(
    */
   public record RestorePoint(
       boolean snapshot, String name, @Nullable Instant at, String note, long size) {
+    /** True for a backup that PIVM made in place of a snapshot. */
+    public boolean isSafetyBackup() {
+      return !snapshot && BackupNotes.parse(note) != null;
+    }
+
     public static RestorePoint of(Storage.Volume backup) {
       return new RestorePoint(
           false,

@@ -34,8 +34,9 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Planner;
-import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.PendingChange;
+import pivm.engine.rails.backup.SafetyCopies;
+import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.SnapshotAbility;
 import pivm.engine.rails.backup.SnapshotReplication;
 import pivm.proxmox.GuestType;
@@ -64,7 +65,7 @@ public sealed interface GuestActionPlanner {
 
   record DeleteSnapshot(String name) implements GuestActionPlanner {}
 
-  /** Deletes the safety snapshots that were taken before a time. */
+  /** Deletes the safety copies that were taken before a time. */
   record ExpireSnapshots(Instant before) implements GuestActionPlanner {}
 
   /** Rolls back to a snapshot. A guest that was running is started again. */
@@ -72,10 +73,12 @@ public sealed interface GuestActionPlanner {
 
     /**
      * @param unlisted later ZFS snapshots that Proxmox doesn't list
+     * @param owedStart true if the guest is only off because a change has failed
      */
-    public Plan plan(ObservedGuest guest, Inventory inventory, List<String> unlisted) {
+    public Plan plan(
+        ObservedGuest guest, Inventory inventory, List<String> unlisted, boolean owedStart) {
       return unlisted.isEmpty()
-          ? plan(guest, inventory)
+          ? ((GuestActionPlanner) this).checked(guest, inventory, owedStart)
           : withoutSteps(
               List.of(new RollbackSteps(guest, name, inventory).refusal(unlisted)), inventory);
     }
@@ -130,9 +133,7 @@ public sealed interface GuestActionPlanner {
     boolean still = guest.power() == PowerState.STOPPED && !isWantedByHa(guest);
     return switch (this) {
       case Start() when guest.running() -> guest.subject() + " is already running";
-      case ExpireSnapshots(Instant before)
-          when guest.snapshots() != null && OwnSnapshot.takenBefore(before, guest).isEmpty() ->
-          guest.subject() + " has no such snapshot";
+
       case Unlock() when guest.lock() == null -> guest.subject() + " isn't locked";
       case Shutdown _, Stop _ when still -> guest.subject() + " is already stopped";
       case Migrate(String target) when guest.node().equals(target) ->
@@ -145,6 +146,11 @@ public sealed interface GuestActionPlanner {
 
   /** Variant that also says what can't be known. */
   default @Nullable String settled(ObservedGuest guest, Inventory inventory) {
+    if (this instanceof ExpireSnapshots(Instant before)
+        && guest.snapshots() != null
+        && SafetyCopies.of(guest, inventory).expired(before).isEmpty()) {
+      return guest.subject() + " has no such snapshot";
+    }
     String reason = settled(guest);
     return reason != null
             && power() == DesiredGuest.Power.STOPPED
@@ -160,12 +166,16 @@ public sealed interface GuestActionPlanner {
 
   /** Plans the action for this guest; the plan is empty if there is nothing to do. */
   default Plan plan(ObservedGuest guest, Inventory inventory) {
+    return checked(guest, inventory, false);
+  }
+
+  private Plan checked(ObservedGuest guest, Inventory inventory, boolean owedStart) {
     Obstacle problem = GuestActionProblems.of(this, guest, inventory);
-    if (problem != null || settled(guest) != null) {
+    if (problem != null || settled(guest, inventory) != null) {
       List<Obstacle> obstacles = problem == null ? List.of() : List.of(problem);
       return withoutSteps(obstacles, inventory);
     }
-    return doing(guest, inventory);
+    return doing(guest, inventory, owedStart);
   }
 
   private static Plan withoutSteps(List<Obstacle> obstacles, Inventory inventory) {
@@ -173,11 +183,11 @@ public sealed interface GuestActionPlanner {
         List.of(), List.of(), obstacles, inventory.unknown(), new TreeMap<>(), List.of());
   }
 
-  private Plan doing(ObservedGuest guest, Inventory inventory) {
+  private Plan doing(ObservedGuest guest, Inventory inventory, boolean owedStart) {
     var chain = new StepChain(guest.vmid(), guest.node());
     List<FieldChange> fields = new ArrayList<>();
     List<String> notes = new ArrayList<>();
-    ChangeAction action = steps(guest, inventory, chain, fields, notes);
+    ChangeAction action = steps(guest, inventory, owedStart, chain, fields, notes);
     List<PendingChange> pending = pending(guest);
     if (this instanceof Rollback && !pending.isEmpty()) {
       notes.add(
@@ -234,6 +244,7 @@ public sealed interface GuestActionPlanner {
   private ChangeAction steps(
       ObservedGuest guest,
       Inventory inventory,
+      boolean owedStart,
       StepChain chain,
       List<FieldChange> fields,
       List<String> notes) {
@@ -294,14 +305,19 @@ public sealed interface GuestActionPlanner {
         yield ChangeAction.CHANGE;
       }
       case ExpireSnapshots(Instant before) -> {
-        OwnSnapshot.takenBefore(before, guest)
-            .forEach(name ->
-                ((GuestActionPlanner) new DeleteSnapshot(name))
-                    .steps(guest, inventory, chain, fields, notes));
+        for (SafetyCopy copy : SafetyCopies.of(guest, inventory).expired(before).reversed()) {
+          if (copy.form() == SafetyCopy.Form.SNAPSHOT) {
+            ((GuestActionPlanner) new DeleteSnapshot(copy.id()))
+                .steps(guest, inventory, owedStart, chain, fields, notes);
+          } else {
+            removeBackup(guest, copy.id(), chain, fields);
+          }
+        }
         yield ChangeAction.CHANGE;
       }
       case Rollback(String name) -> {
-        new RollbackSteps(guest, name, inventory).add(chain, fields, notes);
+        new RollbackSteps(guest, name, inventory)
+            .add(guest.running() || owedStart, chain, fields, notes);
         yield ChangeAction.CHANGE;
       }
       case SendSecret(String key, Setting.Secret secret) -> {
@@ -377,6 +393,16 @@ public sealed interface GuestActionPlanner {
             "(secret " + secret.reference().shown() + ")",
             effect,
             "the guest reads it from its cloud-init drive at its next boot"));
+  }
+
+  private static void removeBackup(
+      ObservedGuest guest, String volume, StepChain chain, List<FieldChange> fields) {
+    var release = new Operation.RemoveBackup(guest.type(), guest.vmid(), volume, true);
+    var remove = new Operation.RemoveBackup(guest.type(), guest.vmid(), volume, false);
+    chain.add("backup-remove-release", release, ChangeEffect.NONE);
+    chain.add("backup-remove", remove, ChangeEffect.NONE);
+    fields.add(
+        new FieldChange("safety backup", volume, null, ChangeEffect.NONE, "cannot be undone"));
   }
 
   private static void start(ObservedGuest guest, StepChain chain) {

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.guest;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.RestoreAdvice;
 import pivm.engine.model.inventory.GuestAgent;
@@ -11,7 +12,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.plan.Advice;
 import pivm.engine.model.plan.Obstacle;
-import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.backup.SafetyCopies;
 import pivm.proxmox.GuestType;
 
 /** Finds the reason why an action is impossible for a guest. */
@@ -59,7 +60,9 @@ final class GuestActionProblems {
           missing(guest, name);
       case GuestActionPlanner.Rollback(String name) when Boolean.FALSE.equals(has(guest, name)) ->
           missing(guest, name)
-              + (OwnSnapshot.isName(name) ? RestoreAdvice.insteadOfSnapshot(guest, inventory) : "");
+              + Optional.ofNullable(SafetyCopies.of(guest, inventory).backups().wayBack())
+                  .map(backup -> RestoreAdvice.of(backup, guest))
+                  .orElse("");
       default -> null;
     };
   }

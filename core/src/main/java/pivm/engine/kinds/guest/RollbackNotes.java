@@ -1,7 +1,9 @@
 package pivm.engine.kinds.guest;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,14 +15,15 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.VolumeName;
-import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.backup.SafetyCopies;
+import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.WayBack;
 import pivm.proxmox.config.GuestConfig;
 
 /** Says which moment a rollback returns to, what has happened since, and where else it could go. */
-final class RollbackNotes {
+public final class RollbackNotes {
 
   private static final int MOST_WAYS = 8;
 
@@ -31,13 +34,30 @@ final class RollbackNotes {
 
   private RollbackNotes() {}
 
-  static List<String> of(WayBack way, ObservedGuest guest, Inventory inventory) {
-    List<String> notes = new ArrayList<>();
-    notes.add("it goes back to " + way.moment());
-    List<String> runs = runsSince(way.snapshot(), guest);
-    if (!runs.isEmpty()) {
-      notes.add("this also undoes " + SpelledNumbers.list(runs));
+  /** Returns the notes for a rollback to a backup; none if it isn't a safety copy of the guest. */
+  public static List<String> ofBackup(String volume, ObservedGuest guest, Inventory inventory) {
+    SafetyCopies copies = SafetyCopies.of(guest, inventory);
+    SafetyCopy copy = copies.named(volume);
+    if (copy == null) {
+      return List.of();
     }
+    List<String> notes = goingBack(copy.moment(), copies.changesAfter(copy));
+    Stream.ofNullable(otherWays(guest, volume, inventory)).forEach(notes::add);
+    return notes;
+  }
+
+  private static List<String> goingBack(String moment, List<SafetyCopy> later) {
+    List<String> notes = new ArrayList<>(List.of("it goes back to " + moment));
+    if (!later.isEmpty()) {
+      notes.add(
+          "this also undoes "
+              + SpelledNumbers.list(later.stream().map(SafetyCopy::event).toList()));
+    }
+    return notes;
+  }
+
+  static List<String> of(WayBack way, ObservedGuest guest, Inventory inventory) {
+    List<String> notes = goingBack(way.moment(), changesSince(way.snapshot(), guest, inventory));
     List<String> keys = changedKeys(way.snapshot(), guest);
     if (!keys.isEmpty()) {
       notes.add("changed since then: " + String.join(", ", keys));
@@ -60,13 +80,19 @@ final class RollbackNotes {
     return notes;
   }
 
-  /** Each later safety snapshot stands for a run that changed the guest. */
-  private static List<String> runsSince(Snapshot target, ObservedGuest guest) {
-    List<Snapshot> all = Objects.requireNonNullElse(guest.snapshots(), List.of());
-    return SnapshotTree.descendants(target, all).reversed().stream()
-        .filter(one -> OwnSnapshot.is(one) && OwnSnapshot.isLastingName(one.name()))
-        .map(WayBack::event)
-        .toList();
+  /** A snapshot on another branch stands for a change that an earlier rollback has undone. */
+  private static List<SafetyCopy> changesSince(
+      Snapshot target, ObservedGuest guest, Inventory inventory) {
+    List<Snapshot> later =
+        SnapshotTree.descendants(target, Objects.requireNonNullElse(guest.snapshots(), List.of()));
+    return SafetyCopies.of(guest, inventory)
+        .only(SafetyCopy::precedesChange)
+        .only(one ->
+            one.form() == SafetyCopy.Form.BACKUP
+                ? !one.isBefore(target.taken())
+                : SnapshotTree.named(one.id(), later) != null)
+        .all()
+        .reversed();
   }
 
   private static List<String> changedKeys(Snapshot target, ObservedGuest guest) {
@@ -93,12 +119,24 @@ final class RollbackNotes {
     return List.copyOf(keys);
   }
 
-  /** Names the other snapshots that a rollback would work for; null if there are none. */
+  /**
+   * Names the other snapshots and safety backups that a rollback would work for; null if there are
+   * none.
+   */
   static @Nullable String otherWays(ObservedGuest guest, String target, Inventory inventory) {
+    Map<String, String> moments = new LinkedHashMap<>();
+    Objects.requireNonNullElse(WayBack.of(guest.vmid(), inventory), List.<WayBack>of()).stream()
+        .filter(WayBack::works)
+        .forEach(one -> moments.put(one.snapshot().name(), one.moment()));
+    SafetyCopies.of(guest, inventory)
+        .backups()
+        .only(SafetyCopy::usable)
+        .all()
+        .forEach(one -> moments.put(one.id(), one.moment()));
+    moments.remove(target);
     List<String> others =
-        Objects.requireNonNullElse(WayBack.of(guest.vmid(), inventory), List.<WayBack>of()).stream()
-            .filter(one -> one.works() && !one.snapshot().name().equals(target))
-            .map(one -> "--to " + one.snapshot().name() + " goes back to " + one.moment())
+        moments.entrySet().stream()
+            .map(one -> "--to " + one.getKey() + " goes back to " + one.getValue())
             .toList();
     if (others.isEmpty()) {
       return null;

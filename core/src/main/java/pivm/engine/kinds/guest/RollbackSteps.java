@@ -121,8 +121,12 @@ final class RollbackSteps {
         && WayBack.volumes(way.snapshot(), guest).containsAll(WayBack.volumes(later, guest));
   }
 
-  /** Adds the steps, and the fields and notes that describe them. */
-  void add(StepChain chain, List<FieldChange> fields, List<String> notes) {
+  /**
+   * Adds the steps, and the fields and notes that describe them.
+   *
+   * @param runs true if the guest is to run afterwards
+   */
+  void add(boolean runs, StepChain chain, List<FieldChange> fields, List<String> notes) {
     List<Snapshot> inTheWay = way == null ? List.of() : way.inTheWay();
     boolean inStages = inTheWay.stream().anyMatch(this::passesThrough);
     boolean running = guest.running();
@@ -173,17 +177,20 @@ final class RollbackSteps {
         way == null
             ? null
             : StartCheck.staying(inventory, guest, WayBack.needs(way.snapshot(), guest));
-    if (guest.running() && startable != null && startable.answer() == StartCheck.Answer.NO) {
+    if (runs && startable != null && startable.answer() == StartCheck.Answer.NO) {
       startable
           .with(StartCheck.Answer.NO)
           .forEach(one ->
               notes.add(
                   "it stays stopped, because " + one.reason() + "; to start it, " + one.remedy()));
-    } else if (guest.running()) {
+    } else if (runs) {
       var start = new Operation.Start(guest.type(), guest.vmid());
       chain.add("start", start, ChangeEffect.NONE, guest.maxMemory(), Set.of());
-      notes.add("it is stopped for the rollback, and started again");
-      if (stage > 0) {
+      notes.add(
+          guest.running()
+              ? "it is stopped for the rollback, and started again"
+              : "it is started, because it ran before the change");
+      if (stage > 0 && guest.running()) {
         chain.changeLast(step -> step.withAfter(new TreeSet<>()).inStage(stage));
       }
     }

@@ -117,6 +117,13 @@ public final class SettingKeys {
           new SettingType.Duration(),
           "7d",
           "how long the snapshot or backup from before an update is kept, whatever changes follow");
+  public static final SettingKey EXPIRE_COPIES =
+      key(
+          "rails",
+          "expireSafetyCopies",
+          new SettingType.Duration(),
+          "0s",
+          "the age at which an apply at a terminal offers to delete safety snapshots and backups; 0s for never");
   public static final SettingKey BLAST_SHARE =
       key(
           "rails",
@@ -351,6 +358,7 @@ public final class SettingKeys {
                   FALLBACK_AGE,
                   BACKUP_STORAGE,
                   KEEP_UPDATE_SNAPSHOT,
+                  EXPIRE_COPIES,
                   BLAST_SHARE,
                   BLAST_MINIMUM,
                   MAX_FAILURES,

@@ -18,7 +18,7 @@ public enum BackupPurpose {
   BEFORE_LOSS,
   /** The backup was made before a restore overwrote the guest. */
   BEFORE_RESTORE,
-  /** Any other backup, such as one from a backup job or one of {@link OwnBackups}. */
+  /** Any other backup, such as one from a backup job or a {@link SafetyCopy}. */
   OTHER;
 
   static final String REQUESTED_NOTES = "PIVM, made on request";

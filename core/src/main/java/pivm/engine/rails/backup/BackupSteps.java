@@ -16,8 +16,8 @@ import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.Hold;
-import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
@@ -64,7 +64,7 @@ final class BackupSteps {
     }
     var older = new OlderBackups(guest, changes, request, safeguards);
     switch (FallbackBackup.choose(
-        guest, touched, meaning(), OwnSnapshot.Purpose.of(changes), first.node(), request)) {
+        guest, touched, meaning(), CopyPurpose.of(changes), first.node(), request)) {
       case FallbackBackup.Recent recent -> reuse(recent, why, older);
       case FallbackBackup _ when request.policy().withoutBackup() -> {
         String note = why + "; it is changed without a backup, because of " + WithoutBackup.OPTION;

@@ -5,21 +5,19 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.Place;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.StartCheck;
 import pivm.engine.model.plan.Advice;
+import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.DiskReach;
-import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
@@ -38,7 +36,7 @@ sealed interface FallbackBackup {
    *     limits protected backups; null if there is room
    */
   record Create(
-      Operation.Backup operation, @Nullable Long available, Storage.@Nullable Volume toRelease)
+      Operation.Backup operation, @Nullable Long available, @Nullable SafetyCopy toRelease)
       implements FallbackBackup {}
 
   /** No backup is possible. */
@@ -67,7 +65,7 @@ sealed interface FallbackBackup {
       ObservedGuest guest,
       SortedSet<String> touched,
       String meaning,
-      OwnSnapshot.Purpose purpose,
+      CopyPurpose purpose,
       String node,
       ReviewRequest request) {
     None left = leftOut(touched, guest);
@@ -78,20 +76,27 @@ sealed interface FallbackBackup {
       String notes = BackupPurpose.notesBefore("a disk of it was deleted", guest);
       return make(guest, notes, BackupStorages.of(node, request), List.of());
     }
-    Recent recent = recent(guest, meaning, purpose, request);
+    SafetyCopies copies = SafetyCopies.of(guest, request.inventory());
+    Set<String> withdrawn = WithdrawnStorages.of(guest.node(), request);
+    Instant created = GuestAge.reliableSince(guest, request.inventory());
+    SafetyCopy recent =
+        copies
+            .only(one -> !one.isBefore(created) && !withdrawn.contains(one.id().split(":", 2)[0]))
+            .reusable(
+                purpose, meaning, request.now().minus(request.policy().fallbackBackupMaxAge()));
     if (recent != null) {
-      return recent;
+      return new Recent(recent.id(), Duration.between(recent.taken(), request.now()));
     }
     List<GuestDisk> passed = PassedDisks.tooLarge(guest);
     if (!passed.isEmpty()) {
       return withPassedDisks(passed, guest.vmid(), request);
     }
-    List<Storage.Volume> older =
-        OwnBackups.of(guest, request.inventory()).stream()
-            .sorted(Comparator.comparing(one -> OwnBackups.keptUntil(one, request) != null))
+    List<SafetyCopy> older =
+        copies.backups().all().reversed().stream()
+            .sorted(Comparator.comparing(one -> one.keptUntil(request) != null))
             .toList();
-    return make(
-        guest, OwnBackups.notes(guest, meaning, purpose), BackupStorages.of(node, request), older);
+    var notes = new BackupNotes(GuestIdentity.of(guest), meaning, purpose);
+    return make(guest, notes.text(), BackupStorages.of(node, request), older);
   }
 
   private static None withPassedDisks(List<GuestDisk> disks, int vmid, ReviewRequest request) {
@@ -102,8 +107,7 @@ sealed interface FallbackBackup {
       names.add(disk.key() + (size == null ? "" : " (" + SpelledNumbers.size(size) + ")"));
       command.append(' ').append(disk.key()).append(".backup=0");
     }
-    DesiredGuest entry = request.entry(vmid);
-    boolean declared = entry != null && !entry.place().file().equals(Place.temporaryFile(vmid));
+    boolean declared = request.entry(vmid) != null;
     return new None(
         "a backup would copy all of " + SpelledNumbers.list(names),
         Advice.command(
@@ -134,40 +138,6 @@ sealed interface FallbackBackup {
     return null;
   }
 
-  private static @Nullable Recent recent(
-      ObservedGuest guest, String meaning, OwnSnapshot.Purpose purpose, ReviewRequest request) {
-    Set<String> withdrawn = WithdrawnStorages.of(guest.node(), request);
-    return KnownBackups.of(guest.vmid(), request.inventory())
-        .filter(volume -> withdrawn.stream().noneMatch(id -> volume.id().startsWith(id + ":")))
-        // A backup that was made for a change wouldn't be kept as long as an update needs it.
-        .filter(
-            volume -> !purpose.mayBeUpdate() || OwnBackups.purpose(volume.notes()).mayBeUpdate())
-        .filter(Storage.Volume::usableBackup)
-        .map(volume -> good(volume, guest, meaning, request))
-        .filter(Objects::nonNull)
-        .min(Comparator.comparing(Recent::age))
-        .orElse(null);
-  }
-
-  private static @Nullable Recent good(
-      Storage.Volume volume, ObservedGuest guest, String meaning, ReviewRequest request) {
-    if (meaning.isEmpty()
-        || !OwnBackups.notes(guest, meaning, OwnBackups.purpose(volume.notes()))
-            .equals(volume.notes())) {
-      return null;
-    }
-    Instant taken = Instant.ofEpochSecond(volume.created());
-    Instant since = GuestAge.reliableSince(guest, request.inventory());
-    if (since != null && taken.isBefore(since)) {
-      return null;
-    }
-    Duration age = Duration.between(taken, request.now());
-    if (age.compareTo(request.policy().fallbackBackupMaxAge()) > 0) {
-      return null;
-    }
-    return new Recent(volume.id(), age);
-  }
-
   /**
    * Plans a backup of all disks that are included in the guest's backups.
    *
@@ -175,7 +145,7 @@ sealed interface FallbackBackup {
    * @param older the backups that may lose their protection for it, the least valuable first
    */
   static FallbackBackup make(
-      ObservedGuest guest, String notes, BackupStorages storages, List<Storage.Volume> older) {
+      ObservedGuest guest, String notes, BackupStorages storages, List<SafetyCopy> older) {
     Inventory inventory = storages.inventory();
     StartCheck.Finding obstacle = BackupStart.obstacle(guest, inventory);
     if (obstacle != null) {
@@ -207,7 +177,7 @@ sealed interface FallbackBackup {
               mode,
               notes,
               JobOptions.of(guest, storage, BackupPurpose.of(notes), inventory));
-      Storage.Volume toRelease = ProtectedBackups.toRelease(guest, node, storage, inventory, older);
+      SafetyCopy toRelease = ProtectedBackups.toRelease(guest, node, storage, inventory, older);
       String refusal = storages.refusal(storage, guest, backup);
       if (refusal == null && toRelease == null) {
         refusal = ProtectedBackups.full(guest, node, storage, inventory);

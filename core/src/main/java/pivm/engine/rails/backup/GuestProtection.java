@@ -18,6 +18,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ManifestPermission;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Question;
@@ -342,7 +343,7 @@ public final class GuestProtection {
 
   private String description() {
     return new OwnSnapshot.Label(
-            OwnSnapshot.Purpose.of(changes), request.plan().id(), request.actor().label(), "")
+            CopyPurpose.of(changes), request.plan().id(), request.actor().label(), "")
         .description();
   }
 }

@@ -2,29 +2,25 @@ package pivm.engine.rails.backup;
 
 import static pivm.engine.rails.backup.GuestSafeguards.ids;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
-import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
 
-/**
- * Creates the steps that remove those of a guest's {@link OwnBackups} which have served their
- * purpose.
- */
+/** Creates the steps that remove the safety backups which a new one replaces. */
 final class OlderBackups {
   private final ObservedGuest guest;
   private final List<Step> changes;
   private final ReviewRequest request;
   private final GuestSafeguards safeguards;
-  private Storage.@Nullable Volume released;
+  private final SafetyCopies copies;
+  private @Nullable SafetyCopy released;
 
   OlderBackups(
       ObservedGuest guest, List<Step> changes, ReviewRequest request, GuestSafeguards safeguards) {
@@ -32,6 +28,7 @@ final class OlderBackups {
     this.changes = changes;
     this.request = request;
     this.safeguards = safeguards;
+    this.copies = SafetyCopies.of(guest, request.inventory()).backups();
   }
 
   /**
@@ -42,16 +39,16 @@ final class OlderBackups {
    * @param older null if there is room
    * @return the steps that the new backup waits for
    */
-  SortedSet<String> makeRoom(Storage.@Nullable Volume older) {
+  SortedSet<String> makeRoom(@Nullable SafetyCopy older) {
     Step first = changes.getFirst();
     if (older == null) {
       return first.after();
     }
     released = older;
-    if (OwnBackups.keptUntil(older, request) != null
-        && older.equals(OwnBackups.beforeUpdate(guest, request.inventory()))
-        && !OwnSnapshot.Purpose.of(changes).mayBeUpdate()) {
-      String action = "unprotect the backup from " + OwnBackups.moment(older);
+    if (older.keptUntil(request) != null
+        && older.equals(copies.beforeUpdate())
+        && !CopyPurpose.of(changes).mayBeUpdate()) {
+      String action = "unprotect the backup from " + older.moment();
       safeguards.ask(first, action);
       safeguards.confirm(first, action + ": " + guest.subject());
     }
@@ -70,12 +67,11 @@ final class OlderBackups {
     List<String> removed = new ArrayList<>();
     String unprotected = "";
     String kept = "";
-    for (Storage.Volume one : OwnBackups.of(guest, request.inventory())) {
-      Instant until = OwnBackups.keptUntil(one, request);
-      if (one.id().equals(inUse)) {
-        continue;
-      }
-      if (until == null) {
+    List<SafetyCopy> replaced =
+        copies.replacedBy(
+            SafetyCopy.Form.BACKUP, request.policy().keepUpdateSnapshot(), request.now());
+    for (SafetyCopy one : copies.only(copy -> !copy.id().equals(inUse)).all().reversed()) {
+      if (replaced.contains(one)) {
         removed.add(one.id());
         String name = "backup-remove" + (removed.size() == 1 ? "" : "-" + removed.size());
         insert(
@@ -91,7 +87,10 @@ final class OlderBackups {
                 + " loses its protection, because its storage allows no more protected backups";
       } else {
         kept =
-            "; the backup from " + OwnBackups.moment(one) + " stays until " + WayBack.time(until);
+            "; the backup from "
+                + one.moment()
+                + " stays until "
+                + WayBack.time(one.keptUntil(request));
       }
     }
     return unprotected
@@ -106,7 +105,7 @@ final class OlderBackups {
   }
 
   private SortedSet<String> insert(
-      String name, Storage.Volume backup, boolean release, String node, SortedSet<String> after) {
+      String name, SafetyCopy backup, boolean release, String node, SortedSet<String> after) {
     Step step =
         safeguards.step(
             name,

@@ -41,15 +41,18 @@ final class ProtectedBackups {
    *
    * @param own the backups whose protection PIVM may lift, the least valuable first
    */
-  static Storage.@Nullable Volume toRelease(
+  static @Nullable SafetyCopy toRelease(
       ObservedGuest guest,
       String node,
       Storage storage,
       Inventory inventory,
-      List<Storage.Volume> own) {
+      List<SafetyCopy> own) {
     List<Storage.Volume> existing = on(storage, guest, node);
     return existing.size() == most(storage, inventory)
-        ? own.stream().filter(existing::contains).findFirst().orElse(null)
+        ? own.stream()
+            .filter(copy -> existing.stream().anyMatch(one -> one.id().equals(copy.id())))
+            .findFirst()
+            .orElse(null)
         : null;
   }
 

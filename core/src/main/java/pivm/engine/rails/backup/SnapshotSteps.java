@@ -2,9 +2,9 @@ package pivm.engine.rails.backup;
 
 import static pivm.engine.rails.backup.GuestSafeguards.ids;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 import pivm.engine.model.inventory.Cluster;
@@ -22,8 +22,7 @@ import pivm.engine.rails.SnapshotTree;
  *
  * <p>Proxmox can't rename snapshots, so a temporary {@code pre_automation_backup_new} protects the
  * guest while its snapshot is replaced. On volume chains, and where the VM pauses, the new snapshot
- * gets a free name instead, which halves the work. A snapshot from an earlier release is kept like
- * one from before an update, since it may be one; an update that upgraded nothing doesn't count.
+ * gets a free name instead, which halves the work.
  */
 final class SnapshotSteps {
 
@@ -107,7 +106,7 @@ final class SnapshotSteps {
   }
 
   private boolean isLatest(Snapshot snapshot) {
-    return snapshot.equals(OwnSnapshot.latest(all));
+    return Objects.equals(SafetyCopy.of(snapshot), SafetyCopies.among(all).latest());
   }
 
   /** Keeping the name takes two more operations, which isn't worth a pause or a copy of data. */
@@ -118,24 +117,27 @@ final class SnapshotSteps {
 
   /** Returns the safety snapshots that may be deleted, and says why the others stay. */
   private List<Snapshot> obsolete(List<String> remarks) {
+    SafetyCopies copies = SafetyCopies.among(all).only(one -> own.contains(one.id()));
+    List<SafetyCopy> replaced =
+        copies.replacedBy(
+            SafetyCopy.Form.SNAPSHOT, request.policy().keepUpdateSnapshot(), request.now());
     List<Snapshot> obsolete = new ArrayList<>();
-    for (Snapshot one : all) {
-      if (!own.contains(one.name())) {
-        continue;
-      }
-      Instant until =
-          OwnSnapshot.keptUntil(one, request.policy().keepUpdateSnapshot(), request.now());
-      SharedDisks.Sharing twice = shared.endangered(one.name());
-      SharedDisks.Sharing used = shared.inUse(one.name(), ObservedGuest::running);
+    for (SafetyCopy one : copies.all()) {
+      SharedDisks.Sharing twice = shared.endangered(one.id());
+      SharedDisks.Sharing used = shared.inUse(one.id(), ObservedGuest::running);
       if (twice != null) {
-        remarks.add(one.name() + " stays, because " + twice.namesake());
+        remarks.add(one.id() + " stays, because " + twice.namesake());
       } else if (used != null) {
-        remarks.add(one.name() + " stays, because " + used.use());
-      } else if (until == null) {
-        obsolete.add(one);
+        remarks.add(one.id() + " stays, because " + used.use());
+      } else if (replaced.contains(one)) {
+        obsolete.add(Objects.requireNonNull(SnapshotTree.named(one.id(), all)));
       } else {
         remarks.add(
-            one.name() + ", from " + WayBack.moment(one) + ", stays until " + WayBack.time(until));
+            one.id()
+                + ", from "
+                + one.moment()
+                + ", stays until "
+                + WayBack.time(one.keptUntil(request)));
       }
     }
     String job = SnapshotReplication.awaited(guest, request.inventory());

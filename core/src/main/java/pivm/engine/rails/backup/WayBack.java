@@ -50,9 +50,6 @@ public record WayBack(
       DateTimeFormatter.ofPattern("d MMM yyyy HH:mm 'UTC'", Locale.ENGLISH)
           .withZone(ZoneOffset.UTC);
 
-  /** The history names a run by the last characters of its id. */
-  private static final int RUN_NAME = 4;
-
   public WayBack {
     obstacles = List.copyOf(obstacles);
     inTheWay = List.copyOf(inTheWay);
@@ -223,8 +220,8 @@ public record WayBack(
 
   /** True if PIVM took the snapshot before an update, or may have. */
   public boolean precedesUpdate() {
-    OwnSnapshot.Purpose purpose = OwnSnapshot.Label.of(snapshot.description()).purpose();
-    return OwnSnapshot.is(snapshot) && purpose.mayBeUpdate();
+    SafetyCopy copy = SafetyCopy.of(snapshot);
+    return copy != null && copy.purpose().mayBeUpdate();
   }
 
   /** See {@link #moment(Snapshot)}. */
@@ -237,41 +234,13 @@ public record WayBack(
    * update of 26 Dec 2026 10:56 UTC (run b2f4, timer:pivm-containers)}.
    */
   public static String moment(Snapshot snapshot) {
-    Instant taken = snapshot.taken();
-    String when = taken == null ? "an unknown time" : time(taken);
-    return OwnSnapshot.is(snapshot) ? "before " + event(snapshot) : when;
-  }
-
-  /**
-   * The run that a safety snapshot was taken for: {@code the update of 26 Dec 2026 10:56 UTC (…)}.
-   */
-  public static String event(Snapshot snapshot) {
-    Instant taken = snapshot.taken();
-    String when = taken == null ? "an unknown time" : time(taken);
-    OwnSnapshot.Label label = OwnSnapshot.Label.of(snapshot.description());
-    String what = event(label.purpose());
-    String id = label.run();
-    String run =
-        !id.isEmpty()
-            ? "run " + id.substring(Math.max(0, id.length() - RUN_NAME))
-            : label.plan().matches("\\p{XDigit}{1,16}") ? "plan " + label.plan() : "";
-    // Anyone who may take snapshots can write a description, so no free text is repeated.
-    String by = label.actor().matches("[a-z]+:[\\w@.!-]{1,40}") ? ", " + label.actor() : "";
-    return what + " of " + when + (run.isEmpty() ? "" : " (" + run + by + ")");
-  }
-
-  static String event(OwnSnapshot.Purpose purpose) {
-    return switch (purpose) {
-      case CHANGE -> "the change";
-      case UPDATE -> "the update";
-      case EMPTY_UPDATE -> "the check for updates";
-      case UNKNOWN -> "the change or update";
-    };
+    SafetyCopy copy = SafetyCopy.of(snapshot);
+    return copy == null ? time(snapshot.taken()) : copy.moment();
   }
 
   /** Approvals are bound to these words, so they don't depend on the reader's time zone. */
-  public static String time(Instant instant) {
-    return TIME.format(instant);
+  public static String time(@Nullable Instant instant) {
+    return instant == null ? "an unknown time" : TIME.format(instant);
   }
 
   /** Returns what the guest needs to start after a rollback to the snapshot. */

@@ -4,16 +4,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.LostSnapshot;
-import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.backup.SafetyCopies;
+import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.SnapshotAbility;
-import pivm.engine.rails.backup.WayBack;
 import pivm.engine.rails.move.Evacuation.GuestMove;
 
 /**
@@ -54,8 +52,8 @@ public record KeptSnapshots(Inventory inventory, Duration probation, Instant now
   /** Returns why a move would delete more than was approved; null if it wouldn't. */
   public @Nullable String unapproved(
       ObservedGuest guest, MoveCheck check, List<LostSnapshot> approved) {
-    Snapshot latest = OwnSnapshot.latest(snapshots(guest));
-    for (Snapshot kept : inTheWay(guest, check)) {
+    SafetyCopy latest = SafetyCopies.among(guest.snapshots()).latest();
+    for (SafetyCopy kept : inTheWay(guest, check)) {
       if (approved.stream()
           .filter(one -> one.guest() == guest.vmid())
           .map(LostSnapshot::taken)
@@ -66,22 +64,19 @@ public record KeptSnapshots(Inventory inventory, Duration probation, Instant now
     return null;
   }
 
-  private List<Snapshot> inTheWay(ObservedGuest guest, MoveCheck check) {
-    return snapshots(guest).stream()
-        .filter(one -> check.ownSnapshots().contains(one.name()))
-        .filter(one -> OwnSnapshot.keptUntil(one, probation, now) != null)
-        .toList();
+  private List<SafetyCopy> inTheWay(ObservedGuest guest, MoveCheck check) {
+    return SafetyCopies.among(guest.snapshots())
+        .only(
+            one -> check.ownSnapshots().contains(one.id()) && one.keptUntil(probation, now) != null)
+        .all()
+        .reversed();
   }
 
-  private static List<Snapshot> snapshots(ObservedGuest guest) {
-    return Objects.requireNonNullElse(guest.snapshots(), List.of());
-  }
-
-  private static LostSnapshot lost(ObservedGuest guest, Snapshot snapshot) {
+  private static LostSnapshot lost(ObservedGuest guest, SafetyCopy snapshot) {
     return new LostSnapshot(
         guest.vmid(),
         snapshot.taken(),
         "the snapshot %s of %s, the way back to %s"
-            .formatted(snapshot.name(), guest.subject(), WayBack.moment(snapshot)));
+            .formatted(snapshot.id(), guest.subject(), snapshot.moment()));
   }
 }

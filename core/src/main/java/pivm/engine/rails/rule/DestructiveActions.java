@@ -104,6 +104,7 @@ public final class DestructiveActions {
           running ? obvious(Kind.RESTART, "restart", forced(step.operation(), before)) : List.of();
       case Operation.Rollback rollback -> List.of(rollingBack(rollback, before));
       case Operation.DeleteSnapshot delete -> SnapshotActions.deleting(delete, before);
+      case Operation.RemoveBackup remove -> SnapshotActions.deleting(remove, before);
       case Operation.TakeSnapshot take -> SnapshotActions.taking(take, before);
       case Operation.DeleteVolume delete ->
           one(Kind.DELETE_VOLUME, "delete the volume " + delete.key());
@@ -127,7 +128,6 @@ public final class DestructiveActions {
           Operation.MoveDisk _,
           Operation.HandOver _,
           Operation.Backup _,
-          Operation.RemoveBackup _,
           Operation.Start _,
           Operation.RemoveHa _,
           Operation.JoinHaRule _,

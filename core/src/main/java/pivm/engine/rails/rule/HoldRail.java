@@ -97,6 +97,7 @@ public final class HoldRail implements RailRule {
             .allMatch(one ->
                 one.operation() instanceof Operation.Start
                     || one.operation() instanceof Operation.TakeSnapshot
+                    || one.operation() instanceof Operation.RemoveBackup
                     || one.operation() instanceof Operation.DeleteSnapshot);
   }
 }

@@ -12,14 +12,16 @@ import pivm.engine.model.plan.DestructiveAction.Kind;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ProjectedGuest;
-import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.backup.SafetyCopies;
+import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.SharedDisks;
 import pivm.engine.rails.backup.SnapshotAbility;
-import pivm.engine.rails.backup.WayBack;
 
-/** Finds what is lost or interrupted when a snapshot is taken or deleted. */
+/**
+ * Finds what is lost or interrupted when a snapshot is taken, or it or a safety backup is deleted.
+ */
 final class SnapshotActions {
 
   private SnapshotActions() {}
@@ -50,6 +52,12 @@ final class SnapshotActions {
     return actions;
   }
 
+  static List<DestructiveAction> deleting(Operation.RemoveBackup remove, ProjectedCluster before) {
+    SafetyCopy copy = SafetyCopies.of(remove.vmid(), before.inventory()).named(remove.volume());
+    String loss = copy == null || remove.release() ? "" : loss(copy, before);
+    return loss.isEmpty() ? List.of() : List.of(new DestructiveAction(Kind.DELETE_SNAPSHOT, loss));
+  }
+
   /** Tells apart the safety snapshots that have had the same name; empty for other snapshots. */
   private static String wayBack(Operation.DeleteSnapshot delete, ProjectedCluster before) {
     ObservedGuest guest = before.inventory().guest(delete.vmid());
@@ -75,14 +83,19 @@ final class SnapshotActions {
     if (snapshot == null || isTakenByPlan(snapshot, delete.vmid(), before)) {
       return "";
     }
-    if (!OwnSnapshot.is(snapshot)) {
-      return words;
-    }
-    ReviewRequest request = before.request();
-    return OwnSnapshot.keptUntil(snapshot, request.policy().keepUpdateSnapshot(), request.now())
-            == null
+    SafetyCopy copy = SafetyCopy.of(snapshot);
+    return copy == null ? words : loss(copy, before);
+  }
+
+  private static String loss(SafetyCopy copy, ProjectedCluster before) {
+    return copy.keptUntil(before.request()) == null
         ? ""
-        : words + ", the way back to " + WayBack.moment(snapshot);
+        : "delete the "
+            + copy.form().noun()
+            + " "
+            + copy.id()
+            + ", the way back to "
+            + copy.moment();
   }
 
   /** During a run, the snapshots of its earlier steps are read like any other. */

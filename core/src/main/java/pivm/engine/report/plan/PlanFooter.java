@@ -2,10 +2,16 @@ package pivm.engine.report.plan;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Question;
@@ -54,63 +60,56 @@ record PlanFooter(PlanReport report) {
     if (snapshots > 0) {
       saved.add(CountedNouns.of(snapshots, "guest gets", "guests get") + " a snapshot first.");
     }
-    var names = new TreeSet<String>();
-    var replaced = new TreeSet<Integer>();
-    var taken = new HashSet<String>();
-    for (StepLine line : report.steps()) {
-      if (line.step().operation() instanceof Operation.TakeSnapshot take) {
-        taken.add(take.vmid() + "/" + take.name());
-      } else if (line.state() != StepState.BLOCKED
-          && line.step().operation() instanceof Operation.DeleteSnapshot old
-          && OwnSnapshot.isLastingName(old.name())
-          && !precedesMove(line.step())
-          && !taken.contains(old.vmid() + "/" + old.name())) {
-        names.add(old.name());
-        replaced.add(old.vmid());
-      }
-    }
-    if (snapshots > 0 && !replaced.isEmpty()) {
-      saved.add(
-          "This replaces the earlier "
-              + String.join(" or ", names)
-              + " of "
-              + CountedNouns.of(replaced.size(), "guest")
-              + ".");
-    }
-    saved.addAll(removedForMoves());
+    saved.addAll(deletions());
     if (backups > 0) {
       saved.add(CountedNouns.of(backups, "guest is", "guests are") + " backed up first.");
     }
     return saved;
   }
 
-  private List<String> removedForMoves() {
-    var names = new TreeSet<String>();
-    var guests = new TreeSet<Integer>();
-    for (StepLine line : report.steps()) {
-      if (line.state() != StepState.BLOCKED
-          && line.step().operation() instanceof Operation.DeleteSnapshot old
-          && precedesMove(line.step())) {
-        names.add(old.name());
-        guests.add(old.vmid());
+  /** Names the safety snapshots that go along the way. A guest's own line names its backups. */
+  private List<String> deletions() {
+    List<Step> steps =
+        report.steps().stream()
+            .filter(line -> line.state() != StepState.BLOCKED)
+            .map(StepLine::step)
+            .toList();
+    Set<Integer> renewed =
+        steps.stream()
+            .filter(step -> step.operation() instanceof Operation.TakeSnapshot)
+            .map(Step::vmid)
+            .collect(Collectors.toSet());
+    var taken = new HashSet<String>();
+    Map<String, List<Operation.DeleteSnapshot>> bySentence = new LinkedHashMap<>();
+    for (Step step : steps) {
+      if (step.operation() instanceof Operation.TakeSnapshot take) {
+        taken.add(take.vmid() + "/" + take.name());
+      } else if (step.operation() instanceof Operation.DeleteSnapshot old
+          && OwnSnapshot.isName(old.name())
+          && !isShown(old.vmid(), old.name(), FieldChange::from)) {
+        boolean moves = step.id().endsWith(OwnSnapshot.BEFORE_MOVE);
+        if (moves || !taken.contains(old.vmid() + "/" + old.name())) {
+          String sentence =
+              moves
+                  ? "This deletes the snapshot %s of %s, since it would prevent the move."
+                  : renewed.contains(old.vmid())
+                      ? "This replaces the earlier %s of %s."
+                      : "This deletes the snapshot %s of %s.";
+          bySentence.computeIfAbsent(sentence, _ -> new ArrayList<>()).add(old);
+        }
       }
     }
-    return guests.isEmpty()
-        ? List.of()
-        : List.of(
-            "This deletes the snapshot "
-                + String.join(" or ", names)
-                + " of "
-                + CountedNouns.of(guests.size(), "guest")
-                + ", since it would prevent the move.");
-  }
-
-  private static boolean precedesMove(Step step) {
-    return step.operation() instanceof Operation.DeleteSnapshot old
-        && OwnSnapshot.isLastingName(old.name())
-        && step.id()
-            .equals(
-                old.vmid() + "/" + OwnSnapshot.removalStep(old.name()) + OwnSnapshot.BEFORE_MOVE);
+    List<String> sentences = new ArrayList<>();
+    bySentence.forEach((sentence, all) ->
+        sentences.add(
+            sentence.formatted(
+                all.stream()
+                    .map(Operation.DeleteSnapshot::name)
+                    .distinct()
+                    .sorted()
+                    .collect(Collectors.joining(" or ")),
+                CountedNouns.of(all.stream().map(Operation::vmid).distinct().count(), "guest"))));
+    return sentences;
   }
 
   private long saved(Class<? extends Operation> how) {
@@ -119,18 +118,19 @@ record PlanFooter(PlanReport report) {
             line -> line.state() != StepState.BLOCKED && how.isInstance(line.step().operation()))
         .filter(line -> BackupPurpose.of(line.step().operation()) != BackupPurpose.REQUESTED)
         .filter(line ->
-            !(line.step().operation() instanceof Operation.TakeSnapshot take) || !isRequested(take))
+            !(line.step().operation() instanceof Operation.TakeSnapshot take)
+                || !isShown(take.vmid(), take.name(), FieldChange::to))
         .mapToInt(line -> line.step().vmid())
         .distinct()
         .count();
   }
 
   /** True if the snapshot is the change itself, rather than a precaution. */
-  private boolean isRequested(Operation.TakeSnapshot take) {
+  private boolean isShown(int vmid, String name, Function<FieldChange, @Nullable String> side) {
     return !report.coverage().compares()
         && report.changes().stream()
-            .filter(change -> change.about().address().vmid() == take.vmid())
+            .filter(change -> change.about().address().vmid() == vmid)
             .flatMap(change -> change.fields().stream())
-            .anyMatch(field -> field.path().equals("snapshot") && take.name().equals(field.to()));
+            .anyMatch(field -> field.path().equals("snapshot") && name.equals(side.apply(field)));
   }
 }

@@ -15,13 +15,14 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
-import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.VerdictDetail;
@@ -121,8 +122,11 @@ class FallbackBackupTest {
   }
 
   private static String own(World world, int vmid, String meaning) {
-    return OwnBackups.notes(
-        Objects.requireNonNull(world.guests.get(vmid)), meaning, OwnSnapshot.Purpose.CHANGE);
+    return new BackupNotes(
+            GuestIdentity.of(Objects.requireNonNull(world.guests.get(vmid))),
+            meaning,
+            CopyPurpose.CHANGE)
+        .text();
   }
 
   private static World withOwn(String meaning, long age) {
@@ -356,16 +360,19 @@ class FallbackBackupTest {
                     java.util.Map.of("pve-01", new Storage.Use(true, 1000 * GIB, bytes)))));
   }
 
-  private static World withOneFrom(OwnSnapshot.Purpose purpose, Duration age) {
+  private static World withOneFrom(CopyPurpose purpose, Duration age) {
     World world = vm("local:310/vm-310-disk-0.raw,size=8G").configure(310, "cores=4");
     return backup(
-        world, 310, OwnBackups.withPurpose(own(world, 310, "earlier"), purpose), age.toSeconds());
+        world,
+        310,
+        Objects.requireNonNull(BackupNotes.parse(own(world, 310, "earlier"))).with(purpose).text(),
+        age.toSeconds());
   }
 
   @ParameterizedTest
   @CsvSource({"UPDATE, 6, true", "UNKNOWN, 6, true", "UPDATE, 7, false", "EMPTY_UPDATE, 1, false"})
   void oneFromBeforeAnUpdateStaysForAWeekAndTheGuestsLineSaysWhatGoes(
-      OwnSnapshot.Purpose purpose, int days, boolean stays) {
+      CopyPurpose purpose, int days, boolean stays) {
     ReviewedPlan reviewed = withOneFrom(purpose, Duration.ofDays(days)).review();
     assertThat(ids(reviewed.runnable()).contains("310/backup-remove")).isNotEqualTo(stays);
     assertThat(reviewed.verdicts())

@@ -13,7 +13,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
-import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.engine.model.manifest.read.ManifestReader;
@@ -83,7 +82,7 @@ public final class TemporaryEntry {
   }
 
   private ReadManifest<DesiredState> read(String text) {
-    String name = Place.temporaryFile(request.vmid());
+    String name = "guest " + request.vmid();
     return ManifestReader.read(List.of(new ManifestReader.Source(name, text)), keys);
   }
 }

@@ -8,7 +8,6 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.ApprovalNeed;
 import pivm.engine.model.action.Action;
@@ -61,9 +60,9 @@ public final class PlanNotes {
             .ifPresent(lines::add);
       }
       lines.addAll(reboots(prepared.planned().plan().steps()));
-      if (prepared.request() instanceof Request.Act act
-          && act.action() instanceof GuestActionPlanner.Rollback
-          && act.vmids().stream()
+      if (prepared.request().rollbackTarget() != null
+          && PreparedPlan.guests(prepared.planned()).stream()
+              .filter(prepared.request()::targets)
               .anyMatch(vmid -> prepared.planned().desired().guest(vmid) != null)) {
         lines.add("Afterwards it is on hold until its entry changes or a person releases it.");
       }

@@ -25,7 +25,7 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.SavedConfig;
-import pivm.engine.rails.backup.OwnBackups;
+import pivm.engine.rails.backup.BackupNotes;
 import pivm.engine.rails.rebuild.GuestSource;
 import pivm.engine.rails.restore.UsableBackups;
 import pivm.proxmox.ApiCall;
@@ -215,7 +215,7 @@ final class Survivors {
                 .anyMatch(one ->
                     one.usableBackup()
                         && one.created() > used.created()
-                        && !OwnBackups.includes(one)));
+                        && BackupNotes.parse(one.notes()) == null));
   }
 
   /** Returns a node that can read a backup; the preferred one if it can. */

@@ -18,6 +18,7 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.rails.backup.BackupName;
+import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.request.Request;
 
@@ -77,9 +78,12 @@ public final class ActionRequests {
           new Request.Act(
               guests,
               new GuestActionPlanner.DeleteSnapshot(snapshot(details.value(Parameter.SNAPSHOT))));
-      case ROLL_BACK ->
-          new Request.Act(
-              guests, new GuestActionPlanner.Rollback(snapshot(details.value(Parameter.SNAPSHOT))));
+      case ROLL_BACK -> {
+        String target = details.value(Parameter.SNAPSHOT);
+        yield rollback(
+            guests,
+            SafetyCopy.Form.of(target) == SafetyCopy.Form.BACKUP ? target : snapshot(target));
+      }
       case MOVE ->
           new Request.Act(guests, new GuestActionPlanner.Migrate(details.value(Parameter.NODE)));
       case MOVE_DISK ->
@@ -111,6 +115,25 @@ public final class ActionRequests {
       case UPDATE_CONTAINERS -> new Request.UpdateContainers(guests);
       case UNDO -> new Request.Undo(details.names().getFirst(), guests);
     };
+  }
+
+  /**
+   * Returns the request for a rollback.
+   *
+   * @param target a snapshot's name, or a backup's volume
+   * @throws IllegalArgumentException if the backup is another guest's
+   */
+  public static Request rollback(SortedSet<Integer> guests, String target) {
+    if (SafetyCopy.Form.of(target) == SafetyCopy.Form.SNAPSHOT) {
+      return new Request.Act(guests, new GuestActionPlanner.Rollback(target));
+    }
+    if (!guests.stream().allMatch(vmid -> vmid.equals(BackupName.owner(target)))) {
+      throw new IllegalArgumentException(
+          guests.size() == 1
+              ? "that is not a backup of this guest"
+              : "a backup only holds one guest; roll them back one by one");
+    }
+    return new Request.Restore(guests.first(), RestoreOptions.rollingBackTo(target));
   }
 
   /** Returns the request that only finishes an earlier run; see {@link Action.Trait#CONTINUES}. */

@@ -19,7 +19,6 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
-import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.PatchOperation;
@@ -29,7 +28,8 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.AgentShell;
-import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.backup.SafetyCopies;
+import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.report.TextTable;
 import pivm.engine.report.UpdateStatus.WaitingUpdates;
 import pivm.engine.run.work.OperationWorker;
@@ -128,8 +128,7 @@ public final class ContainerPatching {
    */
   private static @Nullable Instant saved(Inventory inventory, int vmid) {
     ObservedGuest guest = inventory.guest(vmid);
-    List<Snapshot> snapshots = guest == null ? null : guest.snapshots();
-    Snapshot latest = snapshots == null ? null : OwnSnapshot.latest(snapshots);
+    SafetyCopy latest = SafetyCopies.among(guest == null ? null : guest.snapshots()).latest();
     return latest == null ? null : Objects.requireNonNullElse(latest.taken(), Instant.EPOCH);
   }
 

@@ -124,6 +124,14 @@ public record PatchResult(
         || (after == null && outcome == Outcome.FAILED);
   }
 
+  /**
+   * True if there was nothing to upgrade, or the upgrade failed before it changed a package. A
+   * broken package manager may have been partly repaired.
+   */
+  boolean changedNothing() {
+    return !touched() && outcome != Outcome.RESTARTED && outcome != Outcome.BROKEN;
+  }
+
   /** Returns the result for a failure that occurred before the script could report anything. */
   public static PatchResult failed(String message) {
     return new PatchResult(

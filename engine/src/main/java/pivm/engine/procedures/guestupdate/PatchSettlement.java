@@ -71,6 +71,7 @@ final class PatchSettlement {
   }
 
   private CallSettlement ended(PatchResult result) {
+    new UpdateCopy(context, guest, cutOff.runBegan(), cutOff.begun()).note(result);
     if (!result.good()) {
       return failed(result);
     }

@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.guestupdate.PatchResult.Outcome;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.rails.backup.SnapshotRefusals;
 import pivm.engine.rails.backup.WayBack;
 import pivm.engine.run.follow.TaskEnd;
@@ -40,7 +40,7 @@ final class PatchUndo {
 
   private final WorkContext context;
   private final GuestSession guest;
-  private final RunSnapshot snapshots;
+  private final UpdateCopy copy;
 
   /**
    * @param runBegan start time of the run
@@ -49,18 +49,22 @@ final class PatchUndo {
   PatchUndo(WorkContext context, GuestSession guest, Instant runBegan, Instant upgradeBegan) {
     this.context = context;
     this.guest = guest;
-    this.snapshots = new RunSnapshot(context, guest, runBegan, upgradeBegan);
+    this.copy = new UpdateCopy(context, guest, runBegan, upgradeBegan);
   }
 
   /** Rolls the guest back and returns a message about the result. */
   String run(boolean start) {
     try {
-      Snapshot snapshot = snapshots.latest();
+      SafetyCopy snapshot = copy.latestSnapshot();
+      if (context.backupOf(guest.vmid()) != null) {
+        return "not rolled back: only a person restores a backup; to do that: pivm rollback "
+            + guest.vmid();
+      }
       if (snapshot == null) {
         return "not rolled back: it has no snapshot from this run";
       }
-      if (!snapshots.isFromThisRun(snapshot)) {
-        return "not rolled back: its snapshot " + snapshot.name() + " is not from this run";
+      if (!copy.isFromThisRun(snapshot)) {
+        return "not rolled back: its snapshot " + snapshot.id() + " is not from this run";
       }
       var vmids = new TreeSet<>(Set.of(guest.vmid()));
       Inventory seen =
@@ -69,18 +73,18 @@ final class PatchUndo {
               .details(
                   context.observer().observe(ObservationRequest.of(vmids)),
                   PlanningNeeds.snapshotsOf(vmids));
-      String obstacle = obstacle(snapshot.name(), seen);
+      String obstacle = obstacle(snapshot.id(), seen);
       if (obstacle != null) {
         return "not rolled back: " + obstacle;
       }
       context.mark(MARK);
-      var rollback = new Operation.Rollback(guest.type(), guest.vmid(), snapshot.name());
+      var rollback = new Operation.Rollback(guest.type(), guest.vmid(), snapshot.id());
       return runsUnderHa(seen.guest(guest.vmid()))
           ? underHa(rollback, start)
           : ended(
               context.run(
                   rollback, guest.node(), start ? CallOptions.with("start") : CallOptions.USUAL),
-              snapshot.name());
+              snapshot.id());
     } catch (ProxmoxException refused) {
       return "the rollback failed: " + refused.getMessage();
     }
@@ -133,8 +137,8 @@ final class PatchUndo {
 
   /** Describes the end of a rollback that was started before an interruption. */
   String ended(TaskEnd end) {
-    Snapshot snapshot = snapshots.latest();
-    return ended(end, snapshot == null ? OwnSnapshot.NAME : snapshot.name());
+    SafetyCopy snapshot = copy.latestSnapshot();
+    return ended(end, snapshot == null ? OwnSnapshot.NAME : snapshot.id());
   }
 
   /** Brings the guest's replicas up to date if the rollback succeeded, and describes the result. */
@@ -169,7 +173,7 @@ final class PatchUndo {
     if (known != null && known.type().equals(task)) {
       return known;
     }
-    Instant since = context.clockOf(guest.node(), cutOff.begun()).minus(RunSnapshot.SKEW);
+    Instant since = context.clockOf(guest.node(), cutOff.begun()).minus(UpdateCopy.SKEW);
     return context
         .proxmox()
         .call(

@@ -65,9 +65,7 @@ final class PatchUpgrade {
             silent.getMessage() + "; its upgrade may still be running: check with `pivm resume`");
       }
     }
-    if (result.outcome() == PatchResult.Outcome.CURRENT && !result.touched()) {
-      new RunSnapshot(context, guest, run.start(), since).release();
-    }
+    new UpdateCopy(context, guest, run.start(), since).note(result);
     result = rolledBack(result);
     run.keep(result, guest, since, context);
     return stopIfStarted(PatchRun.end(result));

@@ -31,6 +31,7 @@ import pivm.proxmox.Upid;
 public final class WorkContext {
   private static final int MAX_LOG_LINES = 50;
 
+  private final String run;
   private final String step;
   private final Proxmox proxmox;
   private final Observer observer;
@@ -53,6 +54,7 @@ public final class WorkContext {
   }
 
   public WorkContext(
+      String run,
       String step,
       Proxmox proxmox,
       Observer observer,
@@ -62,12 +64,18 @@ public final class WorkContext {
       List<StepResult> unmet) {
     this.calls = calls;
     this.unmet = List.copyOf(unmet);
+    this.run = run;
     this.step = step;
     this.proxmox = proxmox;
     this.observer = observer;
     this.recorder = recorder;
     this.waits = waits;
     this.tasks = new TaskFollower(proxmox, waits);
+  }
+
+  /** Returns the id of the run that the step belongs to, also while it is settled. */
+  public String runId() {
+    return run;
   }
 
   public Proxmox proxmox() {

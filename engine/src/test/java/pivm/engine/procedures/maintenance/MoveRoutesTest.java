@@ -24,6 +24,7 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
@@ -278,8 +279,7 @@ class MoveRoutesTest extends MaintenanceScene {
             .with("snapname", OwnSnapshot.NAME)
             .with(
                 "description",
-                new OwnSnapshot.Label(OwnSnapshot.Purpose.UPDATE, "ab12", "user:mara", "")
-                    .description()));
+                new OwnSnapshot.Label(CopyPurpose.UPDATE, "ab12", "user:mara", "").description()));
     world.cluster.advance(Duration.ofMinutes(1));
   }
 

@@ -108,8 +108,12 @@ public final class PageRequests {
         request.object().isEmpty()
             ? List.of("/vms")
             : request.vmids().stream().map(vmid -> "/vms/" + vmid).toList();
-    Action action = request.action();
     Request asked = request(request);
+    // A rollback to a backup is a restore, and needs its privileges.
+    Action action =
+        asked instanceof Request.Restore && asked.rollbackTarget() != null
+            ? Action.RESTORE
+            : request.action();
     String first = action.privileges().isEmpty() ? "" : action.privileges().getFirst();
     switch (action.target()) {
       case GUEST, GUESTS, GUESTS_OR_ALL ->

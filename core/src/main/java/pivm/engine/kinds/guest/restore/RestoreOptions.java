@@ -20,6 +20,7 @@ import pivm.proxmox.GuestType;
  * @param skipFiles true to restore a container without the files that can't be unpacked; otherwise
  *     null
  * @param evenIfOff true if {@code start} also applies to a guest that was off; otherwise null
+ * @param rollback true if it is a rollback, which puts the guest on hold; otherwise null
  */
 public record RestoreOptions(
     @Nullable String backup,
@@ -30,7 +31,8 @@ public record RestoreOptions(
     @Nullable Boolean live,
     @Nullable Boolean start,
     @Nullable Boolean skipFiles,
-    @Nullable Boolean evenIfOff) {
+    @Nullable Boolean evenIfOff,
+    @Nullable Boolean rollback) {
 
   /** The option that sets {@link #skipFiles}, named as in Proxmox. */
   public static final String SKIP_FILES = "ignore-unpack-errors";
@@ -73,7 +75,12 @@ public record RestoreOptions(
       @Nullable String as,
       @Nullable String node,
       @Nullable Boolean live) {
-    this(backup, storage, until, as, node, live, null, null, null);
+    this(backup, storage, until, as, node, live, null, null, null, null);
+  }
+
+  /** Returns the options for a rollback to a backup, after which a running guest runs again. */
+  public static RestoreOptions rollingBackTo(String backup) {
+    return new RestoreOptions(backup, null, null, null, null, null, true, null, null, true);
   }
 
   public static RestoreOptions of(@Nullable String backup, @Nullable String storage) {
@@ -97,17 +104,24 @@ public record RestoreOptions(
   /** Returns the same options, but for restoring the backup as a new guest. */
   public RestoreOptions asCopy() {
     return new RestoreOptions(
-        backup, storage, until, as == null ? NEXT : as, node, live, null, skipFiles, null);
+        backup, storage, until, as == null ? NEXT : as, node, live, null, skipFiles, null, null);
   }
 
   /** Returns the same options, but starts the replaced guest again if it was running. */
   public RestoreOptions startingAgain() {
-    return new RestoreOptions(backup, storage, until, as, node, live, true, skipFiles, evenIfOff);
+    return new RestoreOptions(
+        backup, storage, until, as, node, live, true, skipFiles, evenIfOff, rollback);
+  }
+
+  public RestoreOptions startingEvenIfOff() {
+    return new RestoreOptions(
+        backup, storage, until, as, node, live, true, skipFiles, true, rollback);
   }
 
   /** Returns the same options for a given backup. */
   public RestoreOptions from(String volume) {
-    return new RestoreOptions(volume, storage, null, as, node, live, start, skipFiles, evenIfOff);
+    return new RestoreOptions(
+        volume, storage, null, as, node, live, start, skipFiles, evenIfOff, rollback);
   }
 
   /** Adds the parameters for these options that don't depend on the backup. */
@@ -122,6 +136,7 @@ public record RestoreOptions(
 
   /** Returns the same options, but leaving out the files that can't be unpacked. */
   public RestoreOptions skippingFiles() {
-    return new RestoreOptions(backup, storage, until, as, node, live, start, true, evenIfOff);
+    return new RestoreOptions(
+        backup, storage, until, as, node, live, start, true, evenIfOff, rollback);
   }
 }

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestBasis;
+import pivm.engine.kinds.guest.RollbackNotes;
 import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.dependency.Dependencies;
@@ -217,6 +218,9 @@ public record RestorePlanner(
                 "from " + found.volume().id(),
                 "that backup was made on " + WayBack.time(found.at()),
                 RestoredDisks.note(restore)));
+    if (old != null && choices.rollback() != null) {
+      notes.addAll(RollbackNotes.ofBackup(found.volume().id(), old, inventory));
+    }
     notes.addAll(RestoredDisks.moves(restore, entry));
     notes.addAll(kept.notes());
     if (old == null && entry == null && !desired.guests().isEmpty()) {

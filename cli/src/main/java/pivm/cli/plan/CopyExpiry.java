@@ -1,0 +1,82 @@
+package pivm.cli.plan;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.Prompt;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.query.ClusterCopies;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.rails.Actor;
+import pivm.engine.request.Request;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TimeSource;
+
+/**
+ * Lets safety copies expire in a folder without timers. Their deletion is a plan of its own, so
+ * that an old copy never counts as a difference, and never holds up a change.
+ */
+public record CopyExpiry(CommandCall call, ClusterManager manager) {
+
+  /** The age of an old copy, in a folder that doesn't let them expire. */
+  public static final int USUAL_DAYS = 30;
+
+  /** Returns the time before which copies count as old. */
+  public static Instant cutOff(CommandCall call) {
+    Duration age = call.settings().duration(SettingKeys.EXPIRE_COPIES);
+    return TimeSource.system()
+        .now()
+        .minus(age.isPositive() ? age : Duration.ofDays(USUAL_DAYS))
+        .truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /** Follows a person's successful apply, whose result it never changes. */
+  void offer() throws InterruptedException {
+    if (!call.settings().duration(SettingKeys.EXPIRE_COPIES).isPositive()
+        || !(manager.context().actor() instanceof Actor.Human)
+        || !new Prompt(call).present()
+        || call.output().json()
+        || call.parsed().has("--yes")) {
+      return;
+    }
+    try {
+      var expire = new GuestActionPlanner.ExpireSnapshots(cutOff(call));
+      SortedSet<Integer> guests = unhindered(expire);
+      if (!guests.isEmpty()) {
+        call.printProgress(
+            "\nSome safety copies have expired (" + SettingKeys.EXPIRE_COPIES.path() + "):");
+        new ApplyFlow(call, manager, new Request.Act(guests, expire))
+            .withoutConfirmations()
+            .impatient()
+            .apply();
+      }
+    } catch (PivmException | ProxmoxException failed) {
+      call.printProgress("warning: old safety copies stay: " + failed.getMessage());
+    }
+  }
+
+  /** Leaves out guests that are on hold, or whose copies only go with an approval. */
+  private SortedSet<Integer> unhindered(GuestActionPlanner.ExpireSnapshots expire)
+      throws InterruptedException {
+    Observer observer = manager.connection().observer();
+    var guests =
+        new TreeSet<>(observer.observe(ObservationRequest.of(new TreeSet<>())).guests().keySet());
+    guests.removeIf(vmid -> manager.declared().guests().guest(vmid) == null);
+    guests.retainAll(ClusterCopies.read(observer, guests).withExpired(expire.before()));
+    if (!guests.isEmpty()) {
+      PlanningResult planned = manager.plan(new Request.Act(guests, expire)).planned();
+      guests.retainAll(planned.reviewed().runnable().stream().map(Step::vmid).toList());
+      guests.removeIf(vmid -> planned.request().activeHold(vmid) != null);
+    }
+    return guests;
+  }
+}

@@ -1,0 +1,56 @@
+package pivm.engine.rails;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.plan.Step;
+
+/** What followed a safety copy. */
+public enum CopyPurpose {
+  CHANGE("a change", "the change"),
+  UPDATE("the update", "the update"),
+  /** An update that changed no package. */
+  EMPTY_UPDATE("the empty update", "the check for updates"),
+  /** Earlier releases wrote the same words before changes and before updates. */
+  UNKNOWN("the changes", "the change or update");
+
+  private final String words;
+  private final String event;
+
+  CopyPurpose(String words, String event) {
+    this.words = words;
+    this.event = event;
+  }
+
+  public static CopyPurpose of(List<Step> changes) {
+    return changes.stream().anyMatch(step -> step.operation() instanceof PatchOperation.Upgrading)
+        ? UPDATE
+        : CHANGE;
+  }
+
+  /** Reads the {@link #words} of a copy. */
+  public static CopyPurpose parse(@Nullable String words) {
+    return Stream.of(values()).filter(one -> one.words.equals(words)).findFirst().orElse(UNKNOWN);
+  }
+
+  /** Returns a regular expression for the words of all purposes. */
+  public static String anyWords() {
+    return Stream.of(values()).map(CopyPurpose::words).collect(Collectors.joining("|"));
+  }
+
+  /** These are stored with the copy; don't change them. */
+  public String words() {
+    return words;
+  }
+
+  /** The words for messages. */
+  public String event() {
+    return event;
+  }
+
+  public boolean mayBeUpdate() {
+    return this == UPDATE || this == UNKNOWN;
+  }
+}
