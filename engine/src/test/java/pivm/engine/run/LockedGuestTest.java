@@ -220,7 +220,7 @@ class LockedGuestTest {
                       () -> "killed");
                 }));
 
-    Trial.ended(trial.run(backup()), "1/backup", StepStatus.FAILED, "`pct unlock 1` on a");
+    Trial.ended(trial.run(backup()), "1/backup", StepStatus.FAILED, "pivm guest unlock 1");
     assertThat(guest.lock).isEqualTo("backup");
   }
 }

@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.rails.rule.LockRail;
 import pivm.engine.run.follow.CurrentGuestReader;
 import pivm.engine.run.follow.RunWaits;
 import pivm.engine.run.follow.SentCall;
@@ -275,12 +276,8 @@ public final class TaskLeftovers {
               + " has the lock \""
               + lock
               + "\", possibly from another task; once no task is working on the guest, clear"
-              + " it with `"
-              + guest.type().command()
-              + " unlock "
-              + vmid
-              + "` on "
-              + guest.node());
+              + " it: "
+              + LockRail.unlock(guest));
     }
     String description = "the lock \"" + lock + "\" that the task left on " + guest.subject();
     return List.of(
