@@ -152,6 +152,19 @@ record ChangeRemarks(PlanningResult planned) {
                 + String.join("; ", parts));
   }
 
+  /** Names the safety backups that the plan deletes. */
+  List<String> deletedBackups() {
+    List<String> volumes = new ArrayList<>();
+    for (Step step : planned.reviewed().plan().steps()) {
+      if (step.operation() instanceof Operation.RemoveBackup old && !old.release()) {
+        volumes.add(UntrustedText.value(old.volume()));
+      }
+    }
+    return volumes.isEmpty()
+        ? List.of()
+        : List.of("deletes the earlier safety backup " + NameList.some(volumes, MOST_GUESTS));
+  }
+
   private static String guests(Collection<Integer> vmids) {
     return NameList.some(vmids.stream().map(String::valueOf).toList(), MOST_GUESTS);
   }

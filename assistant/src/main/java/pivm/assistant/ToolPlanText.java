@@ -287,6 +287,7 @@ final class ToolPlanText {
     }
     lines.addAll(declared);
     lines.addAll(remarks.safetySnapshots());
+    lines.addAll(remarks.deletedBackups());
     ConsequenceLine.byTitle(ConsequenceLine.of(report))
         .forEach((title, section) -> lines.addAll(section(title, section, seen)));
     Stream<String> obstacles = planned.plan().obstacles().stream().map(Obstacle::sentence);

@@ -21,6 +21,14 @@ class RollbackToolTest {
       place.apply(update);
       assertThat(place.call("plan_task", "{'task': 'roll_back', 'targets': ['100']}").text())
           .contains("vzdump-lxc-100", "before the update", "approv");
+
+      // The backup of an update that finds nothing yields to the next.
+      place.tag(100, "a");
+      String empty = Place.plan(place.call("plan_task", "{'task': 'update', 'targets': ['100']}"));
+      place.approve(empty);
+      place.apply(empty);
+      assertThat(place.call("plan_task", "{'task': 'update', 'targets': ['100']}").text())
+          .contains("deletes the earlier safety backup");
     }
   }
 }

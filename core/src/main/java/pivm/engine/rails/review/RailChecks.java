@@ -347,6 +347,19 @@ public final class RailChecks {
     if (!backups.isEmpty()) {
       parts.add(CountedNouns.of(backups.size(), "guest is", "guests are") + " backed up first");
     }
+    long deleted =
+        steps.stream()
+            .map(Step::operation)
+            .filter(one ->
+                (one instanceof Operation.DeleteSnapshot old
+                        && OwnSnapshot.isLastingName(old.name()))
+                    || (one instanceof Operation.RemoveBackup backup && !backup.release()))
+            .count();
+    if (deleted > 0) {
+      parts.add(
+          CountedNouns.of(deleted, "earlier safety copy is", "earlier safety copies are")
+              + " deleted");
+    }
     if (recent > 0) {
       parts.add(CountedNouns.of(recent, "guest has", "guests have") + " a recent backup");
     }
