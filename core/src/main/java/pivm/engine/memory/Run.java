@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.DrainOperation;
@@ -16,7 +16,6 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.model.plan.StepIds;
 import pivm.engine.model.plan.StepStatus;
@@ -96,6 +95,24 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
       return id.text();
     }
 
+    /** Returns what was last sent; null if nothing was. */
+    public @Nullable Operation operation() {
+      return intents.isEmpty() ? null : intents.getLast().operation();
+    }
+
+    public boolean isDone() {
+      return ended(StepStatus.DONE.word());
+    }
+
+    public boolean hasFailed() {
+      return ended(StepStatus.FAILED.word());
+    }
+
+    boolean mayHaveEffect() {
+      return !intents.isEmpty()
+          && (outcome == null || isDone() || hasFailed() || ended(StepStatus.UNSETTLED.word()));
+    }
+
     public boolean ended(String result) {
       return outcome != null && outcome.result().equals(result);
     }
@@ -154,55 +171,6 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   }
 
   /**
-   * Returns the shutdown records of guests that the run meant to restart but never started again.
-   * Guests whose start failed or was refused are left out, because those errors have already been
-   * reported.
-   */
-  public List<JournalRecord.Intent> openRestarts() {
-    Map<String, StepRecord> steps = new LinkedHashMap<>();
-    steps().forEach(step -> steps.put(step.step(), step));
-    List<JournalRecord.Intent> open = new ArrayList<>();
-    for (StepRecord step : steps.values()) {
-      JournalRecord.Intent sent = step.intents().isEmpty() ? null : step.intents().getLast();
-      if (sent != null
-          && step.ended("done")
-          && (RestartSteps.begins(step.step(), sent.operation())
-              || wasInVain(sent.operation(), steps))
-          && isMissing(steps.get(RestartSteps.startAfter(step.step(), sent.operation())))) {
-        open.add(sent);
-      }
-    }
-    return open;
-  }
-
-  /** True for a shutdown after which the work has ended, with the guest intact. */
-  private boolean wasInVain(Operation sent, Map<String, StepRecord> steps) {
-    JournalRecord.RunStarted start = sent instanceof Operation.Shutdown ? started() : null;
-    return start != null
-        && RestartSteps.whileIntact(sent.vmid(), start.steps()).stream()
-            .flatMap(id -> Stream.ofNullable(steps.get(id.text())))
-            .anyMatch(step -> endedInVain(sent.vmid(), step));
-  }
-
-  private static boolean endedInVain(int vmid, StepRecord step) {
-    JournalRecord.Outcome end = step.outcome();
-    boolean accepted =
-        !step.upids().isEmpty()
-            || !step.settled().isEmpty()
-            || (end != null && !end.log().isEmpty());
-    return Stream.of(StepStatus.values())
-        .filter(result -> step.ended(result.word()))
-        .anyMatch(result -> RestartSteps.endsInVain(vmid, step.id(), result, accepted));
-  }
-
-  private static boolean isMissing(@Nullable StepRecord start) {
-    return start == null
-        || start.outcome() == null
-        || start.ended("cancelled")
-        || start.ended("skipped");
-  }
-
-  /**
    * Returns the remarks for users in the order in which they were recorded, including the
    * pre-flight checks of nodes.
    */
@@ -241,6 +209,22 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
       }
     }
     return List.copyOf(steps.values());
+  }
+
+  /** Returns the plan's steps; none for a run before 1.1, or on another node. */
+  public List<StepId> planned() {
+    JournalRecord.RunStarted start = started();
+    return start == null ? List.of() : start.steps();
+  }
+
+  /** Returns the plan's steps that haven't succeeded. */
+  public List<StepId> notDone() {
+    Set<String> done =
+        steps().stream()
+            .filter(StepRecord::isDone)
+            .map(StepRecord::step)
+            .collect(Collectors.toSet());
+    return planned().stream().filter(step -> !done.contains(step.text())).toList();
   }
 
   public StepIds stepIds() {

@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -42,8 +41,6 @@ import pivm.proxmox.GuestType;
  */
 public record RunChanges(
     SortedMap<Integer, GuestRunChanges> guests, List<ObjectRunChanges> objects, List<Work> works) {
-  /** The results after which a step may have had an effect. */
-  private static final Set<String> MAYBE = Set.of("done", "failed", "unsettled");
 
   public RunChanges {
     guests = Collections.unmodifiableSortedMap(new TreeMap<>(guests));
@@ -90,12 +87,10 @@ public record RunChanges(
       }
     }
     for (Run.StepRecord step : run.steps()) {
-      JournalRecord.Outcome outcome = step.outcome();
-      String result = outcome == null ? "unsettled" : outcome.result();
-      if (step.intents().isEmpty() || !MAYBE.contains(result)) {
+      if (!step.mayHaveEffect()) {
         continue;
       }
-      boolean failed = result.equals("failed");
+      boolean failed = step.hasFailed();
       switch (step.intents().getLast().operation()) {
         case RehearsalOperation _ -> {}
         case ObjectOperation write when fields.containsKey(step.step()) ->
@@ -133,9 +128,9 @@ public record RunChanges(
         case Operation.Call call -> {
           GuestSteps guest =
               guests.computeIfAbsent(call.vmid(), _ -> new GuestSteps(call.type(), call.vmid()));
-          guest.add(call, fields.get(step.step()), step.step(), result.equals("done"));
+          guest.add(call, fields.get(step.step()), step.step(), step.isDone());
           if (HaRuleChanges.isMadeBy(call)
-              && !rules.add(step.step(), call, fields, result.equals("done"))) {
+              && !rules.add(step.step(), call, fields, step.isDone())) {
             guest.undescribed.add(step.step() + " to HA rules");
           }
         }

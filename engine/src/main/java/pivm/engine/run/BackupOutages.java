@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.OwedStart;
 import pivm.engine.memory.Run;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.RestartSteps;
@@ -14,7 +15,7 @@ import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.backup.WithoutBackup;
 import pivm.engine.run.history.History;
 import pivm.engine.run.progress.RunRecorder;
-import pivm.engine.run.settle.RestartSettlement;
+import pivm.engine.run.settle.InterventionCheck;
 import pivm.proxmox.ProxmoxException;
 
 /** Limits the time that a guest is off for its safety backup, or for work that has failed. */
@@ -100,7 +101,7 @@ final class BackupOutages {
         .orElse(null);
   }
 
-  /** True if an interrupted run has shut a guest down for a backup, and it is untouched since. */
+  /** True if an interrupted run has shut a guest down, and it is untouched since. */
   private boolean wasLeftOff(int vmid) {
     if (history == null) {
       return false;
@@ -120,15 +121,14 @@ final class BackupOutages {
   }
 
   private boolean isOpenShutdown(JournalRecord.Intent last, Run run) {
-    JournalRecord.RunStarted start = run.started();
-    if (start == null
-        || !(last.operation() instanceof Operation.Shutdown shutdown)
-        || RestartSteps.backupAfterShutdown(shutdown.vmid(), start.steps()) == null
+    OwedStart owed = OwedStart.of(run).get(last.operation().vmid());
+    if (owed == null
+        || !owed.stop().equals(last)
         || last.at().plus(RESUMED_WITHIN).isBefore(parts.waits().now())) {
       return false;
     }
     try {
-      var check = new RestartSettlement(parts.guests(), parts.tasks());
+      var check = new InterventionCheck(parts.guests(), parts.tasks());
       return check.inspect(last, run.steps(), null).settled() == null;
     } catch (ProxmoxException unreadable) {
       return false;

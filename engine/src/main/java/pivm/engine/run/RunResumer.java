@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.OwedStart;
 import pivm.engine.memory.Run;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.StepCommand;
@@ -35,7 +36,7 @@ import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.RunRecorder;
 import pivm.engine.run.progress.StepResult;
 import pivm.engine.run.settle.GuestUnlocker;
-import pivm.engine.run.settle.RestartSettlement;
+import pivm.engine.run.settle.InterventionCheck;
 import pivm.engine.run.settle.TaskLeftovers;
 import pivm.engine.run.work.CallOptions;
 import pivm.engine.run.work.CutOff;
@@ -169,14 +170,13 @@ public final class RunResumer {
     }
     try {
       Run now = new Run(run.id(), records, run.damaged());
-      for (JournalRecord.Intent shutdown : now.openRestarts()) {
-        Hold hold = holds.get(shutdown.operation().vmid());
-        findings.add(startAgain(context, parts, recorder, now, shutdown, hold));
+      for (OwedStart owed : OwedStart.dueNow(now)) {
+        findings.add(startAgain(context, parts, recorder, now, owed, holds.get(owed.vmid())));
       }
     } catch (RunWaits.Abandoned abandoned) {
       allSettled = false;
     }
-    allSettled &= new Run(run.id(), records, run.damaged()).openRestarts().isEmpty();
+    allSettled &= OwedStart.dueNow(new Run(run.id(), records, run.damaged())).isEmpty();
     if (allSettled) {
       journal.write(
           new JournalRecord.RunEnded(
@@ -190,22 +190,23 @@ public final class RunResumer {
       RunParts parts,
       RunRecorder recorder,
       Run run,
-      JournalRecord.Intent shutdown,
+      OwedStart owed,
       @Nullable Hold hold) {
+    JournalRecord.Intent shutdown = owed.stop();
     var operation = (Operation.Shutdown) shutdown.operation();
     var start = new Operation.Start(operation.type(), operation.vmid());
-    RestartSettlement.Finding found;
+    InterventionCheck.Finding found;
     try {
       found =
-          new RestartSettlement(parts.guests(), parts.tasks()).inspect(shutdown, run.steps(), hold);
+          new InterventionCheck(parts.guests(), parts.tasks()).inspect(shutdown, run.steps(), hold);
     } catch (ProxmoxException readFailure) {
       String why = String.valueOf(readFailure.getMessage());
-      found = new RestartSettlement.Finding(shutdown.node(), new CallSettlement.OutOfReach(why));
+      found = new InterventionCheck.Finding(shutdown.node(), new CallSettlement.OutOfReach(why));
     }
     var intent =
         new JournalRecord.Intent(
             recorder.now(),
-            RestartSteps.startAfter(shutdown.step(), operation),
+            owed.step(),
             1,
             start,
             found.node(),

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.OwedStart;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.RestartSteps;
@@ -192,7 +193,8 @@ public final class History {
   public List<String> openRestarts() {
     return names(LATEST).stream()
         .flatMap(this::ifUnfinished)
-        .flatMap(run -> run.openRestarts().stream())
+        .flatMap(run -> OwedStart.dueNow(run).stream())
+        .map(OwedStart::stop)
         .map(one ->
             !RestartSteps.begins(one.step(), one.operation())
                 ? "guest "

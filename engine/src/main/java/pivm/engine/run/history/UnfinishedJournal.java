@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.OwedStart;
 import pivm.engine.memory.Run;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.NodeStore;
@@ -43,7 +44,7 @@ public final class UnfinishedJournal {
     Set<String> open =
         run.inFlight().stream().map(flight -> flight.intent().step()).collect(Collectors.toSet());
     Set<String> restarts =
-        run.openRestarts().stream().map(JournalRecord.Intent::step).collect(Collectors.toSet());
+        OwedStart.dueNow(run).stream().map(owed -> owed.stop().step()).collect(Collectors.toSet());
     Deque<String> needed = new ArrayDeque<>();
     int tasks = 0;
     for (JournalRecord one : run.records().reversed()) {

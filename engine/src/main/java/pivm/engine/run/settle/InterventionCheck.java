@@ -15,12 +15,8 @@ import pivm.engine.run.progress.CallSettlement;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 
-/**
- * Decides if a guest must be started again after an interrupted run shut it down for a restart, or
- * for work that has failed. The guest isn't started if someone else has changed its state in the
- * meantime.
- */
-public final class RestartSettlement {
+/** Finds out whether somebody else has taken a guest over since a run shut it down. */
+public final class InterventionCheck {
 
   private static final Set<String> SHUTDOWNS = Set.of("vzshutdown", "qmshutdown");
 
@@ -48,7 +44,7 @@ public final class RestartSettlement {
   private final CurrentGuestReader guests;
   private final TaskFollower tasks;
 
-  public RestartSettlement(CurrentGuestReader guests, TaskFollower tasks) {
+  public InterventionCheck(CurrentGuestReader guests, TaskFollower tasks) {
     this.guests = guests;
     this.tasks = tasks;
   }
