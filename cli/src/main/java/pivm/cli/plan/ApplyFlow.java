@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -493,12 +494,13 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   @Override
-  public void stillOff(int vmid) {
-    if (!resumes) {
-      call.printReason(
-          "warning: guest "
-              + vmid
-              + " is still off after an interrupted run. To start it: pivm resume");
+  public void leftOff(SortedSet<Integer> vmids, RunResult run) {
+    if (!resumes && run.succeeded()) {
+      vmids.forEach(vmid ->
+          call.printReason(
+              "warning: guest "
+                  + vmid
+                  + " is still off after an interrupted run. To start it: pivm resume"));
     }
   }
 

@@ -1,11 +1,13 @@
 package pivm.engine.manager;
 
 import java.util.List;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
+import pivm.engine.run.progress.RunResult;
 
 /**
  * The client on whose behalf a plan is applied. It shows the plan, asks the user for approval and
@@ -83,6 +85,6 @@ public interface ApplyClient {
     void close();
   }
 
-  /** The run has succeeded, but an interrupted run before it has left this guest stopped. */
-  default void stillOff(int vmid) {}
+  /** Names the guests of a run that ran before, and that it or an earlier run has left off. */
+  default void leftOff(SortedSet<Integer> vmids, RunResult run) {}
 }

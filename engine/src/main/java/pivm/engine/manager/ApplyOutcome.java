@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.memory.OwedStart;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepOmission;
@@ -41,12 +42,18 @@ public record ApplyOutcome(
     return well;
   }
 
-  /** Returns the guests that the run has started or restarted. */
-  public Set<Integer> started() {
-    return done()
-        .filter(operation ->
-            operation instanceof Operation.Start || operation instanceof Operation.Reboot)
-        .map(Operation::vmid)
+  /** Returns the guests that the run has tried to start or restart, in vain. */
+  public Set<Integer> failedStarts() {
+    Set<String> failed =
+        run == null
+            ? Set.of()
+            : run.steps().stream()
+                .filter(step -> step.status() == StepStatus.FAILED)
+                .map(StepResult::step)
+                .collect(Collectors.toSet());
+    return prepared.planned().plan().steps().stream()
+        .filter(step -> failed.contains(step.id()) && OwedStart.bringsUp(step.operation()))
+        .map(Step::vmid)
         .collect(Collectors.toSet());
   }
 

@@ -26,10 +26,10 @@ import pivm.engine.manager.edit.ManifestEdits;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduleOutlook;
-import pivm.engine.manager.order.UnfinishedRuns;
 import pivm.engine.manager.order.WindowRestarts;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.memory.OpenRequest;
 import pivm.engine.memory.Run;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.StepStatus;
@@ -111,7 +111,7 @@ record RequestApplier(
     new ActionHolds(parts.context().books()).update(approved, parts.context().store());
     var edits = new ManifestEdits(workspace, parts.context().store());
     if (request instanceof Request.Act act && act.action().power() == DesiredGuest.Power.STOPPED) {
-      new UnfinishedRuns(parts.context().store()).keepStopped(act.vmids());
+      parts.context().requests().keepStopped(act.vmids());
     }
     if (approved.planned().plan().steps().isEmpty()) {
       if (request.isRepeatable()) {
@@ -124,18 +124,19 @@ record RequestApplier(
       }
 
       switchedBack(prepared, approved).after(request, null);
+      parts.context().requests().checkStarts(parts.context().observer());
       return new ApplyOutcome(approved, null, null);
     }
     if (request instanceof Request.Undo) {
       new OpenUndo(parts.context().store()).begin(approved.planned().plan().id());
     }
-    var unfinished = new UnfinishedRuns(parts.context().store());
+
     // The health checks take their time, and earlier runs must keep their work until this one
     // begins.
     rollback().before(approved);
-    unfinished.begin(approved, workspace, parts.context().time().now());
+    OpenRequest open = recorder().begin(approved);
     Integer replaced = parts.unfinishedRestores().begin(approved);
-    RunResult result = runHolding(turn, approved, answers, client);
+    RunResult result = runHolding(turn, approved, answers, open);
     PreparedPlan again = replaced == null ? null : withoutDeviceNodes(replaced, result);
     if (again != null) {
       workspace.remark(
@@ -148,7 +149,7 @@ record RequestApplier(
       parts.unfinishedRestores().end(replaced, approved, result);
     }
     if (!holds(request) && result.succeeded()) {
-      succeeded(approved, client);
+      recorder().succeeded(open);
     }
     gate.end(approved, result);
     if (result.succeeded()
@@ -160,6 +161,7 @@ record RequestApplier(
       edits.follow(approved, result);
       switchedBack(prepared, approved).after(request, result);
       rollback().after(back -> run(turn, back, unanswered()), turn.hasRootLogin());
+      client.leftOff(recorder().leftOff(open), result);
       @Nullable PlanningResult left = left(approved, answers);
 
       return new ApplyOutcome(approved, result, left);
@@ -169,10 +171,8 @@ record RequestApplier(
     }
   }
 
-  private void succeeded(PreparedPlan approved, ApplyClient client) {
-    new UnfinishedRuns(parts.context().store())
-        .succeeded(approved.planned().plan().id())
-        .forEach(client::stillOff);
+  private RequestRecorder recorder() {
+    return new RequestRecorder(parts.context(), workspace);
   }
 
   /** The git agent needs no holds, because it only applies what commits change. */
@@ -182,7 +182,7 @@ record RequestApplier(
 
   /** A run with holds only counts as finished once the caller has updated the entries. */
   private RunResult runHolding(
-      Turn turn, PreparedPlan approved, PlanApprovals answers, ApplyClient client)
+      Turn turn, PreparedPlan approved, PlanApprovals answers, OpenRequest open)
       throws InterruptedException {
     if (!holds(approved.request())) {
       return run(turn, approved, answers);
@@ -195,7 +195,7 @@ record RequestApplier(
       turn.atEnd(() -> {
         holds.release(held);
         if (result.succeeded()) {
-          succeeded(approved, client);
+          recorder().succeeded(open);
         }
       });
       return result;

@@ -46,6 +46,7 @@ public final class NodeStore implements Store {
           "plans",
           "power",
           "rehearsals",
+          "requests",
           "restores",
           "secret-key",
           "setups",

@@ -39,5 +39,22 @@ public final class GuestIdentity {
     return of(guest.type(), guest.config(), "");
   }
 
+  /**
+   * True if a guest is known to be another one.
+   *
+   * @param earlier the result of {@link #withoutName}; null if unknown
+   */
+  public static boolean differs(@Nullable ObservedGuest guest, @Nullable String earlier) {
+    return guest != null
+        && guest.config() != null
+        && earlier != null
+        && !earlier.equals(withoutName(guest));
+  }
+
+  /** True if a change of this key may change the digest. */
+  public static boolean dependsOn(String key) {
+    return key.equals("smbios1") || key.startsWith("net");
+  }
+
   private GuestIdentity() {}
 }

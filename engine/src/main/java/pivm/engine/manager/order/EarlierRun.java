@@ -18,7 +18,10 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.DeclaredResources;
+import pivm.engine.manager.record.OpenRequests;
+import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.OpenRequest;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -35,6 +38,7 @@ import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Verdict;
 import pivm.engine.request.Request;
+import pivm.engine.request.RequestParts;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
@@ -55,6 +59,7 @@ public final class EarlierRun {
   private final Run run;
   private final JournalRecord.RunStarted start;
   private final List<ChangeSummary> lost = new ArrayList<>();
+  private final SortedSet<Integer> vmids = new TreeSet<>();
   private @Nullable Request request;
 
   private EarlierRun(Run run, JournalRecord.RunStarted start) {
@@ -90,33 +95,32 @@ public final class EarlierRun {
     return step.is(Operation.Backup.class) || step.is(Operation.TakeSnapshot.class);
   }
 
-  /** Forgets the run that began at this time. Runs are finished from the newest to the oldest. */
-  public static void end(Store store, Instant at) {
-    store.change(DOCUMENT, _ -> Json.object().put(FINISHED, at.toString()).build());
-  }
-
-  public Instant at() {
-    return start.at();
-  }
-
   /** Returns the unfinished changes that the journal says too little about. */
   public List<ChangeSummary> lost() {
     return List.copyOf(lost);
   }
 
-  /** Returns null if nothing can be continued. */
-  public UnfinishedRuns.@Nullable Begun begun() {
-    return request == null
-        ? null
-        : new UnfinishedRuns.Begun(
-            start.plan(),
-            start.at(),
-            request,
-            List.of(),
-            PlanRecord.ANYWHERE,
-            Map.of(),
-            null,
-            null);
+  /**
+   * Makes an open request of what can be continued. Runs are taken over from the newest to the
+   * oldest.
+   */
+  public void takeOver(OpenRequests requests) {
+    if (request != null) {
+      var work = new Duty.Changes(vmids.stream().map(Address::guest).toList(), null, Map.of());
+      requests.add(
+          new OpenRequest(
+              start.plan(),
+              start.at(),
+              requests.time().now().plus(OpenRequest.KEPT),
+              null,
+              request,
+              OpenRequest.Folder.ANY,
+              List.of(work)),
+          other -> other);
+    }
+    requests
+        .store()
+        .change(DOCUMENT, _ -> Json.object().put(FINISHED, start.at().toString()).build());
   }
 
   private void derive(Set<Address> overtaken, DesiredState entries) {
@@ -139,6 +143,7 @@ public final class EarlierRun {
     List<Optional<Request>> actions =
         changes.stream().map(one -> Optional.ofNullable(action(one, open))).distinct().toList();
     if (start.commit() == null && actions.size() == 1 && actions.getFirst().isPresent()) {
+      vmids.addAll(open);
       request = open.isEmpty() ? null : actions.getFirst().get();
       return;
     }
@@ -153,8 +158,9 @@ public final class EarlierRun {
     }
     guests.values().removeIf(FieldSelection::isEmpty);
     if (!guests.isEmpty()) {
+      guests.keySet().forEach(vmid -> vmids.add(Integer.valueOf(vmid)));
       request =
-          OrderRequests.only(
+          RequestParts.only(
               Request.Reconcile.of(ResourceKinds.GUESTS),
               RequestedFields.of(ObjectKind.GUESTS, guests));
     }

@@ -28,6 +28,7 @@ import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.request.Request;
+import pivm.engine.request.RequestParts;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -120,7 +121,7 @@ public final class OrderDraft implements AutoCloseable {
     Request rest =
         beyond.isEmpty() || covered.isEmpty()
             ? null
-            : OrderRequests.only(planned.request(), covered);
+            : RequestParts.only(planned.request(), covered);
     if (rest == null) {
       return planned;
     }

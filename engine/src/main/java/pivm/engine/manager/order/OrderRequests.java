@@ -1,11 +1,8 @@
 package pivm.engine.manager.order;
 
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -13,28 +10,16 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestChoice;
-import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.request.ActionRequests;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
-import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.ContainerUpdates;
-import pivm.engine.model.operation.BootDevices;
-import pivm.engine.model.operation.FirewallOperation;
-import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.Change;
-import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.model.plan.ObjectKind;
-import pivm.engine.model.plan.Plan;
-import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.move.StayingGuests;
@@ -75,65 +60,6 @@ public final class OrderRequests {
                   ? " Nodes are always updated one at a time; for guests, set parallel=1 or groups in container_updates."
                   : ""));
     }
-  }
-
-  /** Limits a request to some of its guests; null if it can only be done as a whole. */
-  static @Nullable Request only(Request request, SortedSet<Integer> guests) {
-    return switch (request) {
-      case Request.Act act -> new Request.Act(guests, act.action(), act.manner());
-      case Request.Reconcile all -> only(all, all.requested().ofGuests(guests));
-      case Request.BackUp backUp -> new Request.BackUp(guests, backUp.storage());
-      case Request.UpdateContainers _ -> new Request.UpdateContainers(guests);
-      case Request.UpdateVms _ -> new Request.UpdateVms(guests);
-      default -> null;
-    };
-  }
-
-  /** Limits an apply to what its plan changes on some objects. */
-  static Request.Reconcile limited(Request.Reconcile request, Plan plan, Set<Address> objects) {
-    RequestedFields asked = Objects.requireNonNullElse(request.fields(), RequestedFields.ALL);
-    var guests = new TreeMap<String, FieldSelection>();
-    RequestedFields fields = RequestedFields.NONE;
-    for (Change change : plan.changes()) {
-      Address address = change.about().address();
-      if (address.isGuest() && objects.contains(address)) {
-        guests.merge(
-            address.id(),
-            GuestValues.open(asked.ofGuest(address.vmid()), change).and(bootOrder(plan, address)),
-            FieldSelection::and);
-      } else if (ClusterCollections.ofEntry(change.kind().entry()) != null
-          && objects.contains(address)) {
-        FieldSelection open = asked.of(change.kind(), address.id());
-        if (change.action() == ChangeAction.CHANGE) {
-          open =
-              open.within(
-                  change.fields().stream()
-                      .map(field -> FieldSelection.key(field.path()))
-                      .collect(Collectors.toSet()));
-        }
-        fields = fields.and(RequestedFields.of(change.kind(), Map.of(address.id(), open)));
-      } else if (address.kind().equals(Address.NETWORK)
-          || address.kind().equals(Address.IMAGES)
-          || (change.kind().equals(FirewallOperation.KIND) && objects.contains(address))) {
-        fields = fields.and(asked.ofKind(change.kind()));
-      }
-    }
-    return only(request, fields.and(RequestedFields.of(ObjectKind.GUESTS, guests)));
-  }
-
-  /** A plan may set a boot order that doesn't differ yet, because an earlier step changes it. */
-  private static FieldSelection bootOrder(Plan plan, Address guest) {
-    boolean sets =
-        plan.steps().stream()
-            .anyMatch(step ->
-                step.vmid() == guest.vmid()
-                    && step.operation() instanceof Operation.Configure configure
-                    && configure.set().keySet().equals(Set.of(BootDevices.KEY)));
-    return sets ? FieldSelection.of(List.of(BootDevices.KEY)) : FieldSelection.NONE;
-  }
-
-  static Request.Reconcile only(Request.Reconcile request, RequestedFields fields) {
-    return request.on(fields.guests().isEmpty() ? request.guests() : fields.guests()).only(fields);
   }
 
   private static @Nullable Request change(Order order, Workspace workspace) {

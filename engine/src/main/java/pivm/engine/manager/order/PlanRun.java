@@ -30,6 +30,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
+import pivm.engine.request.RequestParts;
 import pivm.engine.store.Store;
 import pivm.proxmox.ProxmoxException;
 
@@ -199,7 +200,7 @@ public final class PlanRun {
         && !rest.isEmpty()
         && ran != null
         && order.adapts()
-        && OrderRequests.only(ran.request(), rest) != null) {
+        && RequestParts.only(ran.request(), rest) != null) {
       records.reopen(
           plan,
           rest,

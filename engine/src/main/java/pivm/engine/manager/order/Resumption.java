@@ -1,6 +1,7 @@
 package pivm.engine.manager.order;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,9 +20,14 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.RollbackHolds;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.record.OpenRequests;
+import pivm.engine.memory.Duty;
+import pivm.engine.memory.OpenRequest;
+import pivm.engine.memory.Owed;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
+import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 
@@ -30,10 +36,13 @@ import pivm.engine.workspace.Workspace;
  * instance serves one {@code pivm resume}.
  */
 public final class Resumption {
-  private final Set<Integer> warned = new HashSet<>();
+  private final Set<String> warned = new HashSet<>();
 
   /** The plans of the runs that this command has worked on, or made. */
   private final Set<String> tried = new HashSet<>();
+
+  /** The plans of the runs that had nothing left for this command. */
+  private final Set<String> passed = new HashSet<>();
 
   private final ClusterManager manager;
   private final Workspace here;
@@ -109,11 +118,23 @@ public final class Resumption {
         : ExitCode.of(List.of(exit, finish()));
   }
 
-  private UnfinishedRuns.@Nullable Begun latest() throws InterruptedException {
+  /** Returns the newest request to take up; null if there is none. */
+  private @Nullable OpenRequest latest() throws InterruptedException {
     try (Store.Held _ = turn()) {
-      return new UnfinishedRuns(manager.context().store())
-          .latest(manager.context().time().now(), tried);
+      String last = String.join("", new History(manager.context().store()).names(1));
+      return requests().owed(Duty.class).reversed().stream()
+          .filter(one ->
+              !tried.contains(one.open().plan())
+                  && !passed.contains(one.open().plan())
+                  && one.isResumable(last))
+          .map(Owed::open)
+          .findFirst()
+          .orElse(null);
     }
+  }
+
+  private OpenRequests requests() {
+    return manager.context().requests();
   }
 
   private ExitCode finishRestores(ClusterManager own, List<Integer> restores)
@@ -143,15 +164,15 @@ public final class Resumption {
   }
 
   private ExitCode finish() throws IOException, InterruptedException {
-    var runs = new UnfinishedRuns(manager.context().store());
-
-    UnfinishedRuns.Begun recorded = latest();
     client.settle();
+    requests().checkStarts(manager.context().observer());
+    OpenRequest recorded = latest();
     if (recorded != null) {
-      return finish(recorded);
+      return finish(requests().owed(recorded));
     }
     EarlierRun earlier =
-        EarlierRun.latest(runs.store(), manager.context().time().now(), manager.declared());
+        EarlierRun.latest(
+            manager.context().store(), manager.context().time().now(), manager.declared());
     if (earlier == null) {
       return tried.isEmpty() ? client.nothingLeft() : ExitCode.DONE;
     }
@@ -161,63 +182,36 @@ public final class Resumption {
             client.warn(
                 "warning: an earlier release recorded too little to finish this, so repeat its command: "
                     + PrintableText.line(change.sentence())));
-    UnfinishedRuns.Begun begun = earlier.begun();
-    if (begun != null) {
-      return finish(begun);
-    }
-    EarlierRun.end(runs.store(), earlier.at());
+    earlier.takeOver(requests());
     return finish();
   }
 
-  private ExitCode finish(UnfinishedRuns.Begun begun) throws IOException, InterruptedException {
-    var runs = new UnfinishedRuns(manager.context().store());
+  private ExitCode finish(Owed owed) throws IOException, InterruptedException {
+    OpenRequest begun = owed.open();
     // Release 1.1 also held the guests whose sets follow an action.
     SortedSet<Integer> followers = begun.guests();
     followers.removeAll(begun.targets());
     new ActionHolds(manager.books()).release(followers);
-    runs.unchecked(begun).stream()
-        .filter(warned::add)
-        .forEach(vmid ->
-            client.warn(
-                "warning: guest "
-                    + vmid
-                    + " is done, but the run ended before it checked that the guest works: pivm guest show "
-                    + vmid));
-    runs.unreplicated(begun).stream()
-        .filter(warned::add)
-        .forEach(vmid ->
-            client.warn(
-                "warning: guest "
-                    + vmid
-                    + " is rolled back, but its replica keeps the discarded data until the next replication."));
-    Request rest = runs.rest(begun);
-    Request sets = runs.setsLeft(begun);
+    owed.omissions().stream().filter(warned::add).forEach(one -> client.warn("warning: " + one));
+    Request rest = owed.rest();
+    Request sets = owed.sets();
+    SortedSet<Integer> stopped = owed.starts();
     if (rest == null
-        ? sets == null && !begun.request().outdatesEntries() && runs.leftStopped(begun).isEmpty()
+        ? sets == null && !begun.request().outdatesEntries() && stopped.isEmpty()
         : isLeftToGit(rest)) {
-      runs.end(begun);
+      requests().endWork(begun.plan());
+      passed.add(begun.plan());
       return finish();
     }
     Workspace workspace =
         manager.source() == null ? inFolder(begun) : client.inGit(begun.request());
     ExitCode ended = null;
     try (ClusterManager own = ClusterManager.open(workspace, caller)) {
-      Consumer<@Nullable PlanningResult> stillOpen =
-          plan -> {
-            if (plan != null && !runs.isOvertaken(begun)) {
-              runs.spareManualChanges(begun, plan)
-                  .forEach(one -> client.warn(PrintableText.line(one)));
-            }
-            if (runs.isOvertaken(begun)) {
-              throw new Overtaken();
-            }
-          };
-      SortedSet<Integer> stopped = runs.leftStopped(begun);
       ExitCode exit = ExitCode.DONE;
       ApplyOutcome outcome = null;
       boolean waits = false;
       if (rest != null) {
-        ResumeClient.Applied applied = apply(own, rest, stillOpen);
+        ResumeClient.Applied applied = apply(own, rest, plan -> requireOpen(begun, plan));
         waits = applied.onlyWaits();
         exit = waits ? ExitCode.DONE : applied.exit();
         outcome = applied.outcome();
@@ -230,8 +224,10 @@ public final class Resumption {
               && (own.source() == null
                   ? updateEntries(own, act, outcome)
                   : exit == ExitCode.DONE && propose(own, begun, act));
+      // The rest may have started them, or have failed to.
+      stopped.retainAll(requests().owedStarts());
       if (outcome != null) {
-        stopped.removeAll(outcome.started());
+        stopped.removeAll(outcome.failedStarts());
       }
       // The guests run again even if the work on them fails.
       if (exit != ExitCode.UNCONFIRMED && !stopped.isEmpty()) {
@@ -252,9 +248,9 @@ public final class Resumption {
         if (rest == null && begun.request() instanceof Request.Act act) {
           RollbackHolds.afterResume(own, act);
         }
-        runs.end(begun);
+        requests().endWork(begun.plan());
         if (outcome != null) {
-          runs.end(outcome.prepared().planned().plan().id());
+          requests().endWork(outcome.prepared().planned().plan().id());
         }
       }
       if (rest != null || sets != null || edited || !stopped.isEmpty()) {
@@ -267,11 +263,30 @@ public final class Resumption {
     return ended == null ? finish() : finishOthers(ended);
   }
 
-  private Workspace inFolder(UnfinishedRuns.Begun begun) {
-    boolean same =
-        begun.directory().equals(PlanRecord.ANYWHERE)
-            || Workspace.MANIFESTS.stream().anyMatch(here.options()::containsKey);
-    return same ? here : here.at(begun.directory(), begun.options());
+  /**
+   * @throws Overtaken if another run or a person has taken over some of the work
+   */
+  private void requireOpen(OpenRequest begun, @Nullable PlanningResult rest) {
+    if (!requests().all().contains(begun)) {
+      throw new Overtaken();
+    }
+    OpenRequest less =
+        rest == null
+            ? begun
+            : begun.sparingOthersWork(
+                rest.plan(), rest.inventory(), one -> client.warn(PrintableText.line(one)));
+    if (!less.equals(begun)) {
+      requests().change(one -> one.equals(begun) ? less : one);
+      throw new Overtaken();
+    }
+  }
+
+  private Workspace inFolder(OpenRequest begun) {
+    OpenRequest.Folder folder = begun.folder();
+    return folder.equals(OpenRequest.Folder.ANY)
+            || Workspace.MANIFESTS.stream().anyMatch(here.options()::containsKey)
+        ? here
+        : here.at(Path.of(folder.directory()), folder.options());
   }
 
   /**
@@ -295,11 +310,10 @@ public final class Resumption {
   }
 
   /** Proposes an action's result in git; returns false if git doesn't declare anything else. */
-  private boolean propose(ClusterManager own, UnfinishedRuns.Begun begun, Request.Act act)
+  private boolean propose(ClusterManager own, OpenRequest begun, Request.Act act)
       throws IOException, InterruptedException {
     var followUp =
-        ActionFollowUp.ofInterrupted(
-            own, begun.objects().isEmpty() ? act : new Request.Act(begun.targets(), act.action()));
+        ActionFollowUp.ofInterrupted(own, new Request.Act(begun.targets(), act.action()));
     client.propose(own, followUp);
     return !followUp.fields().isEmpty();
   }

@@ -13,6 +13,7 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.request.Request;
+import pivm.engine.request.RequestParts;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 
@@ -42,7 +43,7 @@ public record WindowRestarts(Store store) {
             .flatMap(one -> one.guests().stream())
             .map(Address::guest)
             .collect(Collectors.toSet());
-    Request.Reconcile part = OrderRequests.limited(apply, shown.planned().plan(), guests);
+    Request.Reconcile part = RequestParts.limited(apply, shown.planned().plan(), guests);
     Order order = Order.of(part.only(part.requested().ofGuests(part.guests()))).startingAt(opens);
     PlanRecord scheduled =
         PlanRecord.scheduled(

@@ -3,6 +3,7 @@ package pivm.engine.manager.pipeline;
 import java.time.ZoneId;
 import java.util.TreeSet;
 import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.manager.record.OpenRequests;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
@@ -144,5 +145,9 @@ public record PipelineContext(
   private boolean lacksQuorum() {
     return Boolean.FALSE.equals(
         observer().observe(ObservationRequest.of(new TreeSet<>())).cluster().quorate());
+  }
+
+  public OpenRequests requests() {
+    return new OpenRequests(store(), time());
   }
 }

@@ -6,7 +6,6 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.order.UnfinishedRuns;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.StepStatus;
@@ -73,7 +72,7 @@ final class Stages {
           "The rebuild was interrupted. To continue: " + manager.workspace().command("rebuild"));
     }
     // What is left is the rebuild's to continue: on its own, the request would skip the order.
-    new UnfinishedRuns(manager.context().store()).end(outcome.prepared().planned().plan().id());
+    manager.context().requests().endWork(outcome.prepared().planned().plan().id());
     return new StageResult(outcome);
   }
 }

@@ -1,4 +1,4 @@
-package pivm.engine.manager.order;
+package pivm.engine.memory;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.operation.BootDevices;
@@ -24,6 +24,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.FirewallDiff;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
@@ -38,26 +39,26 @@ import pivm.proxmox.schema.GuestKeys;
  */
 public record FoundValues(SortedSet<String> hashes) {
 
-  static FoundValues of(PlanningResult planned) {
+  static FoundValues of(Plan plan, Inventory seen) {
     var hashes = new TreeSet<String>();
     Set<Address> inParts =
-        planned.plan().steps().stream()
+        plan.steps().stream()
             .map(Step::operation)
             .filter(one -> one instanceof ObjectOperation write && !write.following().isEmpty())
             .map(Operation::address)
             .collect(Collectors.toSet());
-    for (Change change : planned.plan().changes()) {
+    for (Change change : plan.changes()) {
       for (FieldChange field : replaced(change)) {
         hashes.add(key(change, field));
-        hashes.addAll(values(planned, change, field));
+        hashes.addAll(values(plan, seen, change, field));
         if (FirewallDiff.has(field) && field.to() != null) {
           // A rule is added in its disabled form first, and perhaps after the old one has gone.
           hashes.add(value(change, field.path(), "+" + field.to()));
           hashes.add(value(change, field.path(), "|" + field.to()));
         }
       }
-      hashes.addAll(bootOrders(planned, change));
-      afterStop(planned, change, hashes);
+      hashes.addAll(bootOrders(plan, seen, change));
+      afterStop(plan, seen, change, hashes);
       if (inParts.contains(change.about().address())) {
         replaced(change)
             .forEach(field -> {
@@ -70,12 +71,12 @@ public record FoundValues(SortedSet<String> hashes) {
   }
 
   /** The run's own shutdown applies pending values, and changes the guest's state in HA. */
-  private static void afterStop(PlanningResult planned, Change change, Set<String> hashes) {
+  private static void afterStop(Plan plan, Inventory seen, Change change, Set<String> hashes) {
     Integer vmid = change.vmid();
-    ObservedGuest guest = vmid == null ? null : planned.inventory().guest(vmid);
+    ObservedGuest guest = vmid == null ? null : seen.guest(vmid);
     GuestConfig config = guest == null ? null : guest.config();
     if (config == null
-        || planned.plan().steps().stream()
+        || plan.steps().stream()
             .noneMatch(
                 step -> Objects.equals(vmid, step.vmid()) && step.operation().stopsGuest())) {
       return;
@@ -105,16 +106,16 @@ public record FoundValues(SortedSet<String> hashes) {
   }
 
   /** The boot order that Proxmox makes of the run's own call isn't somebody else's change. */
-  private static List<String> bootOrders(PlanningResult planned, Change change) {
+  private static List<String> bootOrders(Plan plan, Inventory seen, Change change) {
     Integer vmid = change.vmid();
-    ObservedGuest guest = vmid == null ? null : planned.inventory().guest(vmid);
+    ObservedGuest guest = vmid == null ? null : seen.guest(vmid);
     GuestConfig config = guest == null ? null : guest.config();
     String present = config == null ? null : config.value(BootDevices.KEY);
     if (present == null) {
       return List.of();
     }
     List<String> hashes = new ArrayList<>();
-    for (Step step : planned.plan().steps()) {
+    for (Step step : plan.steps()) {
       String adjusted =
           step.operation() instanceof Operation.Configure call && Objects.equals(vmid, call.vmid())
               ? BootDevices.adjusted(present, call.set(), call.delete())
@@ -131,10 +132,10 @@ public record FoundValues(SortedSet<String> hashes) {
   }
 
   /** Returns the fields of a later plan's change that no longer have the value that was found. */
-  List<FieldChange> changedSince(PlanningResult planned, Change change) {
+  List<FieldChange> changedSince(Plan plan, Inventory seen, Change change) {
     return replaced(change).stream()
         .filter(field -> hashes.contains(key(change, field)))
-        .filter(field -> !hashes.containsAll(values(planned, change, field)))
+        .filter(field -> !hashes.containsAll(values(plan, seen, change, field)))
         .filter(field -> !hashes.containsAll(members(change, field.from())))
         .toList();
   }
@@ -162,17 +163,17 @@ public record FoundValues(SortedSet<String> hashes) {
   }
 
   /** A field shows its present value, but setting it also replaces a pending one. */
-  private static List<String> values(PlanningResult planned, Change change, FieldChange field) {
+  private static List<String> values(Plan plan, Inventory seen, Change change, FieldChange field) {
     // A line that the run wasn't going to add has been deleted by somebody.
     boolean added = FirewallDiff.has(field) && field.from() == null;
     String present = value(change, field.path(), added ? "+" + field.to() : field.from());
     String key = FieldSelection.key(field.path());
     Integer vmid = change.vmid();
-    ObservedGuest guest = vmid == null ? null : planned.inventory().guest(vmid);
+    ObservedGuest guest = vmid == null ? null : seen.guest(vmid);
     GuestConfig config = guest == null ? null : guest.config();
     if (config == null
         || !config.pending().containsKey(key)
-        || planned.plan().steps().stream()
+        || plan.steps().stream()
             .noneMatch(step ->
                 step.operation() instanceof Operation.Configure call
                     && Objects.equals(vmid, call.vmid())

@@ -1,0 +1,182 @@
+package pivm.engine.memory;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.request.Request;
+import pivm.engine.request.RequestParts;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * A plan that is about to run: the duties that it takes on, and those that it takes from earlier
+ * requests.
+ *
+ * @param steps those of the plan's steps that may run
+ * @param earlier the open requests, oldest first
+ */
+public record NewRun(
+    Request request,
+    Plan plan,
+    List<Step> steps,
+    Inventory seen,
+    DesiredState declared,
+    List<Owed> earlier) {
+  /**
+   * @param first the first run of the request that this run continues; null for a new request
+   */
+  public OpenRequest open(@Nullable String first, OpenRequest.Folder folder, Instant now) {
+    List<Duty> duties = new ArrayList<>();
+    Optional.ofNullable(work(request, plan, steps, seen)).ifPresent(duties::add);
+    SortedSet<Integer> inherited = inherited();
+    inherited.forEach(vmid -> duties.add(new Duty.Start(vmid, true)));
+    interrupted().forEach(guest -> duties.add(new Duty.Start(guest.vmid(), false)));
+    return new OpenRequest(
+        plan.id(), now, now.plus(OpenRequest.KEPT), first, limited(), folder, duties);
+  }
+
+  private Request limited() {
+    return request instanceof Request.Reconcile all
+        ? RequestParts.limited(all, plan, new HashSet<>(objects(steps)))
+        : request;
+  }
+
+  private List<ObservedGuest> interrupted() {
+    return steps.stream()
+        .filter(step -> step.onGuest() && OwedStart.mayStop(step.operation()))
+        .map(Step::vmid)
+        .distinct()
+        .flatMap(vmid -> Stream.ofNullable(seen.guest(vmid)))
+        .filter(ObservedGuest::running)
+        .toList();
+  }
+
+  /** Returns what an earlier request has left to do: nothing on this run's objects. */
+  public OpenRequest leftOf(OpenRequest other) {
+    return earlier.stream().anyMatch(one -> one.open().isSame(other) && leavesWork(one))
+        ? other
+        : other.without(taken());
+  }
+
+  private Set<Address> taken() {
+    return objects(steps).stream()
+        .filter(one -> !one.isGuest() || request.targets(one.vmid()))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the guests that an earlier run has left off, and that this one has to start. */
+  private SortedSet<Integer> inherited() {
+    var off = new TreeSet<Integer>();
+    earlier.stream().filter(one -> !leavesWork(one)).forEach(one -> off.addAll(one.starts()));
+    Set<Address> taken = taken();
+    off.removeIf(vmid -> !taken.contains(Address.guest(vmid)) || !isToStart(vmid));
+    return off;
+  }
+
+  private boolean isToStart(int vmid) {
+    ObservedGuest guest = seen.guest(vmid);
+    DesiredGuest entry = request instanceof Request.Reconcile ? declared.guest(vmid) : null;
+    List<Operation> own =
+        steps.stream().filter(step -> step.vmid() == vmid).map(Step::operation).toList();
+    return (guest == null || !guest.running())
+        && (own.stream().anyMatch(Operation::startsGuest)
+            || (guest != null
+                && own.stream()
+                    .noneMatch(
+                        one -> one.destroysGuest() || one instanceof Operation.ConvertToTemplate)
+                && (entry == null
+                    || entry.power() == DesiredGuest.Power.RUNNING
+                    || entry.power() == DesiredGuest.Power.UNMANAGED)));
+  }
+
+  /** True if this run doesn't replace an earlier request's work on the same guests. */
+  private boolean leavesWork(Owed other) {
+    Request theirs = other.open().request();
+    return request instanceof Request.Act(_, GuestActionPlanner.Start _, _)
+        // A guest that runs gets new data, which a late rollback would discard.
+        ? !other.starts().isEmpty()
+            && !(theirs instanceof Request.Act(_, GuestActionPlanner.Rollback _, _))
+        : onlySaves(request) && !onlySaves(theirs);
+  }
+
+  private static boolean onlySaves(Request request) {
+    return request instanceof Request.BackUp
+        || request instanceof Request.Act(_, GuestActionPlanner.Snapshot _, _);
+  }
+
+  /**
+   * Returns a request's work on all objects of some steps; null if {@code pivm resume} must not
+   * repeat it.
+   */
+  private static Duty.@Nullable Changes work(
+      Request request, Plan plan, List<Step> steps, Inventory seen) {
+    return switch (request) {
+      case Request.Restore _,
+          Request.Rebuild _,
+          Request.Recreate _,
+          Request.Resume _,
+          Request.UpdateSets _,
+          Request.Rehearse _,
+          Request.TryOut _,
+          Request.RevertNetwork _,
+          Request.ShutDownCluster _ ->
+          null;
+      default ->
+          steps.isEmpty()
+              ? null
+              : new Duty.Changes(
+                  objects(steps), FoundValues.of(plan, seen), identities(steps, seen));
+    };
+  }
+
+  private static List<Address> objects(List<Step> steps) {
+    return steps.stream().map(step -> step.stepId().address()).distinct().toList();
+  }
+
+  private static Map<String, String> identities(List<Step> steps, Inventory seen) {
+    Set<Integer> changing =
+        steps.stream()
+            .filter(step -> changesIdentity(step.operation()))
+            .map(Step::vmid)
+            .collect(Collectors.toSet());
+    var identities = new TreeMap<String, String>();
+    for (Step step : steps) {
+      ObservedGuest guest = changing.contains(step.vmid()) ? null : seen.guest(step.vmid());
+      GuestConfig config = guest == null ? null : guest.config();
+      if (guest != null
+          && config != null
+          && config.pending().keySet().stream().noneMatch(GuestIdentity::dependsOn)) {
+        identities.computeIfAbsent(
+            Integer.toString(guest.vmid()), _ -> GuestIdentity.withoutName(guest));
+      }
+    }
+    return identities;
+  }
+
+  private static boolean changesIdentity(Operation operation) {
+    return operation.makesGuest()
+        || operation instanceof Operation.Rollback
+        || (operation instanceof Operation.Configure change
+            && Stream.concat(change.set().keySet().stream(), change.delete().stream())
+                .anyMatch(GuestIdentity::dependsOn));
+  }
+}

@@ -1,0 +1,184 @@
+package pivm.engine.memory;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.request.Request;
+
+/**
+ * The part of a request's record that exists until it has no duty left.
+ *
+ * @param plan the plan of its latest run
+ * @param at a time just before that run
+ * @param until when it expires, since its VMIDs may well belong to other guests by then
+ * @param first the request's first run; null if that is the latest
+ * @param request an apply is limited to what its plan changes
+ */
+public record OpenRequest(
+    String plan,
+    Instant at,
+    Instant until,
+    @Nullable String first,
+    Request request,
+    Folder folder,
+    List<Duty> duties) {
+  public static final Duration KEPT = Duration.ofDays(7);
+
+  public OpenRequest {
+    Stream.of(plan, at, until, request, folder).forEach(Objects::requireNonNull);
+    duties = List.copyOf(duties);
+  }
+
+  /**
+   * Where the request's manifests are.
+   *
+   * @param options the options that name manifests
+   */
+  public record Folder(String directory, Map<String, String> options) {
+    /** The folder of whichever command continues the request. */
+    public static final Folder ANY = new Folder("", Map.of());
+  }
+
+  /** True if both are about the same run, whatever its duties are. */
+  public boolean isSame(OpenRequest other) {
+    return plan.equals(other.plan) && at.equals(other.at);
+  }
+
+  public <T extends Duty> List<T> duties(Class<T> type) {
+    return duties.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  public boolean has(Class<? extends Duty> type) {
+    return duties.stream().anyMatch(type::isInstance);
+  }
+
+  public OpenRequest with(List<? extends Duty> more) {
+    return with(request, Stream.concat(duties.stream(), more.stream()).toList());
+  }
+
+  private OpenRequest with(Request rest, List<Duty> left) {
+    return new OpenRequest(plan, at, until, first, rest, folder, left);
+  }
+
+  public OpenRequest without(Predicate<Duty> ended) {
+    return with(request, duties.stream().filter(ended.negate()).toList());
+  }
+
+  /**
+   * Gives up the work on some objects, and their starts. Only work on guests can be finished in
+   * part.
+   */
+  public OpenRequest without(Set<Address> others) {
+    List<Duty> left = new ArrayList<>();
+    for (Duty duty : duties) {
+      if (duty instanceof Duty.Changes(var objects, var found, var identities)) {
+        boolean whole =
+            !(request instanceof Request.Act)
+                && objects.stream().anyMatch(one -> !one.isGuest() && others.contains(one));
+        List<Address> rest =
+            objects.stream().filter(one -> !whole && !others.contains(one)).toList();
+        if (!rest.isEmpty()) {
+          left.add(new Duty.Changes(rest, found, identities));
+        }
+      } else if (!(duty instanceof Duty.Start(int vmid, _)
+          && others.contains(Address.guest(vmid)))) {
+        left.add(duty);
+      }
+    }
+    return with(request, left);
+  }
+
+  /** Returns what the work acts on. */
+  public Set<Address> objects() {
+    return duties(Duty.Changes.class).stream()
+        .flatMap(work -> work.objects().stream())
+        .collect(Collectors.toSet());
+  }
+
+  public SortedSet<Integer> guests() {
+    return objects().stream()
+        .filter(Address::isGuest)
+        .map(Address::vmid)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Returns the guests that the request is about, without those whose sets merely follow. */
+  public SortedSet<Integer> targets() {
+    SortedSet<Integer> targets = guests();
+    targets.removeIf(vmid -> !request.targets(vmid));
+    return targets;
+  }
+
+  /**
+   * Gives up the guests that somebody has replaced since, and the fields that somebody has changed.
+   *
+   * @param rest the plan for the rest of the work
+   * @param told gets a sentence for each such object
+   */
+  public OpenRequest sparingOthersWork(Plan rest, Inventory seen, Consumer<String> told) {
+    OpenRequest less = this;
+    for (Change change : rest.changes()) {
+      for (Duty.Changes work : less.duties(Duty.Changes.class)) {
+        less = less.sparing(work, change, rest, seen, told);
+      }
+    }
+    return less;
+  }
+
+  private OpenRequest sparing(
+      Duty.Changes work, Change change, Plan rest, Inventory seen, Consumer<String> told) {
+    Address address = change.about().address();
+    if (work.objects().contains(address)
+        && GuestIdentity.differs(seen.guest(address.vmid()), work.identities().get(address.id()))) {
+      told.accept(
+          change.subject()
+              + " isn't the guest that the run began with, so resume leaves it alone.");
+      return without(Set.of(address));
+    }
+    FoundValues found = work.found();
+    List<FieldChange> fields = found == null ? List.of() : found.changedSince(rest, seen, change);
+    if (found == null || fields.isEmpty()) {
+      return this;
+    }
+    told.accept(
+        "%s was changed after the run began, so resume leaves out: %s."
+            .formatted(
+                change.subject(),
+                fields.stream().map(FieldChange::text).collect(Collectors.joining(", "))));
+    // Only an apply can do without some of an object's fields.
+    if (!(request instanceof Request.Reconcile all)) {
+      return without(Set.of(address))
+          .without(Duty.Start.class::isInstance)
+          .with(duties(Duty.Start.class));
+    }
+    Set<String> keys =
+        fields.stream()
+            .map(field -> GuestValues.field(FieldSelection.key(field.path())))
+            .collect(Collectors.toSet());
+    return with(all.only(all.requested().without(change.kind(), address.id(), keys)), duties)
+        .without(work::equals)
+        .with(
+            List.of(
+                new Duty.Changes(
+                    work.objects(), found.without(change, fields), work.identities())));
+  }
+}

@@ -1,0 +1,242 @@
+package pivm.engine.memory;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.firewall.FirewallRequest;
+import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.HealthOperation;
+import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.ReplicationRun;
+import pivm.engine.model.operation.VolumeDeletion;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.StepId;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.request.Request;
+import pivm.engine.request.RequestParts;
+
+/**
+ * What a request still owes: its duties, less what its latest run has done. Settle that run first.
+ *
+ * @param run without records if it never began, or ended on another node
+ */
+public record Owed(OpenRequest open, Run run) {
+  /** Returns the guests that ran before, and that the request has yet to start again. */
+  public SortedSet<Integer> starts() {
+    Set<Integer> down = takenDown();
+    Set<Integer> started = guests(OwedStart::hasStarted);
+    return open.duties(Duty.Start.class).stream()
+        .filter(
+            one -> down.contains(one.vmid()) || (one.inherited() && !started.contains(one.vmid())))
+        .map(Duty.Start::vmid)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private Set<Integer> takenDown() {
+    return OwedStart.of(run).values().stream()
+        .filter(one -> one.due() != OwedStart.Due.IF_SPARED)
+        .map(OwedStart::vmid)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * True if {@code pivm resume} takes the request up. One that has failed is only tried again until
+   * the next run.
+   *
+   * @param latest the id of the latest run
+   */
+  public boolean isResumable(String latest) {
+    return run.started() != null
+        && (!starts().isEmpty()
+            || (open.has(Duty.Changes.class) && (run.wasCutOff() || run.id().equals(latest))));
+  }
+
+  /** Returns the request for the work that is left; null if there is none. */
+  public @Nullable Request rest() {
+    if (!open.has(Duty.Changes.class)) {
+      return null;
+    }
+    SortedSet<Integer> guests = unfinishedGuests();
+    return switch (open.request()) {
+      case Request.UpdateAll update ->
+          new Request.UpdateAll(true, update.staying(), update.allVms());
+      case Request.UpdateHosts update ->
+          new Request.UpdateHosts(update.nodes(), true, update.staying());
+      case Request.RebootNode reboot ->
+          new Request.RebootNode(
+              reboot.node(),
+              reboot.staying(),
+              run.notDone().stream()
+                  .noneMatch(
+                      step -> step.is(MaintenanceOperation.Reboot.class) && !hasFailed(step)));
+      case Request.DeleteVolumes delete -> {
+        List<String> volumes =
+            delete.volumes().stream()
+                .filter(one -> !hasDeleted(run, VolumeName.parse(one)))
+                .toList();
+        yield volumes.isEmpty() ? null : new Request.DeleteVolumes(volumes, true);
+      }
+      case Request.Undo undo ->
+          hasLostGuests() ? new Request.Undo(undo.run(), open.guests()) : undo;
+      case Request.Reconcile apply when apply.fields() != null -> rest(apply, guests);
+      case Request.ChangeOnce change -> guests.isEmpty() ? null : change;
+      case Request other -> {
+        Request part =
+            open.guests().isEmpty() && !(other instanceof Request.Act)
+                ? null
+                : RequestParts.only(other, guests);
+        yield part == null ? other : guests.isEmpty() ? null : part;
+      }
+    };
+  }
+
+  private @Nullable Request rest(Request.Reconcile apply, SortedSet<Integer> guests) {
+    RequestedFields fields =
+        apply.requested().withoutGuests().and(apply.requested().ofGuests(guests));
+    // A run whose plan was blocked in part hasn't succeeded, even if it did all that it could.
+    if (fields.isEmpty() || (!run.planned().isEmpty() && ownSteps().findAny().isEmpty())) {
+      return null;
+    }
+    var stopped = new TreeMap<String, FieldSelection>();
+    starts().stream()
+        .filter(vmid -> guests.contains(vmid))
+        .forEach(
+            vmid -> stopped.put(vmid.toString(), FieldSelection.of(List.of(GuestValues.OWN_STOP))));
+    return RequestParts.only(apply, fields.and(RequestedFields.of(ObjectKind.GUESTS, stopped)));
+  }
+
+  /** Returns the steps that are neither done, nor another request's by now. */
+  private Stream<StepId> ownSteps() {
+    Set<Address> objects = open.objects();
+    return run.notDone().stream().filter(step -> objects.contains(step.address()));
+  }
+
+  /** A guest that is done must not restart again, or lose what somebody has changed since. */
+  private SortedSet<Integer> unfinishedGuests() {
+    if (run.planned().isEmpty()) {
+      return open.targets();
+    }
+    boolean action = open.request() instanceof Request.Act;
+    Set<Integer> stopped =
+        guests(step ->
+            step.isDone()
+                && !step.intents().isEmpty()
+                && OwedStart.mayStop(step.intents().getLast().operation()));
+    open.duties(Duty.Start.class).stream()
+        .filter(Duty.Start::inherited)
+        .forEach(one -> stopped.add(one.vmid()));
+    Set<Integer> ofOthers = guests(OwedStart::isLeftToOthers);
+    return ownSteps()
+        .filter(step -> step.vmid() != 0 && open.request().targets(step.vmid()))
+        // What only follows the work must not cause the work to be repeated.
+        .filter(step ->
+            !(step.is(Operation.Start.class) && stopped.contains(step.vmid()))
+                && !isSkippedCheck(step))
+        .filter(step ->
+            !(action
+                && (ofOthers.contains(step.vmid())
+                    || step.is(ReplicationRun.class)
+                    || step.is(FirewallOperation.class))))
+        .map(StepId::vmid)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private Set<Integer> guests(Predicate<Run.StepRecord> having) {
+    return run.steps().stream()
+        .filter(having)
+        .map(Run.StepRecord::vmid)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /** True if the run only concerns guests, and some of them are no longer its work. */
+  private boolean hasLostGuests() {
+    Set<Address> objects = open.objects();
+    return objects.stream().allMatch(Address::isGuest)
+        && run.planned().stream()
+            .anyMatch(step -> step.vmid() != 0 && !objects.contains(step.address()));
+  }
+
+  /** Another volume may have got the name since. */
+  private static boolean hasDeleted(Run run, VolumeName name) {
+    return run.steps().stream()
+        .filter(step -> step.ended(StepStatus.DONE.word()))
+        .flatMap(step -> step.intents().stream())
+        .anyMatch(sent ->
+            sent.operation() instanceof VolumeDeletion deletion
+                && deletion.volume().equals(name.id())
+                && (name.node().isEmpty() || deletion.shared() || name.node().equals(sent.node())));
+  }
+
+  /** True if the run was to back up a guest before it destroyed something of it, and hasn't. */
+  public boolean backsUpFirst() {
+    Set<Integer> losing =
+        ownSteps()
+            .filter(
+                step -> step.is(Operation.Destroy.class) || step.is(Operation.DeleteVolume.class))
+            .map(StepId::vmid)
+            .collect(Collectors.toSet());
+    return ownSteps()
+        .anyMatch(step -> step.is(Operation.Backup.class) && losing.contains(step.vmid()));
+  }
+
+  /** Returns the update of maintained sets that an action didn't get to; null if there is none. */
+  public @Nullable Request sets() {
+    Request request = open.request();
+    SortedSet<Integer> targets = open.targets();
+    // The rest of an undo has no steps for a guest that is back, so no sets would follow that.
+    boolean follow =
+        request instanceof Request.Act
+            || request instanceof Request.ChangeOnce
+            || (request instanceof Request.Undo
+                && run.steps().stream()
+                    .filter(step -> step.vmid() != 0 && step.isDone())
+                    .flatMap(step -> step.intents().stream())
+                    .anyMatch(sent -> FirewallRequest.follows(sent.operation())));
+    boolean left =
+        run.planned().isEmpty()
+            ? open.objects().size() > targets.size()
+            : run.notDone().stream().anyMatch(step -> step.is(FirewallOperation.class));
+    return follow && left && !targets.isEmpty() ? new Request.UpdateSets(targets) : null;
+  }
+
+  /** Returns a sentence for each last step of a guest that no resume repeats. */
+  public List<String> omissions() {
+    SortedSet<Integer> unfinished = unfinishedGuests();
+    return ownSteps()
+        .filter(step -> !unfinished.contains(step.vmid()))
+        .filter(step -> isSkippedCheck(step) || step.is(ReplicationRun.class))
+        .map(step ->
+            "guest "
+                + step.vmid()
+                + (step.is(ReplicationRun.class)
+                    ? " is rolled back, but its replica keeps the discarded data until the next replication."
+                    : " is done, but the run ended before it checked that the guest works: pivm guest show "
+                        + step.vmid()))
+        .toList();
+  }
+
+  /**
+   * A check that has failed still counts as work, so that no further guest is changed before it
+   * passes.
+   */
+  private boolean isSkippedCheck(StepId step) {
+    return step.is(HealthOperation.class) && !hasFailed(step);
+  }
+
+  private boolean hasFailed(StepId step) {
+    return run.steps().stream().anyMatch(one -> one.step().equals(step.text()) && one.hasFailed());
+  }
+}

@@ -1,0 +1,63 @@
+package pivm.engine.manager.record;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.Duty;
+import pivm.engine.memory.FoundValues;
+import pivm.engine.memory.OpenRequest;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.request.Request;
+import pivm.engine.store.Store;
+import pivm.proxmox.json.Json;
+
+/** Reads the documents in which releases up to 1.2 kept unfinished work, as open requests. */
+final class EarlierRecords {
+  private static final String RUNS = "unfinished-runs";
+
+  private record Begun(
+      String plan,
+      Instant at,
+      Request request,
+      List<Address> objects,
+      String directory,
+      Map<String, String> options,
+      @Nullable FoundValues found,
+      SortedSet<Integer> stopped) {}
+
+  private EarlierRecords() {}
+
+  static List<OpenRequest> read(Store store) {
+    List<OpenRequest> all =
+        new ArrayList<>(OpenRequestForm.read(RUNS, store.read(RUNS), EarlierRecords::run));
+    return all;
+  }
+
+  /** Call this once their records are stored in the present format. */
+  static void clear(Store store) {
+    Stream.of(RUNS)
+        .filter(name -> !store.read(name).isNull())
+        .forEach(name -> store.change(name, _ -> Json.Null.NULL));
+  }
+
+  private static OpenRequest run(Json.Obj form) {
+    Begun begun = OpenRequestForm.PARTS.read(Begun.class, form);
+    List<Duty> duties =
+        new ArrayList<>(List.of(new Duty.Changes(begun.objects, begun.found, Map.of())));
+    begun.objects.stream()
+        .filter(Address::isGuest)
+        .forEach(one -> duties.add(new Duty.Start(one.vmid(), begun.stopped.contains(one.vmid()))));
+    return new OpenRequest(
+        begun.plan,
+        begun.at,
+        begun.at.plus(OpenRequest.KEPT),
+        null,
+        begun.request,
+        new OpenRequest.Folder(begun.directory, begun.options),
+        duties);
+  }
+}

@@ -1,0 +1,75 @@
+package pivm.engine.manager.record;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.request.RequestForm;
+import pivm.engine.memory.Duty;
+import pivm.engine.memory.OpenRequest;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.request.Request;
+import pivm.engine.run.history.OperationForm;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordVariants;
+import pivm.proxmox.json.Json;
+
+/** The JSON format of open requests. */
+final class OpenRequestForm {
+  static final RecordCodec PARTS =
+      RecordCodec.COMMON.with(
+          new RecordCodec.Adapter<>(
+              Request.class, RequestForm::write, form -> RequestForm.read(form.asObject())),
+          new RecordCodec.Adapter<>(
+              Operation.class, OperationForm::write, form -> OperationForm.read(form.asObject())));
+  private static final RecordVariants<Duty> DUTIES =
+      new RecordVariants<>(
+          Duty.class,
+          PARTS,
+          "duty",
+          Map.of("changes", Duty.Changes.class, "start", Duty.Start.class));
+  private static final RecordCodec CODEC =
+      PARTS.with(
+          new RecordCodec.Adapter<>(
+              Duty.class,
+              DUTIES::write,
+              form -> Objects.requireNonNull(DUTIES.read(form.asObject()))));
+
+  private OpenRequestForm() {}
+
+  static Json write(List<OpenRequest> all) {
+    return all.isEmpty() ? Json.Null.NULL : CODEC.json(all);
+  }
+
+  static OpenRequest read(Json.Obj form) {
+    return CODEC.read(OpenRequest.class, form);
+  }
+
+  /**
+   * @throws PivmException if the document holds anything but records that the reader understands
+   */
+  static List<OpenRequest> read(
+      String name, Json document, Function<Json.Obj, OpenRequest> reader) {
+    List<OpenRequest> all = new ArrayList<>();
+    for (Json form :
+        document.isNull() || document instanceof Json.Arr
+            ? document.elements()
+            : List.of(document)) {
+      try {
+        all.add(reader.apply(form.asObject()));
+      } catch (RuntimeException unreadable) {
+        throw new PivmException(
+            ExitCode.FAILED,
+            List.of(
+                "Record %d in %s.json, PIVM's list of unfinished work, is damaged or from a later version. Nothing was changed."
+                    .formatted(all.size() + 1, name),
+                "To give that work up, remove the record or the file. It is in PIVM's state folder, or on a node in /etc/pve/priv/pivm."),
+            unreadable);
+      }
+    }
+    return all;
+  }
+}

@@ -1,0 +1,147 @@
+package pivm.engine.manager.record;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.memory.Duty;
+import pivm.engine.memory.OpenRequest;
+import pivm.engine.memory.Owed;
+import pivm.engine.memory.Run;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.observe.Observer;
+import pivm.engine.run.history.History;
+import pivm.engine.store.Store;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.Json;
+
+/** Stores the requests that have duties left, oldest first. All nodes share them. */
+public record OpenRequests(Store store, TimeSource time) {
+  private static final String DOCUMENT = "requests";
+
+  /** Limits the requests that owe nothing but their changes, which the next plan would find too. */
+  private static final int MOST = 5;
+
+  public List<OpenRequest> all() {
+    return all(store.read(DOCUMENT), EarlierRecords.read(store));
+  }
+
+  private List<OpenRequest> all(Json document, List<OpenRequest> earlier) {
+    List<OpenRequest> own = OpenRequestForm.read(DOCUMENT, document, OpenRequestForm::read);
+    return Stream.concat(
+            earlier.stream().filter(one -> own.stream().noneMatch(one::isSame)), own.stream())
+        .filter(one -> one.until().isAfter(time.now()))
+        .toList();
+  }
+
+  /** Returns what the requests with a kind of duty still owe. */
+  public List<Owed> owed(Class<? extends Duty> kind) {
+    return all().stream().filter(one -> one.has(kind)).map(this::owed).toList();
+  }
+
+  public Owed owed(OpenRequest open) {
+    Run run = new History(store).ofPlan(open.plan(), open.at());
+    return new Owed(open, run == null ? new Run("", List.of(), 0) : run);
+  }
+
+  /** Returns the guests that ran before a request, and that it may have left off. */
+  public SortedSet<Integer> owedStarts() {
+    return owed(Duty.Start.class).stream()
+        .flatMap(one -> one.starts().stream())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Changes each request, and closes those that have no duty left. */
+  public void change(UnaryOperator<OpenRequest> change) {
+    if (all().stream().anyMatch(one -> !change.apply(one).equals(one))) {
+      write(change, List.of());
+    }
+  }
+
+  /** Ends some duties of one request. */
+  public void end(OpenRequest open, Predicate<Duty> duties) {
+    change(one -> one.isSame(open) ? one.without(duties) : one);
+  }
+
+  /** Ends the work of the request that ran a plan. */
+  public void endWork(String plan) {
+    change(one -> one.plan().equals(plan) ? one.without(Duty.Changes.class::isInstance) : one);
+  }
+
+  /**
+   * @param others changes the other requests in the same write
+   */
+  public void add(OpenRequest open, UnaryOperator<OpenRequest> others) {
+    write(one -> one.isSame(open) ? one.without(_ -> true) : others.apply(one), List.of(open));
+  }
+
+  private void write(UnaryOperator<OpenRequest> change, List<OpenRequest> added) {
+    List<OpenRequest> earlier = EarlierRecords.read(store);
+    store.change(
+        DOCUMENT,
+        document -> {
+          var all =
+              new ArrayList<>(
+                  Stream.concat(all(document, earlier).stream().map(change), added.stream())
+                      .filter(one -> !one.duties().isEmpty())
+                      .toList());
+          all.removeAll(
+              all.reversed().stream()
+                  .filter(one -> one.duties().stream().allMatch(Duty.Changes.class::isInstance))
+                  .skip(MOST)
+                  .toList());
+          return OpenRequestForm.write(all);
+        });
+    if (!earlier.isEmpty()) {
+      EarlierRecords.clear(store);
+    }
+  }
+
+  /**
+   * Ends the duty to start the guests that run, so that they stay off if a person shuts them down
+   * later.
+   *
+   * @return the guests that are still owed a start, and are known to be off
+   */
+  public SortedSet<Integer> checkStarts(Observer observer) {
+    var off = new TreeSet<Integer>();
+    for (Owed owed : owed(Duty.Start.class)) {
+      if (owed.run().ended() == null) {
+        continue;
+      }
+      SortedSet<Integer> left = owed.starts();
+      for (int vmid : List.copyOf(left)) {
+        try {
+          ObservedGuest guest = observer.guest(vmid);
+          if (guest == null || guest.running()) {
+            left.remove(vmid);
+          } else if (guest.power() == PowerState.STOPPED) {
+            off.add(vmid);
+          }
+        } catch (ProxmoxException unread) {
+          // The duty stays until the guest can be read.
+        }
+      }
+      end(owed.open(), duty -> duty instanceof Duty.Start(int vmid, _) && !left.contains(vmid));
+    }
+    return off;
+  }
+
+  /** Takes guests out of the requests that have left them off, so that nothing starts them. */
+  public void keepStopped(Set<Integer> vmids) {
+    Set<Address> taken =
+        owedStarts().stream()
+            .filter(vmids::contains)
+            .map(Address::guest)
+            .collect(Collectors.toSet());
+    change(one -> one.without(taken));
+  }
+}
