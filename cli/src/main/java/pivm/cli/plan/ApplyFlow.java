@@ -647,7 +647,8 @@ public final class ApplyFlow implements ApplyClient {
 
   @Override
   public boolean backsUpFirst() {
-    return call.parsed().has(Prompt.BACKUP_FIRST);
+    return call.parsed().has(Prompt.BACKUP_FIRST)
+        || (manager.owesBackup() && !call.parsed().has(WithoutBackup.OPTION));
   }
 
   @Override

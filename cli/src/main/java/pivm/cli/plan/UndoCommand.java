@@ -9,7 +9,6 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.UndoTarget;
 import pivm.engine.manager.order.Resumption;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -41,7 +40,9 @@ public final class UndoCommand implements Command {
     try (ClusterManager manager = followed.acting(call)) {
       Request.Undo request = manager.undo(call.parsed().parameters());
       if (call.parsed().parameters().isEmpty()) {
-        new UndoTarget(manager.context().store())
+        manager
+            .context()
+            .records()
             .passedOver()
             .ifPresent(
                 run -> call.printProgress("The latest run, " + run + ", left nothing to undo."));

@@ -3,7 +3,11 @@ package pivm.engine.memory;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.request.Request;
 
 /**
  * Something that a request has taken on. Its journal tells how much of that is still {@link Owed}.
@@ -25,4 +29,22 @@ public sealed interface Duty {
    * @param inherited true if an earlier run has left it off
    */
   record Start(int vmid, boolean inherited) implements Duty {}
+
+  /** An undo has to revert the manifests too, which its journal doesn't show. */
+  record Entries() implements Duty {}
+
+  /** A snapshot was only taken to clone from it, and is deleted once that has ended. */
+  record CleanUp(int vmid, String snapshot) implements Duty {
+    public Request.Act request() {
+      return new Request.Act(vmid, new GuestActionPlanner.DeleteSnapshot(snapshot));
+    }
+
+    /** True if the guest is known not to have the snapshot. */
+    public boolean isMet(@Nullable ObservedGuest guest) {
+      return guest == null
+          || (guest.snapshots() != null
+              && guest.snapshots().stream()
+                  .noneMatch(one -> one.name().equals(snapshot) && OwnSnapshot.isForClone(one)));
+    }
+  }
 }

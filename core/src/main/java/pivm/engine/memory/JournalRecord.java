@@ -2,6 +2,7 @@ package pivm.engine.memory;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeSummary;
@@ -9,6 +10,7 @@ import pivm.engine.model.plan.EarlierNames;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.StepId;
 import pivm.engine.rails.Verdict;
+import pivm.engine.request.Request;
 
 /** A record in a run's journal. */
 public sealed interface JournalRecord {
@@ -169,4 +171,42 @@ public sealed interface JournalRecord {
       @Nullable String digest,
       String command)
       implements JournalRecord {}
+
+  /**
+   * Ties the run to its request, and holds what was true before that no step records.
+   *
+   * @param first the request's first run; null if this is it
+   * @param undoes null unless the run is an undo, or the revert after a failed health check
+   * @param bringsBack true if the guests that it creates take the place of lost ones
+   * @param offSince by VMID, the earlier run that has left a guest off
+   * @param pending by VMID, the values that a guest runs with, and that its restart replaces
+   */
+  record Requested(
+      Instant at,
+      @Nullable String first,
+      Request.@Nullable Undo undoes,
+      boolean bringsBack,
+      Map<String, String> offSince,
+      Map<String, List<FieldChange>> pending)
+      implements JournalRecord {
+    /**
+     * @param request null if it is unknown
+     */
+    public static Requested of(
+        Instant at,
+        @Nullable String first,
+        @Nullable Request request,
+        Map<String, String> offSince,
+        Map<String, List<FieldChange>> pending) {
+      return new Requested(
+          at,
+          first,
+          request instanceof Request.Undo undo ? undo : null,
+          request instanceof Request.Recreate
+              || request instanceof Request.Resume
+              || request instanceof Request.Rebuild,
+          offSince,
+          pending);
+    }
+  }
 }

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
@@ -21,8 +22,13 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.PendingChange;
 import pivm.engine.request.Request;
 import pivm.engine.request.RequestParts;
 import pivm.proxmox.config.GuestConfig;
@@ -41,17 +47,96 @@ public record NewRun(
     Inventory seen,
     DesiredState declared,
     List<Owed> earlier) {
-  /**
-   * @param first the first run of the request that this run continues; null for a new request
-   */
-  public OpenRequest open(@Nullable String first, OpenRequest.Folder folder, Instant now) {
+  public OpenRequest open(OpenRequest.Folder folder, Instant now) {
     List<Duty> duties = new ArrayList<>();
-    Optional.ofNullable(work(request, plan, steps, seen)).ifPresent(duties::add);
+    if (request
+            instanceof
+            Request.Act(var vmids, GuestActionPlanner.Snapshot(String name, String text), _)
+        && OwnSnapshot.isForClone(name, text)) {
+      vmids.forEach(vmid -> duties.add(new Duty.CleanUp(vmid, name)));
+    } else {
+      Optional.ofNullable(work(request, plan, steps, seen)).ifPresent(duties::add);
+    }
+    if (request instanceof Request.Undo) {
+      duties.add(new Duty.Entries());
+    }
     SortedSet<Integer> inherited = inherited();
     inherited.forEach(vmid -> duties.add(new Duty.Start(vmid, true)));
     interrupted().forEach(guest -> duties.add(new Duty.Start(guest.vmid(), false)));
-    return new OpenRequest(
-        plan.id(), now, now.plus(OpenRequest.KEPT), first, limited(), folder, duties);
+    return new OpenRequest(plan.id(), now, now.plus(OpenRequest.KEPT), limited(), folder, duties);
+  }
+
+  /**
+   * Returns the journal's line about the request.
+   *
+   * @param first the first run of the request that this run continues; null for a new request
+   */
+  public JournalRecord.Requested requested(@Nullable String first, Instant now) {
+    Set<Address> taken = taken();
+    var offSince = new TreeMap<String, String>();
+    for (Owed other : earlier) {
+      JournalRecord.Requested theirs = other.run().requested();
+      other.starts().stream()
+          .filter(vmid -> taken.contains(Address.guest(vmid)) && isToStart(vmid))
+          .map(String::valueOf)
+          .forEach(vmid ->
+              offSince.put(
+                  vmid,
+                  theirs == null
+                      ? other.run().first()
+                      : theirs.offSince().getOrDefault(vmid, other.run().first())));
+    }
+    var pending = new TreeMap<String, List<FieldChange>>();
+    for (ObservedGuest guest : interrupted()) {
+      GuestConfig config = guest.config();
+      if (config != null && !config.pending().isEmpty()) {
+        pending.put(
+            Integer.toString(guest.vmid()),
+            PendingChange.of(config).stream()
+                .filter(one -> !one.key().equals("cipassword"))
+                .map(one -> new FieldChange(one.key(), one.from(), one.to(), ChangeEffect.NONE, ""))
+                .toList());
+      }
+    }
+    return JournalRecord.Requested.of(now, first, request, offSince, pending);
+  }
+
+  /**
+   * Returns the first run of the request that this one merely repeats, to finish it; null if there
+   * is none.
+   */
+  public @Nullable String repeated() {
+    return earlier.reversed().stream()
+        .filter(one -> one.run().started() != null && repeats(one))
+        .map(one -> one.run().first())
+        .findFirst()
+        .orElse(null);
+  }
+
+  private boolean repeats(Owed other) {
+    OpenRequest theirs = other.open();
+    if (request instanceof Request.Undo undo) {
+      return theirs.has(Duty.Entries.class)
+          && theirs.request() instanceof Request.Undo same
+          && same.run().equals(undo.run());
+    }
+    if (!other.run().wasCutOff()
+        || steps.isEmpty()
+        || !theirs.objects().containsAll(objects(steps))) {
+      return false;
+    }
+    return limited() instanceof Request.Reconcile mine
+            && theirs.request() instanceof Request.Reconcile apply
+        ? mine.requested().guests().stream()
+            .allMatch(vmid -> {
+              FieldSelection asked =
+                  apply
+                      .requested()
+                      .ofGuest(vmid)
+                      .and(FieldSelection.of(List.of(GuestValues.POWER)));
+              return asked.and(mine.requested().ofGuest(vmid)).equals(asked);
+            })
+        : request.equals(theirs.request());
   }
 
   private Request limited() {

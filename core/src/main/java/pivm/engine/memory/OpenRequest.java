@@ -13,7 +13,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.GuestIdentity;
@@ -30,17 +29,11 @@ import pivm.engine.request.Request;
  * @param plan the plan of its latest run
  * @param at a time just before that run
  * @param until when it expires, since its VMIDs may well belong to other guests by then
- * @param first the request's first run; null if that is the latest
  * @param request an apply is limited to what its plan changes
  */
 public record OpenRequest(
-    String plan,
-    Instant at,
-    Instant until,
-    @Nullable String first,
-    Request request,
-    Folder folder,
-    List<Duty> duties) {
+    String plan, Instant at, Instant until, Request request, Folder folder, List<Duty> duties) {
+
   public static final Duration KEPT = Duration.ofDays(7);
 
   public OpenRequest {
@@ -76,7 +69,7 @@ public record OpenRequest(
   }
 
   private OpenRequest with(Request rest, List<Duty> left) {
-    return new OpenRequest(plan, at, until, first, rest, folder, left);
+    return new OpenRequest(plan, at, until, rest, folder, left);
   }
 
   public OpenRequest without(Predicate<Duty> ended) {
@@ -105,6 +98,14 @@ public record OpenRequest(
       }
     }
     return with(request, left);
+  }
+
+  /** True if an undo also gives up the rest. Work on nodes has to be ended in its own way. */
+  public boolean endsWithUndo() {
+    return request instanceof Request.Reconcile
+        || request instanceof Request.Act
+        || request instanceof Request.ChangeOnce
+        || request instanceof Request.Undo;
   }
 
   /** Returns what the work acts on. */

@@ -61,13 +61,17 @@ public record Owed(OpenRequest open, Run run) {
   public boolean isResumable(String latest) {
     return run.started() != null
         && (!starts().isEmpty()
+            || open.has(Duty.CleanUp.class)
             || (open.has(Duty.Changes.class) && (run.wasCutOff() || run.id().equals(latest))));
   }
 
   /** Returns the request for the work that is left; null if there is none. */
   public @Nullable Request rest() {
     if (!open.has(Duty.Changes.class)) {
-      return null;
+      return open.duties(Duty.CleanUp.class).stream()
+          .map(Duty.CleanUp::request)
+          .findFirst()
+          .orElse(null);
     }
     SortedSet<Integer> guests = unfinishedGuests();
     return switch (open.request()) {
@@ -238,5 +242,17 @@ public record Owed(OpenRequest open, Run run) {
 
   private boolean hasFailed(StepId step) {
     return run.steps().stream().anyMatch(one -> one.step().equals(step.text()) && one.hasFailed());
+  }
+
+  /**
+   * Returns the objects whose work an undo ends. A destroyed guest's entry has yet to follow it.
+   */
+  public Set<Address> undoneBy(Request.Undo undo) {
+    Set<Integer> destroyed =
+        guests(step -> step.isDone() && step.operation() instanceof Operation.Destroy);
+    return open.objects().stream()
+        .filter(one -> open.endsWithUndo() && !destroyed.contains(one.vmid()))
+        .filter(one -> undo.guests().isEmpty() || undo.guests().contains(one.vmid()))
+        .collect(Collectors.toSet());
   }
 }

@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.Operation;
@@ -130,6 +132,42 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
         : null;
   }
 
+  /** Returns null for a run of a release before 1.3, or on another node. */
+  public JournalRecord.@Nullable Requested requested() {
+    return records.size() > 1 && records.get(1) instanceof JournalRecord.Requested one ? one : null;
+  }
+
+  /** Returns the id of its request's first run. */
+  public String first() {
+    JournalRecord.Requested one = requested();
+    return one == null || one.first() == null ? id : one.first();
+  }
+
+  /**
+   * @throws PivmException if more lines can't be read than a kill explains
+   */
+  public void requireIntact() {
+    JournalRecord.RunEnded end = ended();
+    boolean killed = end == null || end.result().equals("settled");
+    if (damaged > 0 && (!killed || damaged > 1 || hasGap())) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "The journal of run "
+                  + id
+                  + " is damaged, so PIVM can't tell what that run did. Nothing was changed.",
+              "To see what is left of it: pivm history " + shortId(id)),
+          null);
+    }
+  }
+
+  /** True if a line is missing that was on disk before a later one was written. */
+  private boolean hasGap() {
+    return steps().stream()
+        .anyMatch(
+            step -> started() == null || (step.intents().isEmpty() && !step.upids().isEmpty()));
+  }
+
   /** Returns null if the run was killed or hasn't ended. */
   public JournalRecord.@Nullable RunEnded ended() {
     return !records.isEmpty() && records.getLast() instanceof JournalRecord.RunEnded end
@@ -161,6 +199,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
             open.computeIfPresent(mark.step(), (_, flight) -> flight.withMark(mark.text()));
         case JournalRecord.Outcome outcome -> open.remove(outcome.step());
         case JournalRecord.RunStarted _,
+            JournalRecord.Requested _,
             JournalRecord.Changing _,
             JournalRecord.Settled _,
             JournalRecord.Remark _,
@@ -200,6 +239,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
               new StepRecord(step.id(), step.intents(), step.upids(), step.settled(), outcome));
         }
         case JournalRecord.RunStarted _,
+            JournalRecord.Requested _,
             JournalRecord.Changing _,
             JournalRecord.Mark _,
             JournalRecord.Remark _,
@@ -309,5 +349,21 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
     return start != null
         && start.steps().stream()
             .anyMatch(step -> step.vmid() == vmid && step.is(Operation.Start.class));
+  }
+
+  /**
+   * True if this run has done a step that another has skipped or was cut off before, unlike the
+   * rest.
+   */
+  public boolean finishes(Run other) {
+    Set<String> left =
+        (other.wasCutOff() && !other.planned().isEmpty()
+                ? other.notDone().stream().map(StepId::text)
+                : other.steps().stream()
+                    .filter(step -> step.ended("skipped"))
+                    .map(StepRecord::step))
+            .collect(Collectors.toSet());
+    return other.steps().stream().anyMatch(StepRecord::isDone)
+        && steps().stream().anyMatch(step -> step.isDone() && left.contains(step.step()));
   }
 }

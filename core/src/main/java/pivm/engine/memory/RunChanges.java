@@ -42,6 +42,9 @@ import pivm.proxmox.GuestType;
 public record RunChanges(
     SortedMap<Integer, GuestRunChanges> guests, List<ObjectRunChanges> objects, List<Work> works) {
 
+  static final FieldChange LEFT_OFF =
+      new FieldChange("power", "running", "stopped", ChangeEffect.NONE, "");
+
   public RunChanges {
     guests = Collections.unmodifiableSortedMap(new TreeMap<>(guests));
     objects = List.copyOf(objects);
@@ -58,7 +61,23 @@ public record RunChanges(
     List<Work> works = new ArrayList<>();
     var objects = new TreeMap<String, ObjectRunChanges>();
     var rules = new HaRuleChanges();
-    runs.forEach(run -> add(run, guests, objects, works, rules));
+    for (Run run : runs) {
+      add(run, guests, objects, works, rules);
+      for (OwedStart owed : OwedStart.of(run).values()) {
+        GuestSteps guest =
+            guests.computeIfAbsent(
+                owed.vmid(),
+                vmid ->
+                    new GuestSteps(
+                        switch (owed.stop().operation()) {
+                          case Operation.Call call -> call.type();
+                          case Work work -> work.type();
+                        },
+                        vmid));
+        guest.restarted = true;
+        guest.merge(List.of(LEFT_OFF));
+      }
+    }
     rules.mergeInto(
         objects,
         vmid -> {
@@ -284,8 +303,7 @@ public record RunChanges(
       }
       if (call instanceof Operation.Start && fields.containsKey("snapshot")) {
         // A rollback stops the guest without a step, and only one that ran is started afterwards.
-        fields.putIfAbsent(
-            "power", new FieldChange("power", "running", "stopped", ChangeEffect.NONE, ""));
+        fields.putIfAbsent("power", LEFT_OFF);
       }
       merge(changed);
     }

@@ -120,7 +120,11 @@ public final class OwnSnapshot {
 
   /** True for a snapshot that PIVM has only taken to clone from it. */
   public static boolean isForClone(Snapshot snapshot) {
-    return snapshot.name().matches("clone_to_\\d+") && snapshot.description().startsWith(MARK);
+    return isForClone(snapshot.name(), snapshot.description());
+  }
+
+  public static boolean isForClone(String name, String description) {
+    return name.matches("clone_to_\\d+") && description.startsWith(MARK);
   }
 
   /** The name of the step that deletes the safety snapshot with this name. */

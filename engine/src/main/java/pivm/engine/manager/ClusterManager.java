@@ -27,6 +27,7 @@ import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.query.HealthWatch;
 import pivm.engine.manager.rebuild.RebuildRecord;
+import pivm.engine.memory.Owed;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.settings.GitKeys;
@@ -65,6 +66,7 @@ public final class ClusterManager implements AutoCloseable {
 
   private boolean entriesOutdated;
   private boolean forPower;
+  private @Nullable Owed resumed;
 
   private ClusterManager(Workspace workspace, ManagerCaller caller, ClusterConnection connection) {
     if (connection.ssh() != null
@@ -167,14 +169,14 @@ public final class ClusterManager implements AutoCloseable {
    * @throws PivmException if the run doesn't exist
    */
   public Request.Undo undo(List<String> words) {
-    return new UndoTarget(context().store()).of(words, this::guests);
+    return context().records().undo(words, this::guests);
   }
 
   /**
    * Returns the runs that were fully undone since a given time, each with the run that undid it.
    */
   public SortedMap<String, String> undoneSince(Instant since) {
-    return new UndoTarget(context().store()).undoneSince(since);
+    return context().records().undoneSince(since);
   }
 
   /**
@@ -278,6 +280,16 @@ public final class ClusterManager implements AutoCloseable {
     }
   }
 
+  /** Makes this manager's next runs part of an unfinished request. */
+  public void resume(Owed request) {
+    resumed = request;
+  }
+
+  /** True if the request that is resumed has yet to back up what it destroys. */
+  public boolean owesBackup() {
+    return resumed != null && resumed.backsUpFirst();
+  }
+
   /** Keeps the guests of the last action on hold, because their entries couldn't be updated. */
   void keepHolds() {
     entriesOutdated = true;
@@ -330,6 +342,7 @@ public final class ClusterManager implements AutoCloseable {
         this::plan,
         own,
         gate,
+        new RequestRecorder(context(), workspace, resumed),
         this::checkManifestsApply,
         planned -> new LoginNeed(this, List.of(planned)),
         caller.hasTurn());

@@ -35,7 +35,11 @@ import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.ClusterBackups;
 import pivm.engine.manager.query.NamedGuest;
+import pivm.engine.manager.record.RequestRecords;
+import pivm.engine.memory.Duty;
+import pivm.engine.memory.RequestRecord;
 import pivm.engine.memory.RunChanges;
+import pivm.engine.memory.UndoRemainders;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -63,6 +67,7 @@ import pivm.engine.observe.ConfigReading;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
+import pivm.engine.run.history.History;
 import pivm.engine.workers.collection.CollectionReading;
 import pivm.engine.workers.collection.CollectionsUndo;
 import pivm.engine.workers.collection.SecretComparison;
@@ -240,8 +245,15 @@ record RecoveryRequests(
   }
 
   PreparedPlan undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
-    var target = new UndoTarget(parts.context().store());
-    RunChanges changes = target.changes(request);
+    RequestRecords records = parts.context().records();
+    RequestRecord record = records.of(request.run());
+    RunChanges changes =
+        record.changes(
+            request.guests(), this::isOff, new History(parts.context().store())::runsAffecting);
+    List<Duty.CleanUp> cleanUps =
+        record.cleanUps(parts.context().requests().owed(Duty.CleanUp.class));
+    SortedSet<Integer> named = changes.vmids();
+    cleanUps.forEach(one -> named.add(one.vmid()));
     var undone = new AtomicReference<UndoPlanner.Result>();
     var objects = new AtomicReference<CollectionsUndo>();
     List<UndoRemainder> remains = new ArrayList<>();
@@ -263,7 +275,7 @@ record RecoveryRequests(
                     .and(new DanglingNames(parts.context(), declared, workspace, request)))
             .planDirectly(
                 declared.guests(),
-                changes.vmids(),
+                named,
                 (inventory, all) -> {
                   Function<Inventory, Plan> guests =
                       then -> {
@@ -308,9 +320,9 @@ record RecoveryRequests(
                   if (!changes.objects().isEmpty() && !undone.get().edits().isEmpty()) {
                     objects.set(undo.apply(undone.get().edits()));
                   }
-                  return objects.get().plan();
+                  return withCleanUps(objects.get().plan(), cleanUps, inventory);
                 },
-                answers.with(changes.vmids()).undoing(changes.vmids()));
+                answers.with(named).undoing(changes.vmids()));
     warnOfSecrets(planned.plan());
     UndoPlanner.Result result = undone.get();
     List<EntryEdit> edits = new ArrayList<>(result.edits());
@@ -321,25 +333,37 @@ record RecoveryRequests(
         .filter(vmid ->
             planned.inventory().guest(vmid) == null
                 && declared.guests().guest(vmid) != null
-                && target.hasDestroyed(request, vmid))
+                && record.isDestroyedByUndo(vmid))
         .forEach(vmid -> edits.add(new EntryEdit(vmid, List.of(), null)));
-    new ManifestEdits(workspace, parts.context().store()).requireRemovable(edits);
+    new ManifestEdits(workspace).requireRemovable(edits);
     remains.addAll(result.remains());
     objectEdits.addAll(objects.get().edits());
     remains.addAll(objects.get().remains());
-    remains.addAll(target.actions(request, changes, planned.inventory()));
+
     remains.addAll(
-        UndoTarget.remains(changes, request.run(), withWaysBack(planned.inventory(), changes)));
+        UndoRemainders.of(record, request, changes, withWaysBack(planned.inventory(), changes)));
     return new PreparedPlan(
         request,
         planned,
-        target.earlierPart(request),
+        request.guests().isEmpty() ? records.earlierPart(record) : List.of(),
         new TreeMap<>(),
         null,
         remains,
         simplify(Stream.concat(edits.stream(), objects.get().memberEdits().stream()).toList()),
         objectEdits,
         PlanRenewal.none());
+  }
+
+  private boolean isOff(int vmid) {
+    ObservedGuest guest = parts.context().observer().guest(vmid);
+    return guest != null && !guest.running();
+  }
+
+  private static Plan withCleanUps(Plan undo, List<Duty.CleanUp> cleanUps, Inventory inventory) {
+    return cleanUps.stream()
+        .filter(one -> !one.isMet(inventory.guest(one.vmid())))
+        .map(one -> one.request().action().plan(NamedGuest.in(inventory, one.vmid()), inventory))
+        .reduce(undo, (all, one) -> Planner.together(List.of(all, one)));
   }
 
   private void warnOfSecrets(Plan plan) {

@@ -29,7 +29,7 @@ import pivm.engine.manager.order.ScheduleOutlook;
 import pivm.engine.manager.order.WindowRestarts;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.memory.OpenRequest;
+import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.StepStatus;
@@ -42,6 +42,7 @@ import pivm.engine.rails.review.PersonalSteps;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.request.Request;
+import pivm.engine.run.RunCause;
 import pivm.engine.run.history.History;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
@@ -59,6 +60,7 @@ record RequestApplier(
     Planner planning,
     AnswerStore answerStore,
     AssistantGate gate,
+    RequestRecorder recorder,
     Consumer<Request> sourceCheck,
     Function<PlanningResult, LoginNeed> loginNeed,
     boolean hasTurn) {
@@ -109,7 +111,7 @@ record RequestApplier(
     }
     gate.begin(approved);
     new ActionHolds(parts.context().books()).update(approved, parts.context().store());
-    var edits = new ManifestEdits(workspace, parts.context().store());
+    var edits = new ManifestEdits(workspace);
     if (request instanceof Request.Act act && act.action().power() == DesiredGuest.Power.STOPPED) {
       parts.context().requests().keepStopped(act.vmids());
     }
@@ -118,38 +120,35 @@ record RequestApplier(
         remember(approved, approved.planned());
       }
       edits.follow(approved, null);
+      closeUndo(approved);
       gate.end(approved, null);
       if (request instanceof Request.Resume(int vmid)) {
         parts.unfinishedRestores().forget(vmid);
       }
 
       switchedBack(prepared, approved).after(request, null);
-      parts.context().requests().checkStarts(parts.context().observer());
+      parts.context().requests().check(parts.context().observer());
       return new ApplyOutcome(approved, null, null);
     }
-    if (request instanceof Request.Undo) {
-      new OpenUndo(parts.context().store()).begin(approved.planned().plan().id());
-    }
-
     // The health checks take their time, and earlier runs must keep their work until this one
     // begins.
     rollback().before(approved);
-    OpenRequest open = recorder().begin(approved);
+    RequestRecorder.Begun begun = recorder.begin(approved);
     Integer replaced = parts.unfinishedRestores().begin(approved);
-    RunResult result = runHolding(turn, approved, answers, open);
+    RunResult result = runHolding(turn, approved, answers, begun);
     PreparedPlan again = replaced == null ? null : withoutDeviceNodes(replaced, result);
     if (again != null) {
       workspace.remark(
           "The backup holds device nodes, which an unprivileged container can't have. Restoring it without them.");
       approved = again;
       replaced = parts.unfinishedRestores().begin(again);
-      result = run(turn, again, unanswered());
+      result = run(turn, again, unanswered(), null);
     }
     if (replaced != null) {
       parts.unfinishedRestores().end(replaced, approved, result);
     }
     if (!holds(request) && result.succeeded()) {
-      recorder().succeeded(open);
+      recorder.succeeded(begun.open());
     }
     gate.end(approved, result);
     if (result.succeeded()
@@ -159,9 +158,12 @@ record RequestApplier(
     }
     try {
       edits.follow(approved, result);
+      if (result.succeeded()) {
+        closeUndo(approved);
+      }
       switchedBack(prepared, approved).after(request, result);
-      rollback().after(back -> run(turn, back, unanswered()), turn.hasRootLogin());
-      client.leftOff(recorder().leftOff(open), result);
+      rollback().after(back -> run(turn, back, unanswered(), null), turn.hasRootLogin());
+      client.leftOff(recorder.leftOff(begun.open()), result);
       @Nullable PlanningResult left = left(approved, answers);
 
       return new ApplyOutcome(approved, result, left);
@@ -171,8 +173,10 @@ record RequestApplier(
     }
   }
 
-  private RequestRecorder recorder() {
-    return new RequestRecorder(parts.context(), workspace);
+  private void closeUndo(PreparedPlan approved) {
+    if (approved.request() instanceof Request.Undo undo) {
+      new ActionHolds(parts.context().books()).release(recorder.undone(undo, approved.planned()));
+    }
   }
 
   /** The git agent needs no holds, because it only applies what commits change. */
@@ -182,20 +186,20 @@ record RequestApplier(
 
   /** A run with holds only counts as finished once the caller has updated the entries. */
   private RunResult runHolding(
-      Turn turn, PreparedPlan approved, PlanApprovals answers, OpenRequest open)
+      Turn turn, PreparedPlan approved, PlanApprovals answers, RequestRecorder.Begun begun)
       throws InterruptedException {
     if (!holds(approved.request())) {
-      return run(turn, approved, answers);
+      return run(turn, approved, answers, begun.line());
     }
     var holds = new ActionHolds(parts.context().books());
     Set<Integer> held = holds.begin(approved);
     try {
-      RunResult result = run(turn, approved, answers);
+      RunResult result = run(turn, approved, answers, begun.line());
       held.removeAll(new ApplyOutcome(approved, result, null).unsettled());
       turn.atEnd(() -> {
         holds.release(held);
         if (result.succeeded()) {
-          recorder().succeeded(open);
+          recorder.succeeded(begun.open());
         }
       });
       return result;
@@ -373,7 +377,7 @@ record RequestApplier(
     if (assistant) {
       gate.begin(prepared);
     }
-    RunResult result = run(turn, prepared, answers);
+    RunResult result = run(turn, prepared, answers, null);
     gate.end(prepared, result);
     return new ApplyOutcome(prepared, result, null);
   }
@@ -397,7 +401,7 @@ record RequestApplier(
 
   private void settled(Turn turn, ApplyClient client) throws InterruptedException {
     client.settled(turn.settle());
-    rollback().after(back -> run(turn, back, unanswered()), false);
+    rollback().after(back -> run(turn, back, unanswered(), null), false);
   }
 
   /** Applies the user's decision to the plan. */
@@ -445,9 +449,13 @@ record RequestApplier(
     applied.with(now).recordSynced(parts.context().store());
   }
 
-  private RunResult run(Turn turn, PreparedPlan approved, PlanApprovals answers)
+  private RunResult run(
+      Turn turn,
+      PreparedPlan approved,
+      PlanApprovals answers,
+      JournalRecord.@Nullable Requested line)
       throws InterruptedException {
-    return turn.run(approved, answers, CausingCommit.of(approved));
+    return turn.run(approved, answers, new RunCause(CausingCommit.of(approved), line));
   }
 
   Turn turn(Request request, ApplyClient client) {

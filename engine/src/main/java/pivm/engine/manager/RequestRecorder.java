@@ -1,18 +1,34 @@
 package pivm.engine.manager;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.memory.Duty;
+import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.NewRun;
 import pivm.engine.memory.OpenRequest;
+import pivm.engine.memory.Owed;
+import pivm.engine.memory.RequestRecord;
+import pivm.engine.memory.RunChanges;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 
-/** Keeps the record of a request up to date, from just before its run until it owes nothing. */
-record RequestRecorder(PipelineContext context, Workspace workspace) {
+/**
+ * Keeps the record of a request up to date, from just before its run until it owes nothing.
+ *
+ * @param resumed the request that the runs continue; null if they are new ones
+ */
+record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable Owed resumed) {
+  /** A run's duties, and the line for its journal. */
+  record Begun(OpenRequest open, JournalRecord.Requested line) {}
+
   /** Records a plan that is about to run. */
-  OpenRequest begin(PreparedPlan approved) {
+  Begun begin(PreparedPlan approved) {
     PlanningResult planned = approved.planned();
     var run =
         new NewRun(
@@ -26,11 +42,11 @@ record RequestRecorder(PipelineContext context, Workspace workspace) {
     options.keySet().retainAll(Workspace.MANIFESTS);
     OpenRequest open =
         run.open(
-            null,
             new OpenRequest.Folder(workspace.directory().toString(), options),
             context.time().now());
     context.requests().add(open, run::leftOf);
-    return open;
+    return new Begun(
+        open, run.requested(resumed == null ? run.repeated() : resumed.run().first(), open.at()));
   }
 
   /** Ends the work of a request whose run has succeeded, once its entries agree with that. */
@@ -46,8 +62,36 @@ record RequestRecorder(PipelineContext context, Workspace workspace) {
 
   /** Returns those of a request's guests that ran before, and are off. */
   SortedSet<Integer> leftOff(OpenRequest open) {
-    SortedSet<Integer> off = context.requests().checkStarts(context.observer());
+    SortedSet<Integer> off = context.requests().check(context.observer());
     off.retainAll(open.duties(Duty.Start.class).stream().map(Duty.Start::vmid).toList());
     return off;
+  }
+
+  /**
+   * Closes an undo whose manifests are written, and gives up the rest of the request that it has
+   * undone.
+   *
+   * @return the guests that the undone request no longer has to hold
+   */
+  Set<Integer> undone(Request.Undo undo, PlanningResult planned) {
+    Set<Integer> guests = new HashSet<>();
+    if (!planned.plan().obstacles().isEmpty()) {
+      return guests;
+    }
+    RequestRecord record = context.records().of(undo.run());
+    record
+        .undoing()
+        .forEach(one -> context.requests().end(one.open(), Duty.Entries.class::isInstance));
+    for (Owed owed : record.open()) {
+      Set<Address> objects = owed.undoneBy(undo);
+      objects.stream().filter(Address::isGuest).forEach(one -> guests.add(one.vmid()));
+      context.requests().change(one -> one.isSame(owed.open()) ? one.without(objects) : one);
+    }
+    record.runs().stream()
+        .flatMap(run -> RunChanges.of(run).guests().values().stream())
+        .filter(one ->
+            !one.destroyed() && (undo.guests().isEmpty() || undo.guests().contains(one.vmid())))
+        .forEach(one -> guests.add(one.vmid()));
+    return guests;
   }
 }

@@ -14,6 +14,7 @@ import pivm.engine.manager.request.RequestWords;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.request.Request;
+import pivm.engine.run.RunCause;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.lock.ClusterLock;
@@ -184,10 +185,7 @@ final class Turn implements AutoCloseable {
     }
   }
 
-  /**
-   * @param commit the commit that caused the run; null if there is none
-   */
-  RunResult run(PreparedPlan approved, PlanApprovals answers, @Nullable String commit)
+  RunResult run(PreparedPlan approved, PlanApprovals answers, RunCause cause)
       throws InterruptedException {
     PlanApplier held = take();
     var stop = new StopSignal();
@@ -208,7 +206,7 @@ final class Turn implements AutoCloseable {
                 answers.use(planned);
                 return approved.renewal().renew(planned);
               },
-              commit,
+              cause,
               login);
       answers.ended(result);
       approved.renewal().ended(result);

@@ -41,21 +41,19 @@ import pivm.engine.run.progress.StepResult;
  * order.
  */
 public final class Executor {
-  private final @Nullable String commit;
+  private final RunCause cause;
   private final @Nullable History history;
 
   public Executor() {
-    this(null, null);
+    this(RunCause.NONE, null);
   }
 
   /**
-   * @param commit the commit whose manifests the plans apply, for the journal; null if there is
-   *     none
    * @param history null if earlier runs are unknown
    */
-  public Executor(@Nullable String commit, @Nullable History history) {
+  public Executor(RunCause cause, @Nullable History history) {
     this.history = history;
-    this.commit = commit;
+    this.cause = cause;
   }
 
   /**
@@ -67,7 +65,7 @@ public final class Executor {
    *     in that case
    */
   public RunResult run(ReviewedPlan plan, RunContext context, RunEventListener listener) {
-    return new Execution(plan, context, listener, history).run(commit);
+    return new Execution(plan, context, listener, history).run(cause);
   }
 
   /** The state of a run. Only the thread that executes the run uses these fields. */
@@ -115,9 +113,9 @@ public final class Executor {
           new StepSchedule(plan.runnable(), context.limits().perNode(), context.limits().total());
     }
 
-    RunResult run(@Nullable String commit) {
+    RunResult run(RunCause cause) {
       Instant began = recorder.now();
-      begin(commit);
+      begin(cause);
       while (true) {
         startAll();
         if (schedule.idle()) {
@@ -128,7 +126,7 @@ public final class Executor {
       return finish(began);
     }
 
-    private void begin(@Nullable String commit) {
+    private void begin(RunCause cause) {
       List<StepId> ids = plan.plan().steps().stream().map(Step::stepId).toList();
       recorder.write(
           new JournalRecord.RunStarted(
@@ -141,9 +139,10 @@ public final class Executor {
               context.connection().cluster(),
               plan.plan().changes().stream().map(Change::sentence).toList(),
               plan.verdicts(),
-              commit,
+              cause.commit(),
               plan.plan().changes().stream().map(Change::summary).toList(),
               ids));
+      Optional.ofNullable(cause.request()).ifPresent(recorder::write);
       recordPreflights();
       recorder.publish(
           new RunEvent.RunStarted(

@@ -13,26 +13,21 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.restore.FormerNeeds;
-import pivm.engine.manager.OpenUndo;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.settings.GitKeys;
-import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
-import pivm.engine.store.Store;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 
 /** Updates the manifests after an action, so that applying them doesn't revert the action. */
 public final class ManifestEdits {
   private final Workspace workspace;
-  private final Store store;
 
-  public ManifestEdits(Workspace workspace, Store store) {
+  public ManifestEdits(Workspace workspace) {
     this.workspace = workspace;
-    this.store = store;
   }
 
   /**
@@ -64,10 +59,6 @@ public final class ManifestEdits {
                 workspace.remark(
                     workspace.relative(file)
                         + " was reverted too. Commit it, so that git agrees with the cluster."));
-      }
-      if (applied.request() instanceof Request.Undo
-          && applied.planned().plan().obstacles().isEmpty()) {
-        new OpenUndo(store).end();
       }
     } catch (IOException unwritable) {
       throw new PivmException(

@@ -112,7 +112,6 @@ public final class EarlierRun {
               start.plan(),
               start.at(),
               requests.time().now().plus(OpenRequest.KEPT),
-              null,
               request,
               OpenRequest.Folder.ANY,
               List.of(work)),

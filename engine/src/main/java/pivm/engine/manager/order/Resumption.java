@@ -165,7 +165,7 @@ public final class Resumption {
 
   private ExitCode finish() throws IOException, InterruptedException {
     client.settle();
-    requests().checkStarts(manager.context().observer());
+    requests().check(manager.context().observer());
     OpenRequest recorded = latest();
     if (recorded != null) {
       return finish(requests().owed(recorded));
@@ -187,6 +187,7 @@ public final class Resumption {
   }
 
   private ExitCode finish(Owed owed) throws IOException, InterruptedException {
+    owed.run().requireIntact();
     OpenRequest begun = owed.open();
     // Release 1.1 also held the guests whose sets follow an action.
     SortedSet<Integer> followers = begun.guests();
@@ -207,6 +208,7 @@ public final class Resumption {
         manager.source() == null ? inFolder(begun) : client.inGit(begun.request());
     ExitCode ended = null;
     try (ClusterManager own = ClusterManager.open(workspace, caller)) {
+      own.resume(owed);
       ExitCode exit = ExitCode.DONE;
       ApplyOutcome outcome = null;
       boolean waits = false;
@@ -253,7 +255,7 @@ public final class Resumption {
           requests().endWork(outcome.prepared().planned().plan().id());
         }
       }
-      if (rest != null || sets != null || edited || !stopped.isEmpty()) {
+      if (rest != null || sets != null || edited || !owed.starts().isEmpty()) {
         tried.add(begun.plan());
         ended = waits ? ExitCode.of(List.of(exit, ExitCode.PARTLY_DONE)) : exit;
       }

@@ -4,6 +4,7 @@ import java.time.ZoneId;
 import java.util.TreeSet;
 import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.record.OpenRequests;
+import pivm.engine.manager.record.RequestRecords;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
@@ -149,5 +150,9 @@ public record PipelineContext(
 
   public OpenRequests requests() {
     return new OpenRequests(store(), time());
+  }
+
+  public RequestRecords records() {
+    return new RequestRecords(requests());
   }
 }

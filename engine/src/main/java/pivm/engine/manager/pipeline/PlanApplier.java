@@ -12,6 +12,7 @@ import pivm.engine.memory.Run;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.run.Executor;
+import pivm.engine.run.RunCause;
 import pivm.engine.run.RunContext;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
@@ -103,14 +104,13 @@ public final class PlanApplier implements AutoCloseable {
    */
   public RunResult run(PlanningResult planned, StopSignal stop, RunEventListener listener)
       throws InterruptedException {
-    return run(planned, stop, listener, PlanRenewal.none(), null, null);
+    return run(planned, stop, listener, PlanRenewal.none(), RunCause.NONE, null);
   }
 
   /**
    * Runs a plan.
    *
    * @param renewal updates the plan once the cluster's lock is held
-   * @param commit the commit whose manifests the plan applies; null if there is none
    * @param login sends the changes to access; null if no person is logged in
    */
   public RunResult run(
@@ -118,14 +118,14 @@ public final class PlanApplier implements AutoCloseable {
       StopSignal stop,
       RunEventListener listener,
       PlanRenewal renewal,
-      @Nullable String commit,
+      RunCause cause,
       @Nullable OwnLogin login)
       throws InterruptedException {
     try (Proxmox person = login == null ? null : login.lasting();
         ClusterLock.Held held =
             pipelineContext.clusterLock().takeToChange(waiting(stop, listener))) {
       PlanningResult now = renewal.renew(planned);
-      return run(now, stop, listener, held, commit, person);
+      return run(now, stop, listener, held, cause, person);
     }
   }
 
@@ -148,7 +148,7 @@ public final class PlanApplier implements AutoCloseable {
       StopSignal stop,
       RunEventListener listener,
       ClusterLock.Held held,
-      @Nullable String commit,
+      RunCause cause,
       @Nullable Proxmox person) {
     var guard =
         new RailGuard(
@@ -171,7 +171,7 @@ public final class PlanApplier implements AutoCloseable {
       new DueSetups(pipelineContext.store()).expect(planned.reviewed().runnable());
       new FormerMemories(pipelineContext.store())
           .expect(planned.reviewed().runnable(), planned.inventory(), pipelineContext.time().now());
-      return new Executor(commit, history).run(planned.reviewed(), context, listener);
+      return new Executor(cause, history).run(planned.reviewed(), context, listener);
     }
   }
 

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.FoundValues;
 import pivm.engine.memory.OpenRequest;
@@ -18,6 +20,8 @@ import pivm.proxmox.json.Json;
 /** Reads the documents in which releases up to 1.2 kept unfinished work, as open requests. */
 final class EarlierRecords {
   private static final String RUNS = "unfinished-runs";
+
+  private static final String UNDO = "undo";
 
   private record Begun(
       String plan,
@@ -34,12 +38,17 @@ final class EarlierRecords {
   static List<OpenRequest> read(Store store) {
     List<OpenRequest> all =
         new ArrayList<>(OpenRequestForm.read(RUNS, store.read(RUNS), EarlierRecords::run));
+    String undo = store.read(UNDO).asObject().text("plan");
+    PlanRecord plan = undo == null ? null : new PlanRecords(store).find(undo);
+    if (plan != null && plan.asked().request() instanceof Request.Undo request) {
+      all.add(open(plan.id(), plan.at(), request, List.of(new Duty.Entries())));
+    }
     return all;
   }
 
   /** Call this once their records are stored in the present format. */
   static void clear(Store store) {
-    Stream.of(RUNS)
+    Stream.of(RUNS, UNDO)
         .filter(name -> !store.read(name).isNull())
         .forEach(name -> store.change(name, _ -> Json.Null.NULL));
   }
@@ -55,9 +64,13 @@ final class EarlierRecords {
         begun.plan,
         begun.at,
         begun.at.plus(OpenRequest.KEPT),
-        null,
         begun.request,
         new OpenRequest.Folder(begun.directory, begun.options),
         duties);
+  }
+
+  private static OpenRequest open(String plan, Instant at, Request request, List<Duty> duties) {
+    return new OpenRequest(
+        plan, at, at.plus(OpenRequest.KEPT), request, OpenRequest.Folder.ANY, duties);
   }
 }

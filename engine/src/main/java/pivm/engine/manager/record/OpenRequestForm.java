@@ -30,7 +30,15 @@ final class OpenRequestForm {
           Duty.class,
           PARTS,
           "duty",
-          Map.of("changes", Duty.Changes.class, "start", Duty.Start.class));
+          Map.of(
+              "changes",
+              Duty.Changes.class,
+              "start",
+              Duty.Start.class,
+              "entries",
+              Duty.Entries.class,
+              "clean-up",
+              Duty.CleanUp.class));
   private static final RecordCodec CODEC =
       PARTS.with(
           new RecordCodec.Adapter<>(

@@ -14,8 +14,11 @@ import pivm.engine.memory.OpenRequest;
 import pivm.engine.memory.Owed;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
@@ -106,12 +109,13 @@ public record OpenRequests(Store store, TimeSource time) {
   }
 
   /**
-   * Ends the duty to start the guests that run, so that they stay off if a person shuts them down
-   * later.
+   * Ends the duties that are met, by whomever. So a guest that has run again stays off if a person
+   * shuts it down later.
    *
    * @return the guests that are still owed a start, and are known to be off
    */
-  public SortedSet<Integer> checkStarts(Observer observer) {
+  public SortedSet<Integer> check(Observer observer) {
+    checkCleanUps(observer);
     var off = new TreeSet<Integer>();
     for (Owed owed : owed(Duty.Start.class)) {
       if (owed.run().ended() == null) {
@@ -133,6 +137,25 @@ public record OpenRequests(Store store, TimeSource time) {
       end(owed.open(), duty -> duty instanceof Duty.Start(int vmid, _) && !left.contains(vmid));
     }
     return off;
+  }
+
+  /** Ends the duty to delete the snapshots that are gone. */
+  private void checkCleanUps(Observer observer) {
+    for (Owed owed : owed(Duty.CleanUp.class)) {
+      for (Duty.CleanUp duty : owed.open().duties(Duty.CleanUp.class)) {
+        try {
+          var vmid = new TreeSet<>(List.of(duty.vmid()));
+          Inventory seen = observer.observe(ObservationRequest.of(vmid));
+          if (owed.run().ended() != null
+              && duty.isMet(
+                  observer.details(seen, PlanningNeeds.forReview(vmid, seen)).guest(duty.vmid()))) {
+            end(owed.open(), duty::equals);
+          }
+        } catch (ProxmoxException unread) {
+          // The duty stays until the guest can be read.
+        }
+      }
+    }
   }
 
   /** Takes guests out of the requests that have left them off, so that nothing starts them. */

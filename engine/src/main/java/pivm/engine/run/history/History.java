@@ -5,6 +5,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
@@ -144,6 +145,29 @@ public final class History {
   /** Returns the names of all runs, newest first. */
   public List<String> names() {
     return names(Integer.MAX_VALUE);
+  }
+
+  /**
+   * Returns the runs of a request, oldest first.
+   *
+   * @param first its first run, which may have been on another node
+   */
+  public List<Run> ofRequest(String first) {
+    // The runs of one second are in no certain order.
+    String second = first.substring(0, first.indexOf('-') + 1);
+    List<Run> runs = new ArrayList<>();
+    List<String> names = names();
+    int place = names.indexOf(first);
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      String text = place < 0 || i <= place || name.startsWith(second) ? store.journal(name) : "";
+      if (i == place || text.contains(first)) {
+        runs.addFirst(parse(name, text));
+      }
+    }
+    runs.removeIf(run -> !run.first().equals(first));
+    runs.sort(Comparator.comparing(run -> !run.id().equals(first)));
+    return runs;
   }
 
   /** Returns the run with exactly that name. */

@@ -51,6 +51,7 @@ final class RecordForm {
           "record",
           Map.ofEntries(
               Map.entry("run-started", JournalRecord.RunStarted.class),
+              Map.entry("requested", JournalRecord.Requested.class),
               Map.entry("intent", JournalRecord.Intent.class),
               Map.entry("changing", JournalRecord.Changing.class),
               Map.entry("task", JournalRecord.TaskKnown.class),

@@ -37,7 +37,8 @@ public final class RunJournal implements Journal, AutoCloseable {
           JournalRecord.CallSent _,
           JournalRecord.RunEnded _ ->
           true;
-      case JournalRecord.Changing _,
+      case JournalRecord.Requested _,
+          JournalRecord.Changing _,
           JournalRecord.TaskKnown _,
           JournalRecord.Settled _,
           JournalRecord.Remark _ ->

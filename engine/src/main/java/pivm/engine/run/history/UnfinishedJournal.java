@@ -58,7 +58,8 @@ public final class UnfinishedJournal {
             case JournalRecord.Mark mark -> open.contains(mark.step());
             case JournalRecord.Removing removing -> open.contains(removing.step());
             case JournalRecord.TaskKnown task -> tasks++ < LAST_TASKS || open.contains(task.step());
-            case JournalRecord.Changing _,
+            case JournalRecord.Requested _,
+                JournalRecord.Changing _,
                 JournalRecord.Settled _,
                 JournalRecord.Remark _,
                 JournalRecord.RunEnded _ ->

@@ -4,9 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.UndoTarget;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.query.Visibility;
+import pivm.engine.manager.record.OpenRequests;
+import pivm.engine.manager.record.RequestRecords;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.AccessRights;
@@ -15,6 +16,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
+import pivm.proxmox.TimeSource;
 import pivm.server.manager.UserLookup;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
@@ -148,12 +150,13 @@ public record RunApi(
     JournalRecord.RunStarted start = PastRuns.start(run);
     Actor actor = Actor.parse(start.actor());
     String commit = PastRuns.commit(start);
-    String undoneBy = new UndoTarget(view.store()).undoneSince(start.at()).get(run.id());
+    var records = new RequestRecords(new OpenRequests(view.store(), TimeSource.system()));
+    String undoneBy = records.undoneSince(start.at()).get(run.id());
     CommitLine line =
         commit == null
             ? null
             : index.commits().line(commit, new PlanFilter(view.planned(), rights));
-    Request.Undo undo = new UndoTarget(view.store()).undone(run);
+    Request.Undo undo = records.requested(run).undoes();
     String purpose =
         undo != null
             ? "Undo of run " + Run.shortId(undo.run())

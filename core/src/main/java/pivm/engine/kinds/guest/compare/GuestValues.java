@@ -39,7 +39,7 @@ import pivm.proxmox.schema.ValueKind;
 /** Lists the values of guests and their entries field by field; see {@link FieldSelection}. */
 public final class GuestValues {
 
-  static final String POWER = "power";
+  public static final String POWER = "power";
   static final String NAME = "hostname";
   static final String CLOUD_INIT = "cloud_init";
 

@@ -1,0 +1,268 @@
+package pivm.engine.memory;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.operation.BootDevices;
+import pivm.engine.model.operation.HealthOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.GuestRunChanges;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.request.Request;
+import pivm.proxmox.GuestType;
+
+/**
+ * What PIVM remembers of a request. Success, failure, and a kill with its resume all have the same
+ * way back.
+ *
+ * @param asked the line about the request in its first run
+ * @param runs oldest first
+ * @param open what it still owes
+ * @param undoing what the unfinished attempts to go back still owe, oldest first
+ */
+public record RequestRecord(
+    JournalRecord.Requested asked, List<Run> runs, List<Owed> open, List<Owed> undoing) {
+  /** Picks a request's own from all open requests. */
+  public static RequestRecord of(JournalRecord.Requested asked, List<Run> runs, List<Owed> all) {
+    Set<String> ids = runs.stream().map(Run::id).collect(Collectors.toSet());
+    return new RequestRecord(
+        asked,
+        runs,
+        all.stream().filter(one -> ids.contains(one.run().id())).toList(),
+        all.stream()
+            .filter(one ->
+                one.open().request() instanceof Request.Undo undo && ids.contains(undo.run()))
+            .toList());
+  }
+
+  /** Returns the runs that did what was asked, without the revert after a failed health check. */
+  public List<Run> forward() {
+    return runs.stream()
+        .filter(run -> {
+          JournalRecord.Requested line = run.requested();
+          return asked.undoes() != null || line == null || line.undoes() == null;
+        })
+        .toList();
+  }
+
+  public boolean isComplete() {
+    JournalRecord.RunEnded end = runs.getLast().ended();
+    return end != null
+        && end.result().equals("done")
+        && open.stream().noneMatch(one -> one.open().has(Duty.Entries.class));
+  }
+
+  /**
+   * Returns the request that goes back, or that finishes this one if it is an incomplete undo.
+   *
+   * @param guests empty for all
+   */
+  public Request.Undo undo(SortedSet<Integer> guests) {
+    Request.Undo begun = isComplete() ? null : asked.undoes();
+    return begun == null
+        ? new Request.Undo(forward().getLast().id(), guests)
+        : new Request.Undo(begun.run(), guests.isEmpty() ? begun.guests() : guests);
+  }
+
+  /**
+   * True if a person's request has work left on one of some guests, or on anything if there are
+   * none.
+   */
+  public boolean isPending(Set<Integer> guests) {
+    JournalRecord.RunStarted start = runs.getFirst().started();
+    return start != null
+        && Actor.parse(start.actor()) instanceof Actor.Human
+        && open.stream()
+            .map(Owed::open)
+            .filter(OpenRequest::endsWithUndo)
+            .anyMatch(one ->
+                guests.isEmpty()
+                    ? one.has(Duty.Changes.class) || one.has(Duty.CleanUp.class)
+                    : !Collections.disjoint(guests, one.guests()));
+  }
+
+  /**
+   * Returns what differs from the state before the request.
+   *
+   * @param guests empty for everything
+   * @param isOff tells whether a guest is off now
+   * @param history gives a guest's runs, newest first
+   */
+  public RunChanges changes(
+      Set<Integer> guests, IntPredicate isOff, IntFunction<Iterable<Run>> history) {
+    runs.forEach(Run::requireIntact);
+    RunChanges all = RunChanges.of(forward());
+    var changed = new TreeMap<>(all.guests());
+    for (int vmid : broken(isOff)) {
+      changed.compute(vmid, (_, _) -> sinceItWorked(vmid, history));
+    }
+    Set<Integer> off =
+        undoing.stream().flatMap(one -> one.starts().stream()).collect(Collectors.toSet());
+    changed.replaceAll((vmid, done) -> {
+      FieldChange power = done.fields().get(GuestValues.POWER);
+      boolean owed = off.contains(vmid) && (power == null || "running".equals(power.from()));
+      GuestRunChanges whole = withBootOrder(owed ? done.with(RunChanges.LEFT_OFF) : done);
+      return asked.bringsBack() ? whole.asBroughtBack() : whole;
+    });
+    if (guests.isEmpty()) {
+      return new RunChanges(changed, all.objects(), all.works());
+    }
+    changed.keySet().retainAll(guests);
+    List<Work> checks =
+        all.wentOneByOne()
+            ? all.works().stream().filter(HealthOperation.class::isInstance).toList()
+            : List.of();
+    return new RunChanges(
+        changed,
+        List.of(),
+        Stream.<Work>concat(
+                checks.stream(),
+                all.firewalls().stream().filter(one -> guests.contains(one.vmid())))
+            .toList());
+  }
+
+  /** Returns the guests that didn't start, or didn't pass their health check. */
+  private Set<Integer> broken(IntPredicate isOff) {
+    var broken = new TreeSet<Integer>();
+    for (Run run : forward()) {
+      for (Run.StepRecord step : run.steps()) {
+        if (OwedStart.hasStarted(step)) {
+          broken.remove(step.vmid());
+        } else if (step.hasFailed()
+            && OwedStart.bringsUp(step.operation())
+            && (!undoing.isEmpty() || isOff.test(step.vmid()))) {
+          broken.add(step.vmid());
+        }
+      }
+    }
+    runs.stream()
+        .filter(_ -> asked.undoes() == null)
+        .flatMap(run -> Stream.ofNullable(run.requested()))
+        .flatMap(line -> Stream.ofNullable(line.undoes()))
+        .forEach(revert -> broken.addAll(revert.guests()));
+    return broken;
+  }
+
+  /**
+   * The cause may be older than the request: a value that was pending until its restart, or the
+   * change that first left the guest off. So a broken guest goes back to what it last ran with.
+   */
+  private @Nullable GuestRunChanges sinceItWorked(int vmid, IntFunction<Iterable<Run>> history) {
+    List<Run> all = Stream.concat(leftOffBy(vmid, history).stream(), forward().stream()).toList();
+    GuestRunChanges done = RunChanges.of(all).guests().get(vmid);
+    JournalRecord.Requested first = all.getFirst().requested();
+    for (FieldChange waiting :
+        first == null
+            ? List.<FieldChange>of()
+            : first.pending().getOrDefault(Integer.toString(vmid), List.of())) {
+      // Only a VM's restart is a single call, which changes no field.
+      done =
+          done != null
+              ? done
+              : new GuestRunChanges(
+                  GuestType.QEMU,
+                  vmid,
+                  false,
+                  "",
+                  false,
+                  true,
+                  new TreeMap<>(),
+                  new TreeSet<>(),
+                  false);
+      done =
+          done.with(
+              new FieldChange(
+                  waiting.path(),
+                  waiting.from(),
+                  done.fields().getOrDefault(waiting.path(), waiting).to(),
+                  ChangeEffect.NONE,
+                  ""));
+    }
+    return done;
+  }
+
+  /** Returns a guest's runs from the one that left it off up to this request, oldest first. */
+  private List<Run> leftOffBy(int vmid, IntFunction<Iterable<Run>> history) {
+    String since = asked.offSince().get(Integer.toString(vmid));
+    List<Run> between = new ArrayList<>();
+    for (Run run : since == null ? List.<Run>of() : history.apply(vmid)) {
+      between.addFirst(run);
+      if (run.id().equals(since)) {
+        between.forEach(Run::requireIntact);
+        return between.stream()
+            .takeWhile(one -> !one.first().equals(runs.getFirst().id()))
+            .toList();
+      }
+    }
+    return List.of();
+  }
+
+  /** True if an unfinished undo has destroyed the guest. */
+  public boolean isDestroyedByUndo(int vmid) {
+    GuestRunChanges done =
+        RunChanges.of(undoing.stream().map(Owed::run).toList()).guests().get(vmid);
+    return done != null && done.destroyed();
+  }
+
+  /** Returns the snapshots that were only taken for this request, out of those that are left. */
+  public List<Duty.CleanUp> cleanUps(List<Owed> all) {
+    Set<String> names =
+        runs.stream()
+            .flatMap(run -> run.planned().stream())
+            .filter(step -> step.is(Operation.Clone.class))
+            .map(step -> OwnSnapshot.forClone(step.vmid()))
+            .collect(Collectors.toSet());
+    return all.stream()
+        .flatMap(one ->
+            one.open().duties(Duty.CleanUp.class).stream()
+                .filter(duty -> open.contains(one) || names.contains(duty.snapshot())))
+        .toList();
+  }
+
+  /**
+   * Proxmox adds a drive to the boot order when it gets its medium back, and an interrupted undo
+   * leaves it there.
+   */
+  private GuestRunChanges withBootOrder(GuestRunChanges done) {
+    FieldChange own = done.fields().get(BootDevices.KEY);
+    boolean onlyDrives =
+        (own == null || Objects.equals(own.from(), own.to()))
+            && done.fields().keySet().stream()
+                .anyMatch(key -> DiskSetting.isDisk(GuestType.QEMU, key));
+    Run attempt = onlyDrives && !undoing.isEmpty() ? undoing.getFirst().run() : null;
+    if (attempt == null) {
+      return done;
+    }
+    List<String> steps =
+        attempt.steps().stream()
+            .filter(step -> step.vmid() == done.vmid())
+            .map(Run.StepRecord::step)
+            .toList();
+    return attempt.records().stream()
+        .flatMap(one ->
+            one instanceof JournalRecord.Changing changing && steps.contains(changing.step())
+                ? changing.fields().stream()
+                : Stream.empty())
+        .filter(field -> field.path().equals(BootDevices.KEY))
+        .filter(field -> !BootDevices.of(field.from()).containsAll(BootDevices.of(field.to())))
+        .findFirst()
+        .map(done::with)
+        .orElse(done);
+  }
+}

@@ -1,0 +1,177 @@
+package pivm.engine.manager.record;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.manager.order.PlanRecord;
+import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.memory.Duty;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.RequestRecord;
+import pivm.engine.memory.Run;
+import pivm.engine.memory.RunChanges;
+import pivm.engine.request.Request;
+import pivm.engine.run.history.History;
+
+/** Puts the records of requests together, from their journals and their open duties. */
+public final class RequestRecords {
+  private final OpenRequests open;
+  private final History history;
+
+  public RequestRecords(OpenRequests open) {
+    this.open = open;
+    this.history = new History(open.store());
+  }
+
+  /**
+   * Returns the record of the request that a run belongs to.
+   *
+   * @throws PivmException if the run doesn't exist
+   */
+  public RequestRecord of(String run) {
+    return of(
+        history
+            .run(run)
+            .orElseThrow(() ->
+                new PivmException(
+                    ExitCode.FAILED,
+                    List.of(
+                        "Run " + run + " no longer exists. Nothing was changed.",
+                        "To list all runs: pivm history"),
+                    null)));
+  }
+
+  private RequestRecord of(Run run) {
+    List<Run> runs = history.ofRequest(run.first());
+    return RequestRecord.of(requested(runs.getFirst()), runs, open.owed(Duty.class));
+  }
+
+  /** Earlier releases only kept a request with its plan, until that expired. */
+  public JournalRecord.Requested requested(Run run) {
+    JournalRecord.Requested line = run.requested();
+    if (line != null) {
+      return line;
+    }
+    JournalRecord.RunStarted start = run.started();
+    PlanRecord plan = start == null ? null : new PlanRecords(open.store()).find(start.plan());
+    return JournalRecord.Requested.of(
+        Instant.EPOCH, null, plan == null ? null : plan.asked().request(), Map.of(), Map.of());
+  }
+
+  /**
+   * Parses a run id followed by a list of guests; both are optional.
+   *
+   * @param guests resolves words to guests
+   */
+  public Request.Undo undo(List<String> words, Function<List<String>, SortedSet<Integer>> guests) {
+    Run named = words.isEmpty() ? null : named(words.getFirst());
+    List<String> rest = named == null ? words : words.subList(1, words.size());
+    SortedSet<Integer> vmids = rest.isEmpty() ? new TreeSet<>() : guests.apply(rest);
+    return named == null ? last(vmids) : new Request.Undo(named.id(), vmids);
+  }
+
+  /** A number can refer to either a run or a guest. */
+  private @Nullable Run named(String word) {
+    Run run = history.run(word).orElse(null);
+    boolean guest =
+        GuestChoice.isPlain(List.of(word))
+            && history.runsAffecting(Integer.parseInt(word)).iterator().hasNext();
+    if (run != null && guest) {
+      throw new PivmException(
+          ExitCode.WRONG_USAGE,
+          List.of(
+              word + " could mean run " + run.id() + " or guest " + word + ". Nothing was changed.",
+              "Enter more characters of the run id. If you mean the guest, put a run id before it."),
+          null);
+    }
+    return run;
+  }
+
+  private Request.Undo last(SortedSet<Integer> vmids) {
+    boolean latest = true;
+    for (Run run : history.latestFirst()) {
+      if (isToUndo(run, vmids, latest)) {
+        return of(run).undo(vmids);
+      }
+      latest = false;
+    }
+    throw new PivmException(
+        ExitCode.FAILED,
+        List.of(
+            vmids.isEmpty()
+                ? "No recorded run has changed anything."
+                : "No recorded run has changed "
+                    + String.join(", ", vmids.stream().map(String::valueOf).toList())
+                    + ".",
+            "To list all runs: pivm history"),
+        null);
+  }
+
+  /**
+   * Whoever undoes a request that has just failed doesn't mean an older one, even if it changed
+   * nothing.
+   */
+  private boolean isToUndo(Run run, Set<Integer> vmids, boolean latest) {
+    run.requireIntact();
+    RunChanges changes = RunChanges.of(run);
+    return (vmids.isEmpty() ? !changes.isEmpty() : !Collections.disjoint(vmids, changes.vmids()))
+        || (latest && of(run).isPending(vmids));
+  }
+
+  /**
+   * Returns the id of the latest run if a plain undo passes over its request, because that changed
+   * nothing.
+   */
+  public Optional<String> passedOver() {
+    return history.names(1).stream()
+        .findFirst()
+        .filter(name -> of(name).runs().stream().noneMatch(run -> isToUndo(run, Set.of(), true)));
+  }
+
+  /**
+   * Returns the runs that were fully undone since a given time, each with the run that undid it.
+   */
+  public SortedMap<String, String> undoneSince(Instant since) {
+    var undone = new TreeMap<String, String>();
+    for (Run run : history.begunSince(since)) {
+      // An undo no longer counts if it has itself been undone.
+      Request.Undo undo = undone.containsKey(run.id()) ? null : requested(run).undoes();
+      if (undo != null && undo.guests().isEmpty() && of(run).isComplete()) {
+        history.run(undo.run()).stream()
+            .flatMap(one -> history.ofRequest(one.first()).stream())
+            .forEach(one -> undone.putIfAbsent(one.id(), run.id()));
+      }
+    }
+    return undone;
+  }
+
+  /**
+   * Names the run before a request, if it applied a part of the same changes and left the rest to
+   * this one.
+   */
+  public List<String> earlierPart(RequestRecord record) {
+    Run first = record.runs().getFirst();
+    return history
+        .before(first.id())
+        .filter(run -> !RunChanges.of(run).isEmpty())
+        .limit(1)
+        .filter(run -> record.asked().undoes() == null && first.finishes(run))
+        .map(run ->
+            "This run finished the work of an earlier one. Afterwards, pivm undo "
+                + run.id()
+                + " reverts that too")
+        .toList();
+  }
+}
