@@ -188,10 +188,10 @@ class BrokenGuestTest {
     killedAfter("\"agent\": \"0\"");
     try (Stream<Path> files = Files.walk(folder.resolve("state"))) {
       for (Path file :
-          files.filter(one -> one.getFileName().toString().contains("health")).toList()) {
+          files.filter(one -> one.getFileName().toString().contains("requests")).toList()) {
         String earlier = Instant.now().minus(Duration.ofDays(2)).toString();
         Files.writeString(
-            file, Files.readString(file).replaceFirst("(\"since\": ?\")[^\"]+", "$1" + earlier));
+            file, Files.readString(file).replaceFirst("(\"at\": ?\")[^\"]+", "$1" + earlier));
       }
     }
 

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.request.Request;
 
@@ -47,4 +48,12 @@ public sealed interface Duty {
                   .noneMatch(one -> one.name().equals(snapshot) && OwnSnapshot.isForClone(one)));
     }
   }
+
+  /**
+   * A guest passed its health check before, and is reverted unless it does so afterwards.
+   *
+   * @param subject the guest's name in messages
+   * @param entry hash of its entry, to detect a later change
+   */
+  record Check(int vmid, String subject, String entry, GuestHealth health) implements Duty {}
 }

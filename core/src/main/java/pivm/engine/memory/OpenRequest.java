@@ -108,6 +108,13 @@ public record OpenRequest(
         || request instanceof Request.Undo;
   }
 
+  /** Gives up the checks of the guests that a later request has found healthy. */
+  public OpenRequest replacedBy(OpenRequest later) {
+    Set<Integer> checked =
+        later.duties(Duty.Check.class).stream().map(Duty.Check::vmid).collect(Collectors.toSet());
+    return without(duty -> duty instanceof Duty.Check check && checked.contains(check.vmid()));
+  }
+
   /** Returns what the work acts on. */
   public Set<Address> objects() {
     return duties(Duty.Changes.class).stream()

@@ -255,4 +255,13 @@ public record Owed(OpenRequest open, Run run) {
         .filter(one -> undo.guests().isEmpty() || undo.guests().contains(one.vmid()))
         .collect(Collectors.toSet());
   }
+
+  /**
+   * Returns the health checks that are left. Only the run's own machine has the old values for a
+   * revert.
+   */
+  public List<Duty.Check> checks() {
+    JournalRecord.RunStarted start = run.started();
+    return start == null || start.summaries().isEmpty() ? List.of() : open.duties(Duty.Check.class);
+  }
 }

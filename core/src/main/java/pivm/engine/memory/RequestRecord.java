@@ -137,7 +137,7 @@ public record RequestRecord(
             .toList());
   }
 
-  /** Returns the guests that didn't start, or didn't pass their health check. */
+  /** Returns the guests that didn't start, or haven't passed their health check. */
   private Set<Integer> broken(IntPredicate isOff) {
     var broken = new TreeSet<Integer>();
     for (Run run : forward()) {
@@ -156,6 +156,7 @@ public record RequestRecord(
         .flatMap(run -> Stream.ofNullable(run.requested()))
         .flatMap(line -> Stream.ofNullable(line.undoes()))
         .forEach(revert -> broken.addAll(revert.guests()));
+    open.stream().flatMap(one -> one.checks().stream()).forEach(one -> broken.add(one.vmid()));
     return broken;
   }
 

@@ -25,7 +25,6 @@ import pivm.engine.manager.edit.ImageFinder;
 import pivm.engine.manager.identity.IdentityCheck;
 import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.PipelineContext;
-import pivm.engine.manager.query.HealthWatch;
 import pivm.engine.manager.rebuild.RebuildRecord;
 import pivm.engine.memory.Owed;
 import pivm.engine.model.inventory.Inventory;
@@ -245,14 +244,6 @@ public final class ClusterManager implements AutoCloseable {
     return !request.resources().contains(ResourceKinds.GUESTS) || !request.guests().isEmpty()
         ? request.guests()
         : declared.named();
-  }
-
-  /**
-   * True if guests that were changed by a run still need a health check, because the run was killed
-   * or their state couldn't be read.
-   */
-  public static boolean isUnsettled(Store store) {
-    return !HealthWatch.of(store).isEmpty();
   }
 
   /**
@@ -482,7 +473,7 @@ public final class ClusterManager implements AutoCloseable {
 
     unfinished.addAll(maintenance().scheduled());
     Optional.ofNullable(power().unfinished()).ifPresent(unfinished::add);
-    if (isUnsettled(context().store())) {
+    if (context().requests().owesChecks()) {
       unfinished.add("some guests still need their health check after a change: pivm resume");
     }
     return unfinished;

@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.query.HealthWatch;
+import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Owed;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -44,6 +45,13 @@ final class HealthRollback {
   /** If a guest can't be checked for this long, the decision is left to the user. */
   private static final Duration LONGEST = Duration.ofDays(1);
 
+  private static final Set<DestructiveAction.Kind> TAKING_BACK =
+      Set.of(
+          DestructiveAction.Kind.DETACH,
+          DestructiveAction.Kind.AS_ROOT,
+          DestructiveAction.Kind.REPLACE_ROOT,
+          DestructiveAction.Kind.FIRST_BOOT);
+
   private final PipelineContext context;
   private final RequestPlanner planner;
   private final Workspace workspace;
@@ -52,7 +60,7 @@ final class HealthRollback {
   /** Runs the plan for a rollback. */
   @FunctionalInterface
   interface Runner {
-    RunResult run(PreparedPlan back) throws InterruptedException;
+    RunResult run(PreparedPlan back, JournalRecord.Requested line) throws InterruptedException;
   }
 
   HealthRollback(
@@ -63,20 +71,21 @@ final class HealthRollback {
     this.power = power;
   }
 
-  /** Checks the guests in a plan before the run, and records which of them are healthy. */
-  void before(PreparedPlan approved) throws InterruptedException {
+  /**
+   * Checks the guests in a plan before the run, and returns the checks for those that are healthy.
+   */
+  List<Duty.Check> before(PreparedPlan approved) throws InterruptedException {
     PlanningResult planned = approved.planned();
     DesiredState declared = planned.desired();
     boolean asked =
         approved.request() instanceof Request.Reconcile
             && declared.guests().stream().anyMatch(one -> one.health() != null);
     if (!asked) {
-      return;
+      return List.of();
     }
-    Instant since = context.time().now();
     List<Integer> changed =
         planned.reviewed().runnable().stream().filter(Step::onGuest).map(Step::vmid).toList();
-    List<HealthWatch.Guest> watched = new ArrayList<>();
+    List<Duty.Check> watched = new ArrayList<>();
     patients(planned.inventory())
         .now(changed, declared, planned.inventory())
         .forEach((vmid, found) -> {
@@ -84,7 +93,7 @@ final class HealthRollback {
           GuestHealth health = entry == null ? null : entry.health();
           String subject = planned.request().subject(vmid);
           if (found.works() && entry != null && health != null) {
-            watched.add(new HealthWatch.Guest(vmid, subject, Hold.entry(entry), health));
+            watched.add(new Duty.Check(vmid, subject, Hold.entry(entry), health));
           } else {
             workspace.remark(
                 subject
@@ -95,9 +104,7 @@ final class HealthRollback {
                     + found.reason());
           }
         });
-    if (!watched.isEmpty()) {
-      new HealthWatch(planned.plan().id(), since, watched).keep(context.store());
-    }
+    return watched;
   }
 
   /** Runs the health checks of declared guests. */
@@ -125,29 +132,29 @@ final class HealthRollback {
    * @param asRoot true if the runner still has the login of root, who has approved the run
    */
   void after(Runner runner, boolean asRoot) throws InterruptedException {
-    for (HealthWatch watch : HealthWatch.of(context.store())) {
-      after(watch, runner, asRoot);
+    for (Owed owed : context.requests().owed(Duty.Check.class)) {
+      if (!owed.checks().isEmpty()) {
+        after(owed, runner, asRoot);
+      }
     }
   }
 
-  private void after(HealthWatch watch, Runner runner, boolean asRoot) throws InterruptedException {
-    Run run = watch.run(context.store());
-    JournalRecord.RunEnded end = run == null ? null : run.ended();
-    if (run == null) {
-      watch.only(List.of()).keep(context.store());
-      return;
-    }
+  private void after(Owed owed, Runner runner, boolean asRoot) throws InterruptedException {
+    Run run = owed.run();
+    JournalRecord.RunEnded end = run.ended();
+    var health = new TreeMap<Integer, GuestHealth>();
+    owed.checks().forEach(one -> health.put(one.vmid(), one.health()));
     Instant since = end == null ? context.time().now() : end.at();
     Inventory seen = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
-    SortedMap<Integer, HealthDiagnosis> found = patients(seen).after(watch.health(), since);
+    SortedMap<Integer, HealthDiagnosis> found = patients(seen).after(health, since);
     // If the run was long ago, many other things may have changed since.
-    boolean tooOld = watch.since().plus(LONGEST).isBefore(context.time().now());
+    boolean tooOld = owed.open().at().plus(LONGEST).isBefore(context.time().now());
     // Read this after the health checks, because a cluster shutdown may have started while they
     // ran.
     Set<Integer> shutDown = power.stopped();
     var unseen = new TreeSet<Integer>();
-    var unhealthy = new ArrayList<HealthWatch.Guest>();
-    for (HealthWatch.Guest guest : watch.guests()) {
+    var unhealthy = new ArrayList<Duty.Check>();
+    for (Duty.Check guest : owed.checks()) {
       HealthDiagnosis now = found.get(guest.vmid());
       if (now == null || now.works()) {
         continue;
@@ -174,18 +181,23 @@ final class HealthRollback {
       }
     }
     if (!unhealthy.isEmpty()) {
-      back(run.id(), unhealthy, runner, asRoot).forEach(guest -> unseen.add(guest.vmid()));
+      back(owed, unhealthy, runner, asRoot).forEach(guest -> unseen.add(guest.vmid()));
     }
-    watch.only(tooOld ? List.of() : unseen).keep(context.store());
+    context
+        .requests()
+        .end(
+            owed.open(),
+            duty -> duty instanceof Duty.Check check && (tooOld || !unseen.contains(check.vmid())));
   }
 
   /**
    * Returns guests whose rollback was interrupted or is waiting for the maintenance window. These
    * rollbacks are continued later.
    */
-  private List<HealthWatch.Guest> back(
-      String run, List<HealthWatch.Guest> unhealthy, Runner runner, boolean asRoot)
+  private List<Duty.Check> back(
+      Owed owed, List<Duty.Check> unhealthy, Runner runner, boolean asRoot)
       throws InterruptedException {
+    String run = owed.run().id();
     var vmids = new TreeSet<Integer>();
     unhealthy.forEach(guest -> vmids.add(guest.vmid()));
     var answers = new PlanApprovals(context, workspace);
@@ -203,7 +215,8 @@ final class HealthRollback {
       }
     }
     if (steps > 0) {
-      RunResult result = runner.run(approved);
+      RunResult result =
+          runner.run(approved, new RequestRecorder(context, workspace, owed).beginRevert(approved));
       complete &= result.succeeded();
       if (result.interrupted()) {
         result.steps().stream().filter(one -> !one.done()).forEach(one -> open.add(one.step()));
@@ -213,7 +226,7 @@ final class HealthRollback {
       workspace.remark(
           "Not everything was reverted. To see what is left: pivm undo --dry-run " + run);
     }
-    List<HealthWatch.Guest> later =
+    List<Duty.Check> later =
         unhealthy.stream()
             .filter(guest ->
                 approved.planned().plan().steps().stream()
@@ -224,21 +237,21 @@ final class HealthRollback {
   }
 
   /**
-   * Approving a change also approves any restart needed to roll the change back; the approval
-   * question says so.
+   * Approving a change also approves its revert, as its question says: the restart, and taking away
+   * what the change has added. Only a loss of data needs a person.
    */
   private PreparedPlan approved(PreparedPlan back, boolean asRoot) {
     Instant now = back.planned().request().now();
     List<Answer> approvals = new ArrayList<>(back.planned().request().approvals());
     back.planned().reviewed().openConfirmations().stream()
-        .filter(question -> question.restart() || onlyInterrupts(question, back.planned()))
+        .filter(question -> question.restart() || onlyTakesBack(question, back.planned()))
         .map(question ->
             new Answer(question, Answer.When.NEXT_RUN, "whoever approved the change", now, false))
         .forEach(answer -> approvals.add(asRoot ? answer.inPerson() : answer));
     return planner.answered(back, List.of(), approvals);
   }
 
-  private static boolean onlyInterrupts(Question question, PlanningResult planned) {
+  private static boolean onlyTakesBack(Question question, PlanningResult planned) {
     ReviewedPlan reviewed = planned.reviewed();
     var before = new ProjectedCluster(planned.request().withPlan(reviewed.plan()));
     return !question.isAboutWholePlan()
@@ -246,15 +259,16 @@ final class HealthRollback {
             .filter(step -> question.steps().contains(step.id()))
             .allMatch(step -> {
               List<DestructiveAction> actions = DestructiveActions.of(step, before);
-              return (!actions.isEmpty() || reviewed.personal().root().contains(step.id()))
-                  && actions.stream().allMatch(one -> one.kind().interruptsBriefly());
+              return actions.stream()
+                  .map(DestructiveAction::kind)
+                  .allMatch(kind -> kind.interruptsBriefly() || TAKING_BACK.contains(kind));
             });
   }
 
-  private void hold(List<HealthWatch.Guest> unhealthy, String run) {
+  private void hold(List<Duty.Check> unhealthy, String run) {
 
     String reason = "it didn't work after run " + Run.shortId(run);
-    for (HealthWatch.Guest guest : unhealthy) {
+    for (Duty.Check guest : unhealthy) {
       context
           .books()
           .hold(

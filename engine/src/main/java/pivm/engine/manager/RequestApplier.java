@@ -132,8 +132,8 @@ record RequestApplier(
     }
     // The health checks take their time, and earlier runs must keep their work until this one
     // begins.
-    rollback().before(approved);
-    RequestRecorder.Begun begun = recorder.begin(approved);
+
+    RequestRecorder.Begun begun = recorder.begin(approved, rollback().before(approved));
     Integer replaced = parts.unfinishedRestores().begin(approved);
     RunResult result = runHolding(turn, approved, answers, begun);
     PreparedPlan again = replaced == null ? null : withoutDeviceNodes(replaced, result);
@@ -162,7 +162,7 @@ record RequestApplier(
         closeUndo(approved);
       }
       switchedBack(prepared, approved).after(request, result);
-      rollback().after(back -> run(turn, back, unanswered(), null), turn.hasRootLogin());
+      rollback().after((back, line) -> run(turn, back, unanswered(), line), turn.hasRootLogin());
       client.leftOff(recorder.leftOff(begun.open()), result);
       @Nullable PlanningResult left = left(approved, answers);
 
@@ -310,8 +310,8 @@ record RequestApplier(
     }
   }
 
-  private static boolean isUnsettled(Store store) {
-    return ClusterManager.isUnsettled(store)
+  private boolean isUnsettled(Store store) {
+    return parts.context().requests().owesChecks()
         || !new History(store).unfinished().isEmpty()
         || !new TakenApprovals(store).all().isEmpty();
   }
@@ -401,7 +401,7 @@ record RequestApplier(
 
   private void settled(Turn turn, ApplyClient client) throws InterruptedException {
     client.settled(turn.settle());
-    rollback().after(back -> run(turn, back, unanswered(), null), false);
+    rollback().after((back, line) -> run(turn, back, unanswered(), line), false);
   }
 
   /** Applies the user's decision to the plan. */

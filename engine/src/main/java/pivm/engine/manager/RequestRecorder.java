@@ -1,9 +1,11 @@
 package pivm.engine.manager;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -28,7 +30,19 @@ record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable O
   record Begun(OpenRequest open, JournalRecord.Requested line) {}
 
   /** Records a plan that is about to run. */
-  Begun begin(PreparedPlan approved) {
+  Begun begin(PreparedPlan approved, List<Duty.Check> checks) {
+    return begin(approved, open -> open.with(checks));
+  }
+
+  /**
+   * Records the revert after a failed health check. That check finishes it, and it leaves the
+   * manifests alone.
+   */
+  JournalRecord.Requested beginRevert(PreparedPlan approved) {
+    return begin(approved, open -> open.without(duty -> !(duty instanceof Duty.Start))).line();
+  }
+
+  private Begun begin(PreparedPlan approved, UnaryOperator<OpenRequest> duties) {
     PlanningResult planned = approved.planned();
     var run =
         new NewRun(
@@ -41,10 +55,11 @@ record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable O
     var options = new TreeMap<>(workspace.options());
     options.keySet().retainAll(Workspace.MANIFESTS);
     OpenRequest open =
-        run.open(
-            new OpenRequest.Folder(workspace.directory().toString(), options),
-            context.time().now());
-    context.requests().add(open, run::leftOf);
+        duties.apply(
+            run.open(
+                new OpenRequest.Folder(workspace.directory().toString(), options),
+                context.time().now()));
+    context.requests().add(open, other -> run.leftOf(other).replacedBy(open));
     return new Begun(
         open, run.requested(resumed == null ? run.repeated() : resumed.run().first(), open.at()));
   }

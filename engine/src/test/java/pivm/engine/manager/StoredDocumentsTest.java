@@ -3,7 +3,6 @@ package pivm.engine.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
@@ -17,9 +16,7 @@ import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduledPlans;
-import pivm.engine.manager.query.HealthWatch;
 import pivm.engine.model.manifest.Checksum;
-import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.secret.ClusterKey;
 import pivm.engine.store.FileStore;
@@ -27,7 +24,6 @@ import pivm.engine.store.Store;
 import pivm.engine.workers.firstboot.DueSetups;
 import pivm.engine.workers.image.ImageRecords;
 import pivm.engine.workers.network.StagedStore;
-import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /** The text of stored documents, which earlier and later versions read as well. */
@@ -122,23 +118,6 @@ class StoredDocumentsTest {
     var paused = source.paused(new GitSource.Pause("human:root", AT, Instant.MAX));
     ClusterBooks.offline(store).source().change(paused);
     assertThat(GitSource.of(store)).isEqualTo(paused);
-  }
-
-  @Test
-  void guestsThatAreCheckedAfterARun() {
-    var health = new GuestHealth(80, null, true, null, Duration.ofMinutes(2));
-    var watch =
-        new HealthWatch("ab12", AT, List.of(new HealthWatch.Guest(210, "lxc 210", "e", health)));
-    watch.keep(store);
-    assertThat(text("health"))
-        .isEqualTo(
-            "[{\"plan\":\"ab12\",\"since\":\"2026-12-24T12:00:00Z\",\"guests\":[{\"vmid\":210,"
-                + "\"subject\":\"lxc 210\",\"entry\":\"e\",\"health\":{\"tcp\":80,\"agent\":true,"
-                + "\"within\":\"PT2M\"}}]}]");
-    assertThat(HealthWatch.of(store)).containsExactly(watch);
-    store.change("health", all -> all.elements().getFirst());
-    assertThat(HealthWatch.of(store)).as("the first form").containsExactly(watch);
-    assertThat(store.read("health")).isInstanceOf(Json.Obj.class);
   }
 
   @Test

@@ -196,7 +196,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
           ClusterManager.open(FollowedManifests.workspace(ring.settings(), ring.store()), caller)) {
         // Check this before the holds: a rolled-back guest is put on hold before it stops counting
         // as unsettled.
-        if (ClusterManager.isUnsettled(manager.context().store())) {
+        if (manager.context().requests().owesChecks()) {
           return ring.name() + ", where some guests still need their health check after the change";
         }
         for (Hold hold : manager.books().holds().values()) {

@@ -13,6 +13,7 @@ import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.edit.UnplannedEdits;
 import pivm.engine.manager.order.ScheduledPlans;
+import pivm.engine.manager.record.OpenRequests;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.manifest.DesiredState;
@@ -350,14 +351,14 @@ public final class GitAgent {
     boolean again =
         !state.left().isEmpty()
             && (approved || worked(state) || runs.opened(state.tried()) || state.due(time.now()));
-    if (!again && !drift.due(state, time.now()) && !ClusterManager.isUnsettled(store)) {
+    if (!again && !drift.due(state, time.now()) && !new OpenRequests(store, time).owesChecks()) {
       return state;
     }
     CommitTree applied = checks.applied(state);
     if (applied == null) {
       return state;
     }
-    if (ClusterManager.isUnsettled(store)) {
+    if (new OpenRequests(store, time).owesChecks()) {
       runs.settle(applied, shutdown);
     }
     AgentState retried = again ? runs.apply(applied, state.requested(), state, shutdown) : state;

@@ -7,8 +7,8 @@
  * text in any command's output for an assistant: it sees all data that the command reads ({@code
  * ReadValues}), so only a reader of a new format other than JSON has to report its text.
  *
- * <p>{@code HealthWatch} reverts changes that break a guest. An unreachable guest doesn't count as
- * broken.
+ * <p>{@code HealthRollback} reverts changes that break a guest. An unreachable guest doesn't count
+ * as broken.
  *
  * <p>PIVM reads the cluster with its own account, so {@code Visibility} decides by address what a
  * user may see of it. Whatever has no address is only shown to those who may see everything. {@code

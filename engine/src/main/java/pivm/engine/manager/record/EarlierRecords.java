@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.memory.Duty;
@@ -14,6 +15,7 @@ import pivm.engine.memory.FoundValues;
 import pivm.engine.memory.OpenRequest;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.request.Request;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -22,6 +24,10 @@ final class EarlierRecords {
   private static final String RUNS = "unfinished-runs";
 
   private static final String UNDO = "undo";
+
+  private static final String HEALTH = "health";
+
+  private record Watch(String plan, Instant since, List<Duty.Check> guests) {}
 
   private record Begun(
       String plan,
@@ -38,6 +44,7 @@ final class EarlierRecords {
   static List<OpenRequest> read(Store store) {
     List<OpenRequest> all =
         new ArrayList<>(OpenRequestForm.read(RUNS, store.read(RUNS), EarlierRecords::run));
+    all.addAll(OpenRequestForm.read(HEALTH, store.read(HEALTH), EarlierRecords::checks));
     String undo = store.read(UNDO).asObject().text("plan");
     PlanRecord plan = undo == null ? null : new PlanRecords(store).find(undo);
     if (plan != null && plan.asked().request() instanceof Request.Undo request) {
@@ -48,7 +55,7 @@ final class EarlierRecords {
 
   /** Call this once their records are stored in the present format. */
   static void clear(Store store) {
-    Stream.of(RUNS, UNDO)
+    Stream.of(RUNS, UNDO, HEALTH)
         .filter(name -> !store.read(name).isNull())
         .forEach(name -> store.change(name, _ -> Json.Null.NULL));
   }
@@ -72,5 +79,14 @@ final class EarlierRecords {
   private static OpenRequest open(String plan, Instant at, Request request, List<Duty> duties) {
     return new OpenRequest(
         plan, at, at.plus(OpenRequest.KEPT), request, OpenRequest.Folder.ANY, duties);
+  }
+
+  private static OpenRequest checks(Json.Obj form) {
+    Watch watch = RecordCodec.COMMON.read(Watch.class, form);
+    return open(
+        watch.plan,
+        watch.since,
+        Request.Reconcile.of(ResourceKinds.GUESTS),
+        List.copyOf(watch.guests));
   }
 }

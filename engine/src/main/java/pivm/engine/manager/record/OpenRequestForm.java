@@ -35,6 +35,8 @@ final class OpenRequestForm {
               Duty.Changes.class,
               "start",
               Duty.Start.class,
+              "check",
+              Duty.Check.class,
               "entries",
               Duty.Entries.class,
               "clean-up",

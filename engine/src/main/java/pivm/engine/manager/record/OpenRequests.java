@@ -62,6 +62,14 @@ public record OpenRequests(Store store, TimeSource time) {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /**
+   * True if guests still need their health check, because a run was killed or they couldn't be
+   * read.
+   */
+  public boolean owesChecks() {
+    return owed(Duty.Check.class).stream().anyMatch(one -> !one.checks().isEmpty());
+  }
+
   /** Changes each request, and closes those that have no duty left. */
   public void change(UnaryOperator<OpenRequest> change) {
     if (all().stream().anyMatch(one -> !change.apply(one).equals(one))) {
