@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
@@ -27,7 +28,8 @@ public sealed interface Duty {
   /**
    * A guest ran before, and runs afterwards unless the request stops it for good.
    *
-   * @param inherited true if an earlier run has left it off
+   * @param inherited true if it is owed even if this run doesn't stop it, as after an earlier one
+   *     has
    */
   record Start(int vmid, boolean inherited) implements Duty {}
 
@@ -56,4 +58,11 @@ public sealed interface Duty {
    * @param entry hash of its entry, to detect a later change
    */
   record Check(int vmid, String subject, String entry, GuestHealth health) implements Duty {}
+
+  /**
+   * A restore or re-creation has to put back what the cluster forgets with the old guest.
+   *
+   * @param identity that of the old guest; null if unknown
+   */
+  record Restore(UnfinishedRestore restore, @Nullable String identity) implements Duty {}
 }

@@ -120,6 +120,12 @@ public record NewRun(
           && theirs.request() instanceof Request.Undo same
           && same.run().equals(undo.run());
     }
+    if (theirs.has(Duty.Restore.class)) {
+      return (request instanceof Request.Resume
+              || request instanceof Request.Restore
+              || request instanceof Request.Recreate)
+          && theirs.restored().contains(plan.changes().getFirst().vmid());
+    }
     if (!other.run().wasCutOff()
         || steps.isEmpty()
         || !theirs.objects().containsAll(objects(steps))) {

@@ -3,6 +3,7 @@ package pivm.engine.memory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -108,11 +109,21 @@ public record OpenRequest(
         || request instanceof Request.Undo;
   }
 
-  /** Gives up the checks of the guests that a later request has found healthy. */
+  /**
+   * Gives up the checks of the guests that a later request has found healthy, and the restore that
+   * it repeats.
+   */
   public OpenRequest replacedBy(OpenRequest later) {
     Set<Integer> checked =
         later.duties(Duty.Check.class).stream().map(Duty.Check::vmid).collect(Collectors.toSet());
-    return without(duty -> duty instanceof Duty.Check check && checked.contains(check.vmid()));
+    boolean repeated = !Collections.disjoint(restored(), later.restored());
+    return without(
+        duty -> repeated || (duty instanceof Duty.Check check && checked.contains(check.vmid())));
+  }
+
+  /** Returns the guest that it restores or re-creates, if any. */
+  public List<Integer> restored() {
+    return duties(Duty.Restore.class).stream().map(one -> one.restore().vmid()).toList();
   }
 
   /** Returns what the work acts on. */

@@ -60,6 +60,7 @@ public record Owed(OpenRequest open, Run run) {
    */
   public boolean isResumable(String latest) {
     return run.started() != null
+        && !open.has(Duty.Restore.class)
         && (!starts().isEmpty()
             || open.has(Duty.CleanUp.class)
             || (open.has(Duty.Changes.class) && (run.wasCutOff() || run.id().equals(latest))));

@@ -90,10 +90,12 @@ public record RequestRecord(
         && Actor.parse(start.actor()) instanceof Actor.Human
         && open.stream()
             .map(Owed::open)
-            .filter(OpenRequest::endsWithUndo)
+            .filter(one -> one.endsWithUndo() || one.has(Duty.Restore.class))
             .anyMatch(one ->
                 guests.isEmpty()
-                    ? one.has(Duty.Changes.class) || one.has(Duty.CleanUp.class)
+                    ? one.has(Duty.Changes.class)
+                        || one.has(Duty.Restore.class)
+                        || one.has(Duty.CleanUp.class)
                     : !Collections.disjoint(guests, one.guests()));
   }
 

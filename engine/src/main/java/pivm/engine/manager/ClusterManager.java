@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.assistant.AssistantGate;
@@ -430,35 +429,13 @@ public final class ClusterManager implements AutoCloseable {
         .of(seen, context().time().now());
   }
 
-  /** Returns the guests whose restore or re-creation has not been finished. */
-  public List<Integer> unfinishedRestores() {
-    return parts().unfinishedRestores().all().stream().map(UnfinishedRestore::vmid).toList();
-  }
-
-  /** Gives up an unfinished restore, unless it has already harmed the guest. */
-  public void abandonRestore(int vmid) {
-    parts().unfinishedRestores().abandon(vmid);
-  }
-
-  /**
-   * Gives up an unfinished restore if later runs have gone on with the guest that it was to
-   * replace.
-   *
-   * @return true if it was given up
-   */
-  public boolean abandonOutdatedRestore(int vmid) {
-    UnfinishedRestores restores = parts().unfinishedRestores();
-    UnfinishedRestore open = restores.of(vmid);
-    return open != null && restores.isTakenOver(open) && restores.abandon(vmid);
-  }
-
   /**
    * Lists the containers that were shut down for a restart and the restores that were begun, unless
    * a run in progress is going to finish them.
    */
   public List<String> openRestarts() {
     List<String> open = new ArrayList<>(new History(context().store()).openRestarts());
-    open.addAll(parts().unfinishedRestores().sentences());
+    context().requests().restores().values().forEach(one -> open.add(one.sentence()));
     return open.isEmpty() || changing() != null ? List.of() : open;
   }
 

@@ -328,10 +328,6 @@ final class ClusterParts {
     return kinds.stream().filter(kind -> wanted.contains(kind.kind())).toList();
   }
 
-  UnfinishedRestores unfinishedRestores() {
-    return new UnfinishedRestores(context.store(), context.time());
-  }
-
   CollectionParts collections() {
     return collections;
   }

@@ -109,7 +109,7 @@ record RecoveryRequests(
    * may have changed is backed up and asked about again.
    */
   PlanningResult resume(int vmid, PlanApprovals answers) throws InterruptedException {
-    UnfinishedRestore open = parts.unfinishedRestores().of(vmid);
+    UnfinishedRestore open = parts.context().requests().restoreLeft(vmid);
     if (open == null) {
       throw new PivmException(ExitCode.FAILED, "Guest " + vmid + " has no unfinished restore.");
     }
@@ -139,7 +139,8 @@ record RecoveryRequests(
   private FormerTies ties(int vmid) {
     return new FormerTies(
         guest -> AttachmentReader.of(parts.context().proxmox(), guest),
-        parts.unfinishedRestores().of(vmid),
+        parts.context().requests().restoreLeft(vmid),
+        parts.context().requests().owedStarts().contains(vmid),
         guest -> ConfigReading.rawLines(parts.context().proxmox(), guest),
         parts.context().connection().user(),
         parts.context().preflights()::servers);

@@ -123,7 +123,7 @@ record RequestApplier(
       closeUndo(approved);
       gate.end(approved, null);
       if (request instanceof Request.Resume(int vmid)) {
-        parts.unfinishedRestores().forget(vmid);
+        parts.context().requests().endRestore(vmid, _ -> true);
       }
 
       switchedBack(prepared, approved).after(request, null);
@@ -134,19 +134,18 @@ record RequestApplier(
     // begins.
 
     RequestRecorder.Begun begun = recorder.begin(approved, rollback().before(approved));
-    Integer replaced = parts.unfinishedRestores().begin(approved);
+    List<Integer> replaced = begun.open().restored();
     RunResult result = runHolding(turn, approved, answers, begun);
-    PreparedPlan again = replaced == null ? null : withoutDeviceNodes(replaced, result);
+    PreparedPlan again =
+        replaced.isEmpty() ? null : withoutDeviceNodes(replaced.getFirst(), result);
     if (again != null) {
       workspace.remark(
           "The backup holds device nodes, which an unprivileged container can't have. Restoring it without them.");
       approved = again;
-      replaced = parts.unfinishedRestores().begin(again);
-      result = run(turn, again, unanswered(), null);
+      begun = recorder.begin(again, List.of());
+      result = run(turn, again, unanswered(), begun.line());
     }
-    if (replaced != null) {
-      parts.unfinishedRestores().end(replaced, approved, result);
-    }
+    recorder.ended(begun.open(), approved.planned(), result);
     if (!holds(request) && result.succeeded()) {
       recorder.succeeded(begun.open());
     }
@@ -481,7 +480,7 @@ record RequestApplier(
    */
   private @Nullable PreparedPlan withoutDeviceNodes(int vmid, RunResult result)
       throws InterruptedException {
-    UnfinishedRestore open = parts.unfinishedRestores().of(vmid);
+    UnfinishedRestore open = parts.context().requests().restoreLeft(vmid);
     RestoreOptions options = open == null ? null : open.options();
     if (open == null
         || options == null

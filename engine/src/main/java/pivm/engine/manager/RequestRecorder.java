@@ -15,9 +15,11 @@ import pivm.engine.memory.NewRun;
 import pivm.engine.memory.OpenRequest;
 import pivm.engine.memory.Owed;
 import pivm.engine.memory.RequestRecord;
+import pivm.engine.memory.RestoreProgress;
 import pivm.engine.memory.RunChanges;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.request.Request;
+import pivm.engine.run.progress.RunResult;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -31,7 +33,18 @@ record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable O
 
   /** Records a plan that is about to run. */
   Begun begin(PreparedPlan approved, List<Duty.Check> checks) {
-    return begin(approved, open -> open.with(checks));
+    PlanningResult planned = approved.planned();
+    return begin(
+        approved,
+        open ->
+            open.with(checks)
+                .with(
+                    RestoreProgress.duties(
+                        approved.request(),
+                        planned.plan(),
+                        planned.inventory(),
+                        context.requests()::restoreLeft,
+                        open.at())));
   }
 
   /**
@@ -75,6 +88,19 @@ record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable O
                     || (duty instanceof Duty.Start(_, boolean inherited) && !inherited));
   }
 
+  /** Ends a restore, unless its run has left something to do. */
+  void ended(OpenRequest open, PlanningResult planned, RunResult result) {
+    open.restored()
+        .forEach(vmid ->
+            context
+                .requests()
+                .endRestore(
+                    vmid,
+                    restore ->
+                        result.succeeded()
+                            || !restore.isLeftToResume(planned.inventory(), planned.desired())));
+  }
+
   /** Returns those of a request's guests that ran before, and are off. */
   SortedSet<Integer> leftOff(OpenRequest open) {
     SortedSet<Integer> off = context.requests().check(context.observer());
@@ -98,6 +124,19 @@ record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable O
         .undoing()
         .forEach(one -> context.requests().end(one.open(), Duty.Entries.class::isInstance));
     for (Owed owed : record.open()) {
+      for (int vmid : owed.open().restored()) {
+        boolean removed =
+            planned.plan().steps().stream()
+                .anyMatch(step -> step.vmid() == vmid && step.operation().destroysGuest());
+        context
+            .requests()
+            .endRestore(
+                vmid,
+                restore ->
+                    removed
+                        || (restore.isHarmless()
+                            && (undo.guests().isEmpty() || undo.guests().contains(vmid))));
+      }
       Set<Address> objects = owed.undoneBy(undo);
       objects.stream().filter(Address::isGuest).forEach(one -> guests.add(one.vmid()));
       context.requests().change(one -> one.isSame(owed.open()) ? one.without(objects) : one);

@@ -24,6 +24,7 @@ import pivm.engine.manager.record.OpenRequests;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.OpenRequest;
 import pivm.engine.memory.Owed;
+import pivm.engine.memory.RestoreProgress;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
@@ -96,7 +97,7 @@ public final class Resumption {
   }
 
   private ExitCode resume() throws IOException, InterruptedException {
-    List<Integer> restores = manager.unfinishedRestores();
+    List<Integer> restores = List.copyOf(requests().restores().keySet());
     if (restores.isEmpty()) {
       return finish();
     }
@@ -141,18 +142,29 @@ public final class Resumption {
       throws InterruptedException {
     List<ExitCode> ends = new ArrayList<>();
     for (int vmid : restores) {
+      if (requests()
+          .endRestore(vmid, one -> one.hasLostVmidTo(own.context().observer().guest(vmid)))) {
+        requests().keepStopped(Set.of(vmid));
+        client.warn(
+            "The interrupted work on guest "
+                + vmid
+                + " is given up: another guest has its VMID now.");
+        ends.add(ExitCode.PARTLY_DONE);
+        continue;
+      }
       ExitCode exit = apply(own, new Request.Resume(vmid));
       if (exit == ExitCode.DONE) {
         client.inform("The interrupted work on guest " + vmid + " is finished. Next: pivm plan.");
       } else if (exit == ExitCode.UNCONFIRMED && client.asksPerson()) {
-        own.abandonRestore(vmid);
-      } else if (exit == ExitCode.BLOCKED && own.abandonOutdatedRestore(vmid)) {
+        requests().endRestore(vmid, RestoreProgress::isHarmless);
+      } else if (exit == ExitCode.BLOCKED
+          && requests().endRestore(vmid, one -> one.isTakenOver() && one.isHarmless())) {
         client.warn(
             "The interrupted work on guest "
                 + vmid
                 + " is given up: it hadn't replaced the guest, which later runs have changed. To try again, repeat its command.");
       }
-      if (exit != ExitCode.DONE && !own.unfinishedRestores().contains(vmid)) {
+      if (exit != ExitCode.DONE && !requests().restores().containsKey(vmid)) {
         ObservedGuest guest = own.context().observer().guest(vmid);
         if (guest != null && !guest.running() && !guest.template()) {
           client.warn("Guest " + vmid + " is stopped. To start it: pivm guest start " + vmid);

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.OpenRequest;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
@@ -50,7 +50,7 @@ record HalfRestoredGuests(Store store, Instant now) {
     String attach = vmid + "/" + Step.ATTACH;
     for (Run run : new History(store).runsAffecting(vmid)) {
       JournalRecord.RunStarted start = run.started();
-      if (start == null || (!remnant && start.at().plus(UnfinishedRestore.KEPT).isBefore(now))) {
+      if (start == null || (!remnant && start.at().plus(OpenRequest.KEPT).isBefore(now))) {
         return false;
       }
       for (Run.StepRecord step : run.steps().reversed()) {

@@ -1,6 +1,7 @@
 package pivm.engine.manager.record;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,11 +9,13 @@ import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.FoundValues;
 import pivm.engine.memory.OpenRequest;
+import pivm.engine.memory.RestoreProgress;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.request.Request;
 import pivm.engine.store.RecordCodec;
@@ -26,6 +29,8 @@ final class EarlierRecords {
   private static final String UNDO = "undo";
 
   private static final String HEALTH = "health";
+
+  private static final String RESTORES = "restores";
 
   private record Watch(String plan, Instant since, List<Duty.Check> guests) {}
 
@@ -45,6 +50,8 @@ final class EarlierRecords {
     List<OpenRequest> all =
         new ArrayList<>(OpenRequestForm.read(RUNS, store.read(RUNS), EarlierRecords::run));
     all.addAll(OpenRequestForm.read(HEALTH, store.read(HEALTH), EarlierRecords::checks));
+    Json restores = Json.array(List.copyOf(store.read(RESTORES).asObject().members().values()));
+    all.addAll(OpenRequestForm.read(RESTORES, restores, EarlierRecords::restore));
     String undo = store.read(UNDO).asObject().text("plan");
     PlanRecord plan = undo == null ? null : new PlanRecords(store).find(undo);
     if (plan != null && plan.asked().request() instanceof Request.Undo request) {
@@ -55,7 +62,7 @@ final class EarlierRecords {
 
   /** Call this once their records are stored in the present format. */
   static void clear(Store store) {
-    Stream.of(RUNS, UNDO, HEALTH)
+    Stream.of(RUNS, UNDO, HEALTH, RESTORES)
         .filter(name -> !store.read(name).isNull())
         .forEach(name -> store.change(name, _ -> Json.Null.NULL));
   }
@@ -88,5 +95,14 @@ final class EarlierRecords {
         watch.since,
         Request.Reconcile.of(ResourceKinds.GUESTS),
         List.copyOf(watch.guests));
+  }
+
+  private static OpenRequest restore(Json.Obj form) {
+    UnfinishedRestore begun = OpenRequestForm.PARTS.read(UnfinishedRestore.class, form);
+    return open(
+        begun.plan(),
+        begun.since().truncatedTo(ChronoUnit.SECONDS),
+        new Request.Resume(begun.vmid()),
+        RestoreProgress.duties(begun, null));
   }
 }

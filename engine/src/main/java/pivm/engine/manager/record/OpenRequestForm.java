@@ -35,6 +35,8 @@ final class OpenRequestForm {
               Duty.Changes.class,
               "start",
               Duty.Start.class,
+              "restore",
+              Duty.Restore.class,
               "check",
               Duty.Check.class,
               "entries",

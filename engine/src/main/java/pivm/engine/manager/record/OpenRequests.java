@@ -3,15 +3,20 @@ package pivm.engine.manager.record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.OpenRequest;
 import pivm.engine.memory.Owed;
+import pivm.engine.memory.RestoreProgress;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
@@ -68,6 +73,33 @@ public record OpenRequests(Store store, TimeSource time) {
    */
   public boolean owesChecks() {
     return owed(Duty.Check.class).stream().anyMatch(one -> !one.checks().isEmpty());
+  }
+
+  /** Returns the unfinished restores and re-creations, by VMID. */
+  public SortedMap<Integer, RestoreProgress> restores() {
+    var all = new TreeMap<Integer, RestoreProgress>();
+    for (Owed owed : owed(Duty.Restore.class)) {
+      UnfinishedRestore begun = owed.open().duties(Duty.Restore.class).getFirst().restore();
+      all.put(
+          begun.vmid(),
+          new RestoreProgress(owed, begun, new History(store).runsAffecting(begun.vmid())));
+    }
+    return all;
+  }
+
+  public @Nullable UnfinishedRestore restoreLeft(int vmid) {
+    RestoreProgress restore = restores().get(vmid);
+    return restore == null ? null : restore.left();
+  }
+
+  /** Ends a guest's unfinished restore if it meets a condition; returns true if it did. */
+  public boolean endRestore(int vmid, Predicate<RestoreProgress> condition) {
+    RestoreProgress restore = restores().get(vmid);
+    if (restore == null || !condition.test(restore)) {
+      return false;
+    }
+    end(restore.owed().open(), restore.ending()::contains);
+    return true;
   }
 
   /** Changes each request, and closes those that have no duty left. */
@@ -133,9 +165,9 @@ public record OpenRequests(Store store, TimeSource time) {
       for (int vmid : List.copyOf(left)) {
         try {
           ObservedGuest guest = observer.guest(vmid);
-          if (guest == null || guest.running()) {
+          if (guest == null ? !owed.open().has(Duty.Restore.class) : guest.running()) {
             left.remove(vmid);
-          } else if (guest.power() == PowerState.STOPPED) {
+          } else if (guest != null && guest.power() == PowerState.STOPPED) {
             off.add(vmid);
           }
         } catch (ProxmoxException unread) {

@@ -17,6 +17,7 @@ import pivm.engine.model.operation.GuestAttachment;
  *
  * @param reader reads the attachments of an existing guest
  * @param unfinished an earlier attempt to replace the guest; null if there is none
+ * @param owesStart true if a request has left the guest off, or was going to start it
  * @param rawLines reads the raw LXC lines of an existing guest, which inventories may lack
  * @param account the user or token that does the work; null if it is unknown
  * @param servers finds out which of the storages' servers are a running guest
@@ -24,13 +25,14 @@ import pivm.engine.model.operation.GuestAttachment;
 public record FormerTies(
     Function<ObservedGuest, GuestAttachment.Found> reader,
     @Nullable UnfinishedRestore unfinished,
+    boolean owesStart,
     Function<ObservedGuest, List<String>> rawLines,
     @Nullable String account,
     BiFunction<ObservedGuest, Inventory, Set<String>> servers) {
 
   public static final FormerTies NONE =
       new FormerTies(
-          _ -> GuestAttachment.Found.NONE, null, _ -> List.of(), null, (_, _) -> Set.of());
+          _ -> GuestAttachment.Found.NONE, null, false, _ -> List.of(), null, (_, _) -> Set.of());
 
   /** Returns dependencies that also know the addresses which a guest's configuration lacks. */
   Dependencies dependencies(ObservedGuest guest, Inventory inventory) {
@@ -64,6 +66,7 @@ public record FormerTies(
                 found.all().stream().filter(one -> !one.kind().step().equals(ha)).toList(),
                 found.unread())),
         unfinished,
+        owesStart,
         rawLines,
         account,
         servers);

@@ -131,7 +131,7 @@ public final class RecreationPlanner {
     HighAvailability ha = entry.ha();
     if (entry.power() == DesiredGuest.Power.UNMANAGED
         && (ha == null || ha.leavesAlone())
-        && ran(old, earlier)) {
+        && ran(old, ties)) {
       fresh = fresh.withPower(DesiredGuest.Power.RUNNING);
     }
     String refusal = foreign.refusal(inventory.rights());
@@ -371,9 +371,9 @@ public final class RecreationPlanner {
         List.of(), List.of(), List.of(obstacle), inventory.unknown(), new TreeMap<>(), List.of());
   }
 
-  /** True if the guest runs, or an interrupted re-creation was going to start it again. */
-  private static boolean ran(@Nullable ObservedGuest old, @Nullable UnfinishedRestore earlier) {
-    return (old != null && old.running()) || (earlier != null && earlier.starts());
+  /** True if the guest runs, or is owed a start. */
+  private static boolean ran(@Nullable ObservedGuest old, FormerTies ties) {
+    return (old != null && old.running()) || ties.owesStart();
   }
 
   private Inventory without(int gone) {

@@ -408,8 +408,8 @@ public record RestorePlanner(
         && !choices.isLive()
         && (choices.evenIfOff() != null
             || (old == null
-                ? earlier == null || earlier.starts() || !continues(earlier)
-                : old.running() || (earlier != null && earlier.starts())));
+                ? earlier == null || ties.owesStart() || !continues(earlier)
+                : old.running() || ties.owesStart()));
   }
 
   /** When a VM is overwritten, it keeps the volumes that the backup has no disk for. */

@@ -1,6 +1,5 @@
 package pivm.engine.kinds.guest.restore;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,9 +64,6 @@ public record UnfinishedRestore(
     @Nullable SortedMap<String, String> cards,
     boolean unused) {
 
-  /** After this time, the VMID may well belong to another guest. */
-  public static final Duration KEPT = Duration.ofDays(7);
-
   public UnfinishedRestore {
     rest = List.copyOf(rest);
     cards =
@@ -93,11 +89,6 @@ public record UnfinishedRestore(
                 ? GuestDisk.of(GuestConfig.of(attach.type(), Setting.values(attach.set()))).stream()
                 : Stream.empty())
         .toList();
-  }
-
-  /** True if the guest is started at the end. */
-  boolean starts() {
-    return rest.stream().anyMatch(Operation.Start.class::isInstance);
   }
 
   /** {@code the restore of guest 210 from local:backup/…}. */
