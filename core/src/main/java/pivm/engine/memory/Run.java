@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -321,34 +320,6 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
             field.from() == null ? "back to " + field.to() : field.sentence())
         : new ChangeSummary(
             guest, "running".equals(field.to()) ? ChangeAction.START : ChangeAction.STOP, "");
-  }
-
-  /**
-   * Returns the guests that the run has begun to shut down or restart, and hasn't started since.
-   */
-  public Set<Integer> leftStopped() {
-    Set<Integer> down = new TreeSet<>();
-    for (StepRecord step : steps()) {
-      Operation sent = step.intents().isEmpty() ? null : step.intents().getLast().operation();
-      if (sent instanceof Operation.Shutdown
-          || sent instanceof Operation.Reboot
-          || (sent instanceof Operation.Rollback && plansStart(step.vmid()))) {
-        down.add(step.vmid());
-      }
-      if ((sent instanceof Operation.Start || sent instanceof Operation.Reboot)
-          && step.ended("done")) {
-        down.remove(step.vmid());
-      }
-    }
-    return down;
-  }
-
-  /** Proxmox stops a guest for a rollback. Only a guest that was running has a start planned. */
-  public boolean plansStart(int vmid) {
-    JournalRecord.RunStarted start = started();
-    return start != null
-        && start.steps().stream()
-            .anyMatch(step -> step.vmid() == vmid && step.is(Operation.Start.class));
   }
 
   /**

@@ -4,14 +4,15 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.EntryErrors;
+import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.CausingCommit;
 import pivm.engine.manager.ClusterManager;
@@ -20,13 +21,16 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.order.RunObserver;
 import pivm.engine.manager.order.ScheduledPlans;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
-import pivm.engine.memory.Run;
+import pivm.engine.memory.Owed;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
@@ -38,7 +42,6 @@ import pivm.engine.rails.WindowState;
 import pivm.engine.report.DateText;
 import pivm.engine.request.Request;
 import pivm.engine.run.follow.StopSignal;
-import pivm.engine.run.history.History;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.workers.network.NetworkConfirmation;
@@ -232,16 +235,13 @@ record CommitRun(
     Commit commit = tree.commit();
     Instant now = time.now();
     try (ClusterManager manager = ClusterManager.open(tree.workspace(), caller(commit))) {
-      var history = new History(manager.context().store());
       IntPredicate runs =
           vmid -> {
             DesiredGuest entry =
                 delta.guests().contains(vmid) ? manager.declared().guests().guest(vmid) : null;
             return entry != null && entry.power() == DesiredGuest.Power.RUNNING;
           };
-      // The outcome of the agent's own runs is already in its state, unless it was killed.
-      Predicate<Run> unknown = last -> last.wasCutOff() || !isOwn(last);
-      RequestedFields wanted = delta.and(leftStopped(history, state.tried(), unknown, runs));
+      RequestedFields wanted = delta.and(owedStarts(manager, runs));
       Request request = request(wanted);
       List<Change> approved = approvedFirst(tree, manager, wanted, shutdown);
       ApplyOutcome outcome = apply(tree, manager, wanted, shutdown);
@@ -253,7 +253,7 @@ record CommitRun(
               wanted,
               run == null || run.succeeded()
                   ? RequestedFields.NONE
-                  : leftStopped(history, now, _ -> true, runs.and(applied::isStopped)));
+                  : owedStarts(manager, runs.and(applied::isStopped)));
       String approve =
           applied.questions().isEmpty()
               ? null
@@ -265,22 +265,20 @@ record CommitRun(
     }
   }
 
-  /** Looks for half-done restarts in the last run, if it applied commits and is recent enough. */
-  private static RequestedFields leftStopped(
-      History history, Instant since, Predicate<Run> considered, IntPredicate guests) {
-    for (Run last : history.latestFirst()) {
-      JournalRecord.RunStarted start = last.started();
-      boolean counts = start != null && start.commit() != null && !start.at().isBefore(since);
-      return counts && considered.test(last)
-          ? CommitWork.leftStopped(last, guests)
-          : RequestedFields.NONE;
+  /**
+   * Unlike a guest that a person shut down, one that a commit has left off is started by the next
+   * attempt.
+   */
+  private static RequestedFields owedStarts(ClusterManager manager, IntPredicate guests) {
+    var power = new TreeMap<String, FieldSelection>();
+    for (Owed owed : manager.context().requests().owed(Duty.Start.class)) {
+      JournalRecord.RunStarted start = owed.run().started();
+      owed.starts().stream()
+          .filter(vmid -> start != null && start.commit() != null && guests.test(vmid))
+          .forEach(
+              vmid -> power.put(vmid.toString(), FieldSelection.of(List.of(GuestValues.POWER))));
     }
-    return RequestedFields.NONE;
-  }
-
-  private static boolean isOwn(Run run) {
-    JournalRecord.RunStarted start = run.started();
-    return start != null && Actor.parse(start.actor()) instanceof Actor.Commit;
+    return RequestedFields.of(ObjectKind.GUESTS, power);
   }
 
   /** Makes one run, in the name of the commit that causes it. */

@@ -1,21 +1,15 @@
 package pivm.gitops.agent;
 
 import java.util.List;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.edit.ManifestDifference;
-import pivm.engine.memory.Run;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.plan.FieldSelection;
-import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
@@ -84,18 +78,5 @@ public final class CommitWork {
     return usual.isEmpty()
         ? null
         : manager.plan(request(usual.withCommitsOf(left), manager.workspace()));
-  }
-
-  /**
-   * Returns the power state of guests that a run shut down for a commit's change, and failed to
-   * start again. Unlike a guest that a person shut down, such a guest is started by the next
-   * attempt.
-   */
-  static RequestedFields leftStopped(Run run, IntPredicate shouldStart) {
-    Set<Integer> down = run.leftStopped();
-    down.removeIf(vmid -> !shouldStart.test(vmid));
-    var power = new TreeMap<String, FieldSelection>();
-    down.forEach(vmid -> power.put(vmid.toString(), FieldSelection.of(List.of("power"))));
-    return RequestedFields.of(ObjectKind.GUESTS, power);
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -29,6 +30,7 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.operation.ContainerImageOperation;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PowerOperation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.GuestFileFacts;
@@ -554,7 +556,13 @@ public final class Pipeline {
             .withHalfRestored(
                 new HalfRestoredGuests(context.store(), context.time().now()).of(plan, inventory))
             .withDetached(new DetachedDisks(context.store()).of(plan, inventory))
-            .withInterruptedRestarts(new InterruptedRestarts(context.store()).of(plan, inventory))
+            .withInterruptedRestarts(
+                plan.steps().stream()
+                        .noneMatch(step ->
+                            step.operation() instanceof Operation.Start
+                                && inventory.cluster().isOutOfService(step.node()))
+                    ? Set.of()
+                    : context.requests().owedStartsSinceDrain())
             .withFormerMemory(
                 plan.steps().stream().anyMatch(Step::onGuest)
                     ? new FormerMemories(context.store())

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.memory.Duty;
@@ -22,6 +23,7 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
@@ -65,6 +67,19 @@ public record OpenRequests(Store store, TimeSource time) {
     return owed(Duty.Start.class).stream()
         .flatMap(one -> one.starts().stream())
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Leaves out the guests that were off already when a node was last emptied. */
+  public Set<Integer> owedStartsSinceDrain() {
+    return owed(Duty.Start.class).stream()
+        .filter(one ->
+            StreamSupport.stream(
+                    new History(store).begunSince(one.open().at()).spliterator(), false)
+                .takeWhile(run -> !run.id().equals(one.run().id()))
+                .flatMap(run -> run.steps().stream())
+                .noneMatch(step -> step.operation() instanceof MaintenanceOperation.Empty))
+        .flatMap(one -> one.starts().stream())
+        .collect(Collectors.toSet());
   }
 
   /**
