@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -99,6 +100,7 @@ public final class ApplyFlow implements ApplyClient {
   private ExitCode left = ExitCode.DONE;
   private @Nullable PlanReport approvedPlan;
   private @Nullable RunSummary summary;
+  private Set<Integer> off = Set.of();
 
   public ApplyFlow(CommandCall call, ClusterManager manager, Request request) {
     this.call = call;
@@ -266,6 +268,7 @@ public final class ApplyFlow implements ApplyClient {
             || new PrivilegeOffer(call, manager).make(outcome().prepared().planned().reviewed()))) {
       exit = applied();
     }
+    new WayBackOffer(call, manager).make(outcome(), off);
     RunResult run = outcome().run();
     if (manager.context().actor() instanceof Actor.Timer
         && request instanceof Request.Reconcile
@@ -495,6 +498,7 @@ public final class ApplyFlow implements ApplyClient {
 
   @Override
   public void leftOff(SortedSet<Integer> vmids, RunResult run) {
+    off = vmids;
     if (!resumes && run.succeeded()) {
       vmids.forEach(vmid ->
           call.printReason(

@@ -131,8 +131,8 @@ public record NewRun(
         || !theirs.objects().containsAll(objects(steps))) {
       return false;
     }
-    return limited() instanceof Request.Reconcile mine
-            && theirs.request() instanceof Request.Reconcile apply
+    return (limited() instanceof Request.Reconcile mine
+            && theirs.request() instanceof Request.Reconcile apply)
         ? mine.requested().guests().stream()
             .allMatch(vmid -> {
               FieldSelection asked =

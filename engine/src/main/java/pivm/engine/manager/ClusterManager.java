@@ -270,8 +270,8 @@ public final class ClusterManager implements AutoCloseable {
     }
   }
 
-  /** Makes this manager's next runs part of an unfinished request. */
-  public void resume(Owed request) {
+  /** Makes this manager's next runs part of an unfinished request; null for new requests. */
+  public void resume(@Nullable Owed request) {
     resumed = request;
   }
 

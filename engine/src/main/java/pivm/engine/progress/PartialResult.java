@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.operation.DrainOperation;
+import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
@@ -26,9 +27,14 @@ import pivm.engine.run.progress.StepResult;
  * @param done the operations that succeeded
  * @param destroying true if a step has begun to destroy or overwrite the guest
  * @param backup the backup that the run has made; null for none
+ * @param unstarted its VMID if its start has failed; otherwise 0
  */
 record PartialResult(
-    String name, List<Operation> done, boolean destroying, @Nullable CreatedBackup backup) {
+    String name,
+    List<Operation> done,
+    boolean destroying,
+    @Nullable CreatedBackup backup,
+    int unstarted) {
 
   /** False for operations that only save or test something. */
   static boolean changes(Operation operation) {
@@ -158,7 +164,16 @@ record PartialResult(
 
   /** Returns the command; empty if there is none. */
   private String wayBack(List<StepResult> results) {
-    List<Operation> calls = done.stream().filter(Operation.Call.class::isInstance).toList();
+    if (unstarted != 0 && !destroying) {
+      return done.stream().anyMatch(Operation.Rollback.class::isInstance)
+          ? ""
+          : "pivm undo " + unstarted;
+    }
+    List<Operation> calls =
+        done.stream()
+            .filter(one ->
+                one instanceof Operation.Call || one instanceof GuestFileOperation.SetRawLines)
+            .toList();
     if (calls.isEmpty()) {
       return "";
     }

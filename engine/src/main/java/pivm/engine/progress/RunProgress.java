@@ -251,6 +251,14 @@ public final class RunProgress {
     List<TrackedObject> done = counted.stream().filter(TrackedObject::done).toList();
     String took = SpelledNumbers.took(end.took());
     List<String> sentences = new ArrayList<>();
+    List<String> off = items.stream().flatMap(item -> Stream.ofNullable(item.off())).toList();
+    if (!off.isEmpty()) {
+      sentences.add(
+          off.size() == 1
+              ? off.getFirst() + " is off: it didn't start."
+              : (off.size() > MOST_ALIKE ? off.size() + " guests" : SpelledNumbers.list(off))
+                  + " are off: they didn't start.");
+    }
     if (end.result().interrupted()) {
       sentences.add(
           end.result().lostStore()

@@ -169,6 +169,21 @@ final class TrackedObject {
         && results.stream().allMatch(StepResult::done);
   }
 
+  /**
+   * Returns the name of a guest, unless it is a new one, if its start has failed; otherwise null.
+   */
+  @Nullable String off() {
+    boolean off =
+        done.stream().noneMatch(Operation::makesGuest)
+            && results.stream()
+                .filter(result -> result.status() == StepStatus.FAILED)
+                .anyMatch(result ->
+                    (steps.get(result.step()) instanceof Step step
+                            && step.operation() instanceof Operation.Start)
+                        || result.message().contains(StepResult.NOT_RUNNING));
+    return off ? item.name() : null;
+  }
+
   boolean failed() {
     return results.stream().anyMatch(StepResult::counts);
   }
@@ -226,7 +241,13 @@ final class TrackedObject {
         .forEach(result -> lines.add(left(result)));
     if (changed()) {
       lines.addAll(
-          new PartialResult(item.name(), done, destroying, backup).lines(List.copyOf(results)));
+          new PartialResult(
+                  item.name(),
+                  done,
+                  destroying,
+                  backup,
+                  off() == null || isPart() ? 0 : item.steps().getLast().vmid())
+              .lines(List.copyOf(results)));
       if (results.stream().noneMatch(StepResult::counts)) {
         lines.addAll(PartialResult.ofMaintenance(item.name(), item.steps()));
       }
@@ -236,7 +257,9 @@ final class TrackedObject {
 
   /** True if a step has changed or destroyed something, whether or not the others succeeded. */
   boolean changed() {
-    return destroying || done.stream().anyMatch(PartialResult::changes);
+    return destroying
+        || done.stream().anyMatch(PartialResult::changes)
+        || results.stream().anyMatch(result -> result.message().contains(StepResult.NOT_RUNNING));
   }
 
   /** True if a step has failed after it had written something. */

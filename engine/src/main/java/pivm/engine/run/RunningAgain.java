@@ -8,6 +8,7 @@ import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.follow.CurrentGuestReader;
 import pivm.engine.run.follow.RunWaits;
 import pivm.engine.run.follow.WaitLimits;
+import pivm.engine.run.progress.StepResult;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -33,12 +34,13 @@ record RunningAgain(CurrentGuestReader guests, RunWaits waits, WaitLimits limits
             ? "it was moved to " + move.target()
             : "it was shut down";
     String outcome =
-        call instanceof Operation.Migrate
-            ? "did not start there. To see why: pivm guest start %d. To move it back: pivm guest migrate %1$d %s"
-                .formatted(call.vmid(), before.node())
-            : "did not start again. To see why: pivm guest start " + call.vmid();
+        (call instanceof Operation.Migrate ? "there" : "again")
+            + ". To see why: pivm guest start "
+            + call.vmid();
     try {
-      return comesUp(before) ? attempt : StepAttempt.failed(done + ", but " + outcome, end.log());
+      return comesUp(before)
+          ? attempt
+          : StepAttempt.failed(done + StepResult.NOT_RUNNING + outcome, end.log());
     } catch (ProxmoxException unread) {
       return StepAttempt.failed(
           done + ", but PIVM can't tell whether it runs: " + unread.getMessage(), end.log());

@@ -55,4 +55,7 @@ public record StepResult(
   public boolean counts() {
     return status == StepStatus.FAILED || status == StepStatus.UNSETTLED;
   }
+
+  /** Part of the message of a restart or move after which the guest is off. */
+  public static final String NOT_RUNNING = ", but did not start ";
 }

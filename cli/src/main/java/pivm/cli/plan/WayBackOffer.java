@@ -1,0 +1,49 @@
+package pivm.cli.plan;
+
+import java.util.Set;
+import java.util.TreeSet;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.Prompt;
+import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.manager.ApplyOutcome;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.rails.Actor;
+import pivm.engine.request.Request;
+import pivm.engine.run.progress.RunResult;
+
+/** Offers a person at a terminal to go back at once, if a change keeps guests from starting. */
+record WayBackOffer(CommandCall call, ClusterManager manager) {
+  /**
+   * @param off the guests that ran before, and are off
+   */
+  void make(ApplyOutcome failed, Set<Integer> off) throws InterruptedException {
+    var guests = new TreeSet<>(failed.failedStarts());
+    guests.retainAll(off);
+    RunResult run = failed.run();
+    // Under git, an undo also takes a proposal, which is the command's work.
+    if (run != null
+        && !guests.isEmpty()
+        && !run.interrupted()
+        && isUndoable(failed.prepared().request())
+        && !call.parsed().has("--yes")
+        && manager.context().actor() instanceof Actor.Human
+        && manager.source() == null
+        && new Prompt(call)
+            .yes(
+                "Undo the change, and start "
+                    + (guests.size() == 1 ? "the guest" : "these guests")
+                    + " again?")) {
+      manager.resume(null);
+      new ApplyFlow(call, manager, new Request.Undo(run.run(), guests))
+          .withoutConfirmations()
+          .unasked()
+          .apply();
+    }
+  }
+
+  private static boolean isUndoable(Request request) {
+    return request instanceof Request.Act act
+        ? !(act.action() instanceof GuestActionPlanner.Rollback)
+        : request instanceof Request.Reconcile || request instanceof Request.ChangeOnce;
+  }
+}
