@@ -115,11 +115,6 @@ public record NewRun(
 
   private boolean repeats(Owed other) {
     OpenRequest theirs = other.open();
-    if (request instanceof Request.Undo undo) {
-      return theirs.has(Duty.Entries.class)
-          && theirs.request() instanceof Request.Undo same
-          && same.run().equals(undo.run());
-    }
     if (theirs.has(Duty.Restore.class)) {
       return (request instanceof Request.Resume
               || request instanceof Request.Restore

@@ -3,7 +3,6 @@ package pivm.engine.manager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -94,7 +93,7 @@ final class RequestPlanner {
               restore.options(),
               recovery().restore(withPower(restore), answers));
       case Request.Resume resume -> {
-        UnfinishedRestore open = parts.unfinishedRestores().of(resume.vmid());
+        UnfinishedRestore open = parts.context().requests().restoreLeft(resume.vmid());
         yield restoring(
             resume,
             resume.vmid(),
@@ -250,7 +249,7 @@ final class RequestPlanner {
         target == null
             ? inventory
             : parts.context().observer().details(inventory, WayBack.listings(target, guest));
-    boolean owedStart = owedStarts().contains(guest.vmid());
+    boolean owedStart = parts.context().requests().owedStarts().contains(guest.vmid());
     return rollback.plan(
         pipeline.files(inventory).rawLines(List.of(guest.vmid())).completed(guest),
         target == null || !(guest.running() || owedStart)
@@ -266,13 +265,10 @@ final class RequestPlanner {
         owedStart);
   }
 
-  private Set<Integer> owedStarts() {
-    return Set.of();
-  }
-
   /** After a rollback, a guest runs if it ran before the change. */
   private Request.Restore withPower(Request.Restore restore) {
-    return restore.rollbackTarget() != null && owedStarts().contains(restore.vmid())
+    return restore.rollbackTarget() != null
+            && parts.context().requests().owedStarts().contains(restore.vmid())
         ? new Request.Restore(restore.vmid(), restore.options().startingEvenIfOff())
         : restore;
   }

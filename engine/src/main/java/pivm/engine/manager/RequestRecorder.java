@@ -73,8 +73,13 @@ record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable O
                 new OpenRequest.Folder(workspace.directory().toString(), options),
                 context.time().now()));
     context.requests().add(open, other -> run.leftOf(other).replacedBy(open));
-    return new Begun(
-        open, run.requested(resumed == null ? run.repeated() : resumed.run().first(), open.at()));
+    String first =
+        resumed != null
+            ? resumed.run().first()
+            : approved.request() instanceof Request.Undo undo
+                ? context.records().attemptAt(undo)
+                : run.repeated();
+    return new Begun(open, run.requested(first, open.at()));
   }
 
   /** Ends the work of a request whose run has succeeded, once its entries agree with that. */

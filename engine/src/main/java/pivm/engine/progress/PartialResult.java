@@ -184,7 +184,11 @@ record PartialResult(
           results.stream()
               .flatMap(result -> result.log().stream())
               .anyMatch(line -> line.contains("Cannot mknod"));
-      return backup == null ? "" : backup.advice() + (devices ? " --ignore-unpack-errors" : "");
+      return backup == null
+          ? ""
+          : backup.advice()
+              + (isStopped() ? " --start" : "")
+              + (devices ? " --ignore-unpack-errors" : "");
     }
     // Undo can't bring back a snapshot, a backup or the data of a rollback.
     List<Operation> undoable =

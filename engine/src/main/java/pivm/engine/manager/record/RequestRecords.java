@@ -99,6 +99,25 @@ public final class RequestRecords {
     return run;
   }
 
+  /**
+   * Returns the first run of the latest request, if that was an incomplete attempt at an undo; else
+   * null.
+   */
+  public @Nullable String attemptAt(Request.Undo undo) {
+    return history
+        .before(null)
+        .filter(run -> !RunChanges.of(run).isEmpty())
+        .limit(1)
+        .map(this::of)
+        .filter(one ->
+            !one.isComplete()
+                && one.asked().undoes() != null
+                && one.asked().undoes().run().equals(undo.run()))
+        .map(one -> one.runs().getFirst().first())
+        .findFirst()
+        .orElse(null);
+  }
+
   private Request.Undo last(SortedSet<Integer> vmids) {
     boolean latest = true;
     for (Run run : history.latestFirst()) {

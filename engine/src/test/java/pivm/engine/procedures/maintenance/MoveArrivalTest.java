@@ -34,7 +34,7 @@ class MoveArrivalTest extends MaintenanceScene {
   }
 
   @Test
-  void aMigrationSaysHowToMoveTheGuestBack() throws InterruptedException {
+  void aMigrationFailsIfItsGuestDoesNotStart() throws InterruptedException {
     MaintainedCluster world = withoutTunnelOnTarget(false);
     var one = new TreeSet<>(List.of(201));
 
@@ -50,7 +50,7 @@ class MoveArrivalTest extends MaintenanceScene {
                     Pipeline.ReviewInput.forGuests(one)));
 
     assertThat(result.done()).isFalse();
-    assertThat(result.message()).contains("did not start there", "pivm guest migrate 201 pve-2");
+    assertThat(result.message()).contains("did not start there", "it was moved to pve-1");
   }
 
   @ParameterizedTest
