@@ -89,7 +89,7 @@ final class AssistantCommands {
     }
     List<ReadOnlyStore> known = ReadOnlyStore.orAll(call);
     known.forEach(one ->
-        AssistantGate.check(one.store(), one.withBooks(call, ClusterBooks::assistantsStopped)));
+        AssistantGate.check(one.store(), one.withBooks(call, ClusterBooks::shareEmergencyStop)));
     List<Store> stores = known.stream().map(ReadOnlyStore::store).toList();
     if (FOR_PEOPLE.contains(name)) {
       Actors.needPerson(call, "do this");

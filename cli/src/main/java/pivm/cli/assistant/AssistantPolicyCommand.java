@@ -94,7 +94,7 @@ public final class AssistantPolicyCommand implements Command {
       reach.remark("the stop").ifPresent(call::printReason);
       return ExitCode.DONE;
     }
-    boolean stopped = stored.withBooks(call, ClusterBooks::assistantsStopped);
+    boolean stopped = stored.withBooks(call, ClusterBooks::shareEmergencyStop);
     if (verb == Verb.RESUME) {
       AssistantGate.expireMissed(store, TimeSource.system().now())
           .forEach(plan ->
@@ -105,7 +105,7 @@ public final class AssistantPolicyCommand implements Command {
           .withBooks(call, books -> books.stopAssistants(false))
           .remark("the end of the stop")
           .ifPresent(call::printReason);
-      stopped = stored.withBooks(call, ClusterBooks::assistantsStopped);
+      stopped = stored.withBooks(call, ClusterBooks::shareEmergencyStop);
     }
     printPolicy(call, AssistantPolicy.of(store));
     return verb == Verb.RESUME && stopped ? ExitCode.NOT_PERMITTED : ExitCode.DONE;

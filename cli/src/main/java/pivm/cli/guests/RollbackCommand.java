@@ -60,9 +60,10 @@ public final class RollbackCommand implements Command {
                 + vmid
                 + " is on hold until "
                 + (hold.until() == null
-                    ? "its manifest entry changes"
+                    ? hold.isForAnyEntry() ? "it is released" : "its manifest entry changes"
                     : call.output().dates().moment(hold.until()))
-                + ". To release it earlier: pivm guest release "
+                + (hold.isForAnyEntry() && hold.until() == null ? "" : ". To release it earlier")
+                + ": pivm guest release "
                 + vmid);
       }
       return exit;

@@ -129,6 +129,20 @@ class LaptopAndNodeTest {
   }
 
   @Test
+  void theTimerDoesNotRepeatWhatTheLaptopHasRolledBack() {
+    assertThat(timerChangesTheGuest()).isTrue();
+    assertThat(done(laptop, "rollback 100 --yes")).contains("until it is released");
+    assertThat(timerChangesTheGuest()).isFalse();
+  }
+
+  @Test
+  void aGuestThatOnlyTheNodeDeclaresCanBeHeld() {
+    done(laptop, "guest forget 100");
+    done(laptop, "guest hold 100");
+    assertThat(timerChangesTheGuest()).isFalse();
+  }
+
+  @Test
   void aPersonUndoesUnderTheHoldOfARollback() {
     done(laptop, "guest set 100 cores=2 --apply --yes");
     done(laptop, "rollback 100 --yes");

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.books.ClusterBooks;
+import pivm.engine.manager.books.Reach;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
@@ -29,6 +30,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.rails.CopyPurpose;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
@@ -43,7 +45,7 @@ import pivm.proxmox.ProxmoxException;
 /**
  * Puts guests on hold right before a rollback. Without the hold, the next apply would revert the
  * rollback if the run were interrupted. A guest that turns out not to be rolled back is released,
- * and so is one that still matches its entry.
+ * and so is one that still matches its entry, unless another machine's manifests have changed it.
  */
 public final class RollbackHolds implements PlanRenewal {
 
@@ -57,6 +59,7 @@ public final class RollbackHolds implements PlanRenewal {
   private SortedMap<Integer, Hold> before = new TreeMap<>();
   private List<Step> rollbacks = List.of();
   private Set<Integer> updated = Set.of();
+  private Set<Integer> changedElsewhere = Set.of();
 
   /**
    * @param entries the entries of the guests to roll back
@@ -75,37 +78,49 @@ public final class RollbackHolds implements PlanRenewal {
         approved.reviewed().runnable().stream()
             .filter(step -> step.operation() instanceof Operation.Rollback || step.restores())
             .toList();
-    for (DesiredGuest entry : entries.guests()) {
-      if (!of(entry).isEmpty()) {
-        hold(entry, snapshot);
-      }
-    }
-    updated =
-        rollbacks.stream()
-            .map(Step::vmid)
-            .filter(vmid -> revertsUpdate(vmid, approved.inventory()))
-            .collect(Collectors.toSet());
+    examine(rollbacks.stream().map(Step::vmid).collect(Collectors.toSet()), approved.inventory());
+    guests().forEach(vmid -> hold(vmid, snapshot));
     return approved;
+  }
+
+  private void examine(Set<Integer> vmids, Inventory seen) {
+    updated = vmids.stream().filter(vmid -> revertsUpdate(vmid, seen)).collect(Collectors.toSet());
+    changedElsewhere =
+        vmids.stream().filter(vmid -> revertsOthersChange(vmid, seen)).collect(Collectors.toSet());
+  }
+
+  /** Returns the guests to be rolled back that this machine or another would change again. */
+  private List<Integer> guests() {
+    return rollbacks.stream()
+        .map(Step::vmid)
+        .distinct()
+        .filter(vmid ->
+            entries.guest(vmid) != null
+                || updated.contains(vmid)
+                || changedElsewhere.contains(vmid))
+        .toList();
   }
 
   @Override
   public void ended(RunResult result) {
-    for (DesiredGuest entry : entries.guests()) {
-      List<Step> planned = of(entry);
+    for (int vmid : guests()) {
+      DesiredGuest entry = entries.guest(vmid);
+      List<Step> planned = of(vmid);
       List<Step> made = planned.stream().filter(step -> mayHaveRun(step, result)).toList();
-      Hold earlier = before.get(entry.vmid());
+      Hold earlier = before.get(vmid);
       if (made.size() == planned.size()) {
-        if (!made.isEmpty() && result.succeeded() && matches(entry)) {
-          shorten(entry);
+        if (!made.isEmpty() && result.succeeded() && matches(vmid)) {
+          shorten(vmid);
         }
         continue;
       }
       if (!made.isEmpty() && made.getLast().operation() instanceof Operation.Rollback reached) {
-        hold(entry, reached.name());
-      } else if (earlier != null && earlier.isActive(entry, context.time().now())) {
+        hold(vmid, reached.name());
+      } else if (earlier != null
+          && (entry == null || earlier.isActive(entry, context.time().now()))) {
         books.hold(earlier);
       } else {
-        books.release(entry.vmid());
+        books.release(vmid);
       }
     }
   }
@@ -122,12 +137,15 @@ public final class RollbackHolds implements PlanRenewal {
     Inventory seen =
         observer.details(
             observer.observe(ObservationRequest.of(vmids)), PlanningNeeds.snapshotsOf(vmids));
-    holds.updated =
-        vmids.stream().filter(vmid -> holds.revertsUpdate(vmid, seen)).collect(Collectors.toSet());
-    holds.entries.guests().stream().filter(holds::matches).forEach(holds::shorten);
+    holds.examine(vmids, seen);
+    vmids.stream().filter(holds::matches).forEach(holds::shorten);
   }
 
-  private boolean matches(DesiredGuest entry) {
+  private boolean matches(int vmid) {
+    DesiredGuest entry = entries.guest(vmid);
+    if (entry == null || changedElsewhere.contains(vmid)) {
+      return !changedElsewhere.contains(vmid);
+    }
     try {
       PlanningResult now =
           new Pipeline(context).plan(new DesiredState(List.of(entry)), Pipeline.ReviewInput.none());
@@ -141,8 +159,8 @@ public final class RollbackHolds implements PlanRenewal {
   }
 
   /** No apply would revert the rollback, but the next update might. */
-  private void shorten(DesiredGuest entry) {
-    Hold hold = books.holds().get(entry.vmid());
+  private void shorten(int vmid) {
+    Hold hold = books.holds().get(vmid);
     if (hold == null || hold.cause() != Hold.Cause.ROLLED_BACK) {
       return;
     }
@@ -191,8 +209,21 @@ public final class RollbackHolds implements PlanRenewal {
     return upgrade != null && (OwnSnapshot.isName(snapshot) || upgrade.at().isAfter(taken));
   }
 
-  private List<Step> of(DesiredGuest entry) {
-    return rollbacks.stream().filter(step -> step.vmid() == entry.vmid()).toList();
+  /** True if the safety copy is from before a change that another machine has made. */
+  private boolean revertsOthersChange(int vmid, Inventory seen) {
+    SafetyCopy copy = SafetyCopies.of(vmid, seen).named(snapshot);
+    if (copy == null || copy.purpose() != CopyPurpose.CHANGE) {
+      return false;
+    }
+    // A backup doesn't name its run.
+    String run = copy.label().run();
+    return run.isEmpty()
+        ? context.store().journalsMentioning(vmid).findAny().isEmpty()
+        : context.store().journalsEndingWith(run).isEmpty();
+  }
+
+  private List<Step> of(int vmid) {
+    return rollbacks.stream().filter(step -> step.vmid() == vmid).toList();
   }
 
   /** Proxmox restores the configuration last, so a failed rollback leaves nothing to revert. */
@@ -202,10 +233,16 @@ public final class RollbackHolds implements PlanRenewal {
             one.step().equals(step.id()) && (one.done() || one.status() == StepStatus.UNSETTLED));
   }
 
-  private void hold(DesiredGuest entry, String reached) {
+  private void hold(int vmid, String reached) {
+    DesiredGuest entry = entries.guest(vmid);
     String reason = "rolled back to " + reached + " by " + context.actor().label();
-    books.hold(
-        new Hold(
-            entry.vmid(), context.time().now(), Hold.Cause.ROLLED_BACK, reason, Hold.entry(entry)));
+    // No edit of this machine's entry corrects another machine's.
+    String held =
+        entry == null || changedElsewhere.contains(vmid) ? Hold.ANY_ENTRY : Hold.entry(entry);
+    Reach reach =
+        books.hold(new Hold(vmid, context.time().now(), Hold.Cause.ROLLED_BACK, reason, held));
+    if (updated.contains(vmid) || changedElsewhere.contains(vmid)) {
+      books.explain(reach, "the hold");
+    }
   }
 }

@@ -22,7 +22,7 @@ public final class OtherManagersRail implements RailRule {
         Verdict.allowed(
                 Rail.MANAGERS,
                 null,
-                "PIVM can't lock out other managers of this cluster, because that requires"
+                "PIVM can't lock out other managers of this cluster or share holds with them, because that requires"
                     + " Pool.Allocate and Pool.Audit on "
                     + POOLS)
             .advising(

@@ -52,7 +52,8 @@ class PlanReviewTest {
         RightsRailTest.rights(
             "/", "VM.Audit", "VM.Snapshot", "VM.Config.CPU", "Sys.Audit", "Pool.Audit");
     assertThat(said(world.review(), Rail.MANAGERS, null))
-        .startsWith("allowed: PIVM can't lock out other managers of this cluster, because");
+        .startsWith(
+            "allowed: PIVM can't lock out other managers of this cluster or share holds with them, because");
     world.quorate = false;
     assertThat(said(world.review(), Rail.MANAGERS, null)).isEmpty();
   }

@@ -323,7 +323,11 @@ public record ClusterConnection(
 
   /** Reads the comments of the pools that the user may see, by name. */
   public Map<String, String> pools() {
-    if (node != null && (proxmox instanceof CommandProxmox || proxmox instanceof ApiReads)) {
+    // The file spares a process, or an idle timer its connection.
+    if (node != null
+        && (proxmox instanceof CommandProxmox
+            || proxmox instanceof ApiReads
+            || (proxmox instanceof TimerConnection timer && !timer.isConnected()))) {
       return node.pools();
     }
     return proxmox.call(ApiCall.get("/pools")).objects().stream()

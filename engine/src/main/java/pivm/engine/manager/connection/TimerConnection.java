@@ -107,7 +107,7 @@ final class TimerConnection implements Proxmox {
     return api().upload(call, file);
   }
 
-  private synchronized boolean isConnected() {
+  synchronized boolean isConnected() {
     return connected != null;
   }
 
