@@ -310,7 +310,9 @@ public final class ApplyFlow implements ApplyClient {
             ? ExitCode.DONE
             : ExitCode.PARTLY_DONE);
     PlanningResult now = outcome.left();
-    if (now != null && approval == null) {
+    if (request instanceof Request.Undo && !resumes && !off.isEmpty()) {
+      ends.add(ExitCode.PARTLY_DONE);
+    } else if (now != null && approval == null) {
       ends.add(verify(now, run));
     } else if (approval == null && outcome.prepared().planned().reviewed().blocked()) {
       // What is blocked may have no steps, which would count as not done.
@@ -499,12 +501,17 @@ public final class ApplyFlow implements ApplyClient {
   @Override
   public void leftOff(SortedSet<Integer> vmids, RunResult run) {
     off = vmids;
-    if (!resumes && run.succeeded()) {
-      vmids.forEach(vmid ->
-          call.printReason(
-              "warning: guest "
-                  + vmid
-                  + " is still off after an interrupted run. To start it: pivm resume"));
+    for (int vmid : vmids) {
+      if (run.succeeded() && !resumes) {
+        call.printReason(
+            "warning: guest "
+                + vmid
+                + " is still off after an earlier run. To start it: pivm resume");
+      } else if (!run.succeeded()
+          && request instanceof Request.Act(_, GuestActionPlanner.Start _, _)) {
+        call.printReason(
+            "Guest " + vmid + " is off since an earlier run; to go back: pivm undo " + vmid);
+      }
     }
   }
 

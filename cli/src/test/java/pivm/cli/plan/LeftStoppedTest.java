@@ -3,28 +3,33 @@ package pivm.cli.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.fixture.RestoreScene;
 import pivm.simulator.command.Terminal;
 import pivm.simulator.shape.Shape;
+import pivm.simulator.state.Guest;
 
-/**
- * A run is killed after it has shut a container down, and something else comes before the resume.
- */
+/** A run leaves a container off, because it is killed or the start fails. */
 class LeftStoppedTest {
   private static final String MOVE = "guest move-disk 201 rootfs spare --yes";
   private final RestoreScene scene;
+  private final Path folder;
 
   LeftStoppedTest(@TempDir Path folder) throws IOException {
+    this.folder = folder;
     scene = new RestoreScene(Shape.ZFS, folder);
     scene.api("POST", "/storage", "storage=spare", "type=dir", "path=/spare", "content=rootdir");
     for (String vmid : new String[] {"201", "202"}) {
@@ -192,5 +197,108 @@ class LeftStoppedTest {
     assertThat(done("resume --yes")).contains("No interrupted run");
 
     assertThat(scene.config(201)).contains("cpuunits: 77");
+  }
+
+  private Guest guest(int vmid) {
+    return scene.simulation.cluster().with(all -> Objects.requireNonNull(all.findGuest(vmid)));
+  }
+
+  /** Leaves a value pending with which the container doesn't start, and restarts it. */
+  private String breakIt() {
+    guest(201).failsToStartIf(one -> "3".equals(one.config().get("tty")));
+    assertThat(scene.run("guest set 201 tty=3 --direct --yes")).contains("waits for a restart");
+    return scene.run(confirmed("guest reboot 201 --yes"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "history",
+        "guest start 201 --yes",
+        "resume --yes",
+        "guest set 201 cpuunits=77 state=running --direct --yes"
+      })
+  void anUndoGoesBackToWhatAGuestLastRanWith(String attempt) {
+    assertThat(breakIt())
+        .containsSubsequence("CT201 is off", "1 failed")
+        .contains("pivm undo 201")
+        .doesNotEndWith("exit DONE");
+    scene.run(confirmed(attempt));
+
+    done("undo 201 --yes");
+    assertThat(runs(201)).isTrue();
+    assertThat(guest(201).config().get("tty")).isNull();
+    assertThat(done("resume --yes")).contains("No interrupted run");
+  }
+
+  @Test
+  void anUndoStartsAGuestThatHaHasGivenUpOn() {
+    scene.api("POST", "/cluster/ha/resources", "sid=ct:201", "state=started");
+    scene.api(
+        "PUT", "/access/acl", "path=/", "users=ops@pve", "tokens=ops@pve!t", "roles=PVESysAdmin");
+    guest(201)
+        .failsToStartIf(one -> String.valueOf(one.config().get("rootfs")).startsWith("spare:"));
+    assertThat(scene.run(confirmed(MOVE))).contains("HA reports an error");
+
+    assertThat(done("undo 201 --yes")).contains("HA has given up on it");
+    assertThat(runs(201)).isTrue();
+    assertThat(scene.api("GET", "/cluster/ha/resources/ct:201")).contains("started");
+  }
+
+  @Test
+  void aResumedRemovalStillBacksUpFirst() throws IOException {
+    kill("guest remove 201 --backup-first --yes", 201);
+
+    assertThat(done("resume --yes")).containsSubsequence("✓ 201/backup", "✓ 201/destroy");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"guest remove 201 --backup-first --yes", "guest restore 201 --start --yes"})
+  void aResumeLeavesAnotherGuestWithThatVmidAlone(String line) throws IOException {
+    done("guest backup 201 --yes");
+    kill(line, 201);
+    shell("pct destroy 201");
+    shell(
+        "pct create 201 local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst --rootfs local-zfs:1 --net0 name=eth0,bridge=vmbr0");
+    String other = scene.config(201);
+
+    assertThat(scene.run("resume --yes"))
+        .containsAnyOf("isn't the guest that", "another guest has its VMID")
+        .doesNotContain("--confirm");
+    assertThat(scene.config(201)).isEqualTo(other);
+    assertThat(runs(201)).isFalse();
+  }
+
+  @Test
+  void anUndoneRestoreIsNotOfferedAgain() throws IOException {
+    done("guest backup 201 --yes");
+    kill("guest restore 201 --yes", 201);
+
+    done("undo --yes");
+    assertThat(runs(201)).isTrue();
+    assertThat(done("resume --yes")).contains("No interrupted run");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "requests.json, '\"duty\"', resume, requests.json",
+    "requests.json, ']', undo, requests.json",
+    ".jsonl, '\"changing\"', undo, journal of run",
+    ".jsonl, '\"outcome\"', resume, journal of run"
+  })
+  void aDamagedRecordIsNamedAndChangesNothing(
+      String suffix, String lost, String command, String named) throws IOException {
+    breakIt();
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.filter(one -> one.toString().endsWith(suffix)).toList()) {
+        Files.writeString(
+            file, Files.readString(file).replace(lost, suffix.equals(".jsonl") ? "" : "\"x\""));
+      }
+    }
+    String before = scene.config(201);
+
+    assertThat(scene.run(command + " --yes")).contains(named).endsWith("exit FAILED");
+    assertThat(scene.config(201)).isEqualTo(before);
   }
 }

@@ -143,6 +143,7 @@ public record Owed(OpenRequest open, Run run) {
     open.duties(Duty.Start.class).stream()
         .filter(Duty.Start::inherited)
         .forEach(one -> stopped.add(one.vmid()));
+    Set<Integer> off = starts();
     Set<Integer> ofOthers = guests(OwedStart::isLeftToOthers);
     return ownSteps()
         .filter(step -> step.vmid() != 0 && open.request().targets(step.vmid()))
@@ -150,6 +151,7 @@ public record Owed(OpenRequest open, Run run) {
         .filter(step ->
             !(step.is(Operation.Start.class) && stopped.contains(step.vmid()))
                 && !isSkippedCheck(step))
+        .filter(step -> !(step.is(Operation.Reboot.class) && off.contains(step.vmid())))
         .filter(step ->
             !(action
                 && (ofOthers.contains(step.vmid())

@@ -148,6 +148,10 @@ public record RunChanges(
           GuestSteps guest =
               guests.computeIfAbsent(call.vmid(), _ -> new GuestSteps(call.type(), call.vmid()));
           guest.add(call, fields.get(step.step()), step.step(), step.isDone());
+          if (call instanceof Operation.Start && failed) {
+            guest.fields.computeIfPresent(
+                "power", (_, power) -> "running".equals(power.from()) ? LEFT_OFF : power);
+          }
           if (HaRuleChanges.isMadeBy(call)
               && !rules.add(step.step(), call, fields, step.isDone())) {
             guest.undescribed.add(step.step() + " to HA rules");

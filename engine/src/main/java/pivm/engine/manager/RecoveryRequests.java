@@ -283,7 +283,7 @@ record RecoveryRequests(
                         undone.set(
                             UndoPlanner.plan(
                                 changes.guests().values(),
-                                then,
+                                withHaState(then, changes),
                                 all,
                                 pipeline
                                     .options()
@@ -353,6 +353,15 @@ record RecoveryRequests(
         simplify(Stream.concat(edits.stream(), objects.get().memberEdits().stream()).toList()),
         objectEdits,
         PlanRenewal.none());
+  }
+
+  private Inventory withHaState(Inventory seen, RunChanges changes) {
+    List<ObservedGuest> off =
+        changes.guests().keySet().stream()
+            .flatMap(vmid -> Stream.ofNullable(seen.guest(vmid)))
+            .filter(one -> one.byHa() && !one.running())
+            .toList();
+    return off.isEmpty() ? seen : parts.context().observer().withListings(seen, off, List.of());
   }
 
   private boolean isOff(int vmid) {

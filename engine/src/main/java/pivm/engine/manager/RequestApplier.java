@@ -162,7 +162,7 @@ record RequestApplier(
       }
       switchedBack(prepared, approved).after(request, result);
       rollback().after((back, line) -> run(turn, back, unanswered(), line), turn.hasRootLogin());
-      client.leftOff(recorder.leftOff(begun.open()), result);
+      client.leftOff(recorder.leftOff(begun), result);
       @Nullable PlanningResult left = left(approved, answers);
 
       return new ApplyOutcome(approved, result, left);

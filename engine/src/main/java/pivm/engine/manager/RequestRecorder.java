@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -107,9 +108,13 @@ record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable O
   }
 
   /** Returns those of a request's guests that ran before, and are off. */
-  SortedSet<Integer> leftOff(OpenRequest open) {
+  SortedSet<Integer> leftOff(Begun begun) {
     SortedSet<Integer> off = context.requests().check(context.observer());
-    off.retainAll(open.duties(Duty.Start.class).stream().map(Duty.Start::vmid).toList());
+    off.retainAll(
+        Stream.concat(
+                begun.open.duties(Duty.Start.class).stream().map(Duty.Start::vmid),
+                begun.line.offSince().keySet().stream().map(Integer::valueOf))
+            .toList());
     return off;
   }
 

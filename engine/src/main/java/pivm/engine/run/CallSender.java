@@ -185,10 +185,14 @@ final class CallSender {
   }
 
   private StepAttempt effect(PendingCall pendingCall, String message, List<String> log) {
-    if (!onlyAsked(pendingCall)) {
-      return StepAttempt.done(message, log);
-    }
     try {
+      if (!onlyAsked(pendingCall)) {
+        parts
+            .ha()
+            .awaitReset(
+                pendingCall.flight(), reason -> recorder.waiting(pendingCall.step(), reason));
+        return StepAttempt.done(message, log);
+      }
       String failure =
           parts
               .ha()

@@ -3,6 +3,7 @@ package pivm.engine.run;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.follow.CurrentGuestReader;
@@ -24,10 +25,15 @@ record RunningAgain(CurrentGuestReader guests, RunWaits waits, WaitLimits limits
   StepAttempt checked(StepAttempt attempt, Operation.Call call, @Nullable ObservedGuest before) {
     if (!(call instanceof Operation.Migrate || call instanceof Operation.Reboot)
         || !(attempt instanceof StepAttempt.End end)
-        || end.status() != StepStatus.DONE
         || before == null
         || !before.running()) {
       return attempt;
+    }
+    if (end.status() != StepStatus.DONE) {
+      return end.status() == StepStatus.FAILED && end.settled() && isOff(call.vmid())
+          ? StepAttempt.failed(
+              "it was stopped" + StepResult.NOT_RUNNING + "again: " + end.message(), end.log())
+          : attempt;
     }
     String done =
         call instanceof Operation.Migrate move
@@ -66,6 +72,15 @@ record RunningAgain(CurrentGuestReader guests, RunWaits waits, WaitLimits limits
         return false;
       }
       waits.whileRunning(limits.lockPoll());
+    }
+  }
+
+  private boolean isOff(int vmid) {
+    try {
+      ObservedGuest now = guests.find(vmid);
+      return now != null && now.power() == PowerState.STOPPED;
+    } catch (ProxmoxException unread) {
+      return false;
     }
   }
 }

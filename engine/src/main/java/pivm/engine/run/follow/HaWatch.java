@@ -81,6 +81,21 @@ public final class HaWatch {
     }
   }
 
+  /**
+   * Waits until HA has noticed that a failed resource is disabled, since it refuses all else until
+   * then.
+   */
+  public void awaitReset(SentCall flight, Consumer<String> waiting) {
+    Instant until = waits.now().plus(limits.settleWait());
+    while (flight.operation() instanceof Operation.SetHa set
+        && "disabled".equals(set.ha().state())
+        && inError(service(flight))
+        && waits.now().isBefore(until)) {
+      waiting.accept("for HA to leave its error state");
+      waits.whileRunning(limits.lockPoll());
+    }
+  }
+
   /** Waits for the guests that HA moves along; returns the reason if one doesn't arrive. */
   private @Nullable String awaitPartners(Operation.Migrate move, Consumer<String> waiting) {
     for (String service : partners(move)) {

@@ -68,6 +68,10 @@ public final class UndoPlanner {
   private final Map<Integer, ImageOffers.Offer> images = new TreeMap<>();
   private final Map<Integer, SortedMap<String, String>> furtherHa = new TreeMap<>();
   private final SortedMap<Integer, SortedSet<String>> addedParts = new TreeMap<>();
+
+  /** The guests that ran before, and that HA hasn't managed to start. */
+  private final List<ObservedGuest> offUnderHa = new ArrayList<>();
+
   private final List<Plan> plans = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
   private final List<UndoRemainder> remains = new ArrayList<>();
@@ -135,6 +139,9 @@ public final class UndoPlanner {
               List.of("undo")));
     }
     Plan plan = plans.size() == 1 ? plans.getFirst() : Planner.together(plans);
+    for (ObservedGuest guest : offUnderHa) {
+      plan = HaRestart.in(plan, guest, inventory);
+    }
     List<Step> steps =
         plan.steps().stream().map(this::withFurtherHa).map(this::inFormerFormat).toList();
     return new Result(
@@ -399,6 +406,9 @@ public final class UndoPlanner {
         FormerGuest.of(
             now, config, done, entry != null, volume -> isGone(volume, now), () -> restore(done));
     remains.addAll(was.remains());
+    if (was.guest().running() && !now.running() && now.ha() != null && now.ha().keepsRunning()) {
+      offUnderHa.add(was.guest());
+    }
     furtherHa.put(now.vmid(), FormerGuest.furtherHa(done));
     var former = FullEntry.of(was.guest(), inventory);
     if (entry != null && entry.power() != DesiredGuest.Power.ABSENT) {

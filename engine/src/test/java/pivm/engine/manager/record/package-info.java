@@ -1,0 +1,4 @@
+@NullMarked
+package pivm.engine.manager.record;
+
+import org.jspecify.annotations.NullMarked;
