@@ -56,6 +56,23 @@ class SafetyCopyTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGuestThatAFailedChangeLeftOffRunsAfterItsRollback(boolean bindMount) throws IOException {
+    try (var scene = scene(bindMount)) {
+      scene.guest(
+          101,
+          guest -> {
+            guest.failsToStartIf(one -> one.config().get("tty", "").equals("5"));
+            return guest;
+          });
+      assertThat(scene.run("guest set 101 tty=5 restart=allowed --apply --yes"))
+          .endsWith("exit FAILED");
+      assertThat(scene.<Boolean>guest(101, Guest::isRunning)).isFalse();
+      assertThat(scene.approved("rollback 101")).contains("✓ 101/start").endsWith("exit DONE");
+    }
+  }
+
   @Test
   void aKilledRollbackToABackupIsResumedWithItsHold() throws IOException {
     try (var scene = new RestoreScene(Shape.CEPH, folder)) {
@@ -137,6 +154,7 @@ class SafetyCopyTest {
           .contains("have expired", OwnSnapshot.NAME, "Apply this?");
       assertThat(scene.run("snapshot list 101")).doesNotContain(OwnSnapshot.NAME);
       assertThat(scene.run("snapshot list 100")).contains(OwnSnapshot.NAME);
+      assertThat(scene.run("undo --yes")).contains("✓ 101/configure");
     }
   }
 }
