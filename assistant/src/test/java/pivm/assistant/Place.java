@@ -86,7 +86,7 @@ final class Place implements AutoCloseable {
     return workspace;
   }
 
-  private Path manifest() {
+  Path manifest() {
     return folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
   }
 

@@ -39,6 +39,8 @@ import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.kind.Adoption;
 import pivm.engine.manager.kind.KindContract;
 import pivm.engine.manager.query.NamedGuest;
+import pivm.engine.memory.FieldSet;
+import pivm.engine.memory.ManifestVersion;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -50,6 +52,7 @@ import pivm.engine.run.history.SyncedValues;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
+import pivm.engine.workspace.ManifestVersions;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
 
@@ -141,6 +144,9 @@ public final class ImportCommand implements Command {
     if (call.parsed().has("--print")) {
       return exit;
     }
+    // No undo may take an import for the edit that its request has applied.
+    new ManifestVersions(call.workspace())
+        .add(ManifestVersion.Event.of(ManifestVersion.Cause.COMPARISON, FieldSet.ALL));
     exit = terraform == null ? exit : terraform.prove(named);
     if (call.output().json()) {
       call.output().json(report.form(terraform == null ? null : terraform.form()));

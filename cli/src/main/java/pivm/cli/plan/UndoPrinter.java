@@ -37,12 +37,13 @@ final class UndoPrinter {
       print(
           call, merged ? "\nProposed in git afterwards" : "\nReverted in the manifest afterwards");
       SequencedMap<String, TreeSet<Integer>> alike = new LinkedHashMap<>();
-      for (EntryEdit edit : prepared.edits(null)) {
+      for (EntryEdit edit : prepared.shownEdits()) {
         alike.computeIfAbsent(edit.words(), _ -> new TreeSet<>()).add(edit.vmid());
       }
       alike.forEach(
           (words, vmids) -> print(call, "  " + String.join(", ", texts(vmids)) + ": " + words));
-      prepared.objectEdits(null).forEach(edit -> print(call, "  " + PreparedPlan.words(edit)));
+      prepared.shownObjectEdits().forEach(words -> print(call, "  " + words));
+      prepared.textLines().forEach(line -> print(call, "  " + line.text()));
     }
   }
 

@@ -30,6 +30,7 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.secret.SealedSecret;
 import pivm.engine.secret.SecretSource;
 import pivm.engine.secret.SecretUnavailable;
+import pivm.engine.workspace.ManifestVersions;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.Variables;
 import pivm.proxmox.json.Json;
@@ -181,6 +182,7 @@ public final class SecretEncryptCommand implements Command {
   private static void store(CommandCall call, ManifestChange change, List<String> recipients)
       throws IOException {
     List<Path> written = ManifestTexts.write(call.workspace(), List.of(change)).files();
+    new ManifestVersions(call.workspace()).forget();
     call.output()
         .line(
             "Stored the secret in "

@@ -70,6 +70,8 @@ class GuestFilesTest extends GuestFilesScene {
     assertThat(said("plan", "--diff"))
         .contains("a.yaml, for vm 210 web-1: - first: hunter2 + second: hunter2");
     assertThat(pivm("apply", "--yes").exit()).isEqualTo(ExitCode.DONE);
+    // A file that was edited again keeps its text.
+    write("a.yaml", "#cloud-config\nthird: 3\n");
     done("undo", "--yes");
     assertThat(text(FileRole.VENDOR, "pve-1")).contains("first");
     assertThat(manifest()).content().contains(old).doesNotContain("a.yaml\",");
@@ -240,6 +242,7 @@ class GuestFilesTest extends GuestFilesScene {
     done("apply", "--yes");
     write("a.yaml", "#cloud-config\nsecond: 2\n");
     done("apply", "--yes");
+    write("a.yaml", "#cloud-config\nsecond: 2\nthird: 3\n");
     done("undo", "--yes");
     assertInSync();
     Files.writeString(manifest(), Files.readString(manifest()).replace("210-211", "210-212"));

@@ -185,7 +185,8 @@ class CollectionsUndoTest {
         .containsEntry("vmid", "100")
         .containsEntry("comment", "by hand")
         .doesNotContainEntry("all", "1");
-    assertThat(pivm.run("plan").out()).contains("comment").doesNotContain("schedule", "vmid");
+    // The entry's earlier text has no comment, so no apply overwrites this one.
+    isInSync();
   }
 
   @Test

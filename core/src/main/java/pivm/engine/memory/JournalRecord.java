@@ -180,6 +180,8 @@ public sealed interface JournalRecord {
    * @param bringsBack true if the guests that it creates take the place of lost ones
    * @param offSince by VMID, the earlier run that has left a guest off
    * @param pending by VMID, the values that a guest runs with, and that its restart replaces
+   * @param manifests the id of the {@link ManifestVersion} at which the request began; null if
+   *     there is none
    */
   record Requested(
       Instant at,
@@ -187,8 +189,14 @@ public sealed interface JournalRecord {
       Request.@Nullable Undo undoes,
       boolean bringsBack,
       Map<String, String> offSince,
-      Map<String, List<FieldChange>> pending)
+      Map<String, List<FieldChange>> pending,
+      @Nullable String manifests)
       implements JournalRecord {
+    public Requested withManifests(String version) {
+      return new Requested(
+          at, first, undoes, bringsBack, offSince, pending, version.isEmpty() ? null : version);
+    }
+
     /**
      * @param request null if it is unknown
      */
@@ -206,7 +214,8 @@ public sealed interface JournalRecord {
               || request instanceof Request.Resume
               || request instanceof Request.Rebuild,
           offSince,
-          pending);
+          pending,
+          null);
     }
   }
 }

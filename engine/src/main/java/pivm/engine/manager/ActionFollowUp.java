@@ -237,12 +237,12 @@ public record ActionFollowUp(
     for (ManifestChange.SetFields change : changes()) {
       String text =
           String.join(" and ", change.fields().stream().map(ActionFollowUp::inEntry).toList());
-      ManifestTexts.write(workspace, List.of(change))
+      ManifestTexts.writeFollowUp(workspace, change)
           .files()
           .forEach(file -> told.add(workspace.relative(file) + " now says " + text + "."));
     }
     if (!destroyed.isEmpty()) {
-      ManifestTexts.write(workspace, List.of(new ManifestChange.RemoveDestroyed(destroyed)))
+      ManifestTexts.writeFollowUp(workspace, new ManifestChange.RemoveDestroyed(destroyed))
           .files()
           .forEach(file ->
               told.add("The destroyed guest was removed from " + workspace.relative(file) + "."));

@@ -21,6 +21,7 @@ import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ImageFinder;
+import pivm.engine.manager.edit.PlannedFields;
 import pivm.engine.manager.identity.IdentityCheck;
 import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -211,6 +212,16 @@ public final class ClusterManager implements AutoCloseable {
    * until the cluster has responded.
    */
   private PreparedPlan plan(
+      Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
+      throws InterruptedException {
+    PreparedPlan prepared = readAndPlan(request, answers, earlier);
+    if (request instanceof Request.Reconcile compared) {
+      new PlannedFields(declared).recordComparison(workspace, compared, prepared.planned().plan());
+    }
+    return prepared;
+  }
+
+  private PreparedPlan readAndPlan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
       throws InterruptedException {
     if (request instanceof Request.Reconcile reconcile && !reconcile.isSingleKind()) {

@@ -16,8 +16,10 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.manager.edit.TextUndo;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.memory.FieldSet;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -47,6 +49,7 @@ import pivm.engine.store.Store;
  * @param edits the entries of guests after the run
  * @param objectEdits the entries of storages, pools and the like after the run
  * @param renewal updates the plan once its run has acquired the cluster's lock
+ * @param texts how an undo gives entries their earlier text; null if it doesn't
  */
 public record PreparedPlan(
     Request request,
@@ -57,13 +60,28 @@ public record PreparedPlan(
     List<UndoRemainder> remains,
     List<EntryEdit> edits,
     List<ManifestChange> objectEdits,
-    PlanRenewal renewal) {
+    PlanRenewal renewal,
+    @Nullable TextUndo texts) {
   public PreparedPlan {
     settled = List.copyOf(settled);
     remains = List.copyOf(remains);
     edits = List.copyOf(edits);
     objectEdits = List.copyOf(objectEdits);
     leftOut = Collections.unmodifiableSortedMap(new TreeMap<>(leftOut));
+  }
+
+  /** Constructor for a plan that only changes fields of entries. */
+  public PreparedPlan(
+      Request request,
+      PlanningResult planned,
+      List<String> settled,
+      SortedMap<Integer, String> leftOut,
+      @Nullable TextTable packages,
+      List<UndoRemainder> remains,
+      List<EntryEdit> edits,
+      List<ManifestChange> objectEdits,
+      PlanRenewal renewal) {
+    this(request, planned, settled, leftOut, packages, remains, edits, objectEdits, renewal, null);
   }
 
   /** Constructor for a plan that doesn't change manifests. */
@@ -86,7 +104,7 @@ public record PreparedPlan(
     List<String> all = new ArrayList<>(more);
     all.addAll(settled);
     return new PreparedPlan(
-        request, planned, all, leftOut, packages, remains, edits, objectEdits, renewal);
+        request, planned, all, leftOut, packages, remains, edits, objectEdits, renewal, texts);
   }
 
   /**
@@ -106,7 +124,8 @@ public record PreparedPlan(
         remains,
         editsWithout(steps).stream().filter(edit -> !gone.contains(edit.vmid())).toList(),
         objectEditsWithout(steps),
-        renewal);
+        renewal,
+        texts);
   }
 
   /** Adds a reason why an object isn't changed. */
@@ -117,7 +136,33 @@ public record PreparedPlan(
 
   /** True if manifests change too. */
   public boolean editsManifests() {
-    return !edits.isEmpty() || !objectEdits.isEmpty();
+    return !edits.isEmpty() || !objectEdits.isEmpty() || !textLines().isEmpty();
+  }
+
+  /** Says which entries get their earlier text, where that differs from reverting their fields. */
+  public List<TextUndo.Line> textLines() {
+    return texts == null ? List.of() : texts.lines();
+  }
+
+  /** Returns the edits of guests' entries that the {@link #textLines} don't replace. */
+  public List<EntryEdit> shownEdits() {
+    return edits(null).stream().filter(edit -> !isReplaced(Address.guest(edit.vmid()))).toList();
+  }
+
+  /** Returns the same for other objects, in {@link #words}. */
+  public List<String> shownObjectEdits() {
+    return objectEdits(null).stream()
+        .filter(edit ->
+            edit instanceof ManifestChange.SetObject one
+                ? !isReplaced(Address.of(one.collection(), one.id()))
+                : !objects(edit).allMatch(this::isReplaced))
+        .map(PreparedPlan::words)
+        .toList();
+  }
+
+  private boolean isReplaced(Address object) {
+    return texts != null
+        && texts.replaced().touches(new FieldSet.Field(object.kind(), object.id(), FieldSet.ANY));
   }
 
   /**
@@ -219,7 +264,21 @@ public record PreparedPlan(
   /** Replaces the judged plan. */
   public PreparedPlan with(PlanningResult reviewed) {
     return new PreparedPlan(
-        request, reviewed, settled, leftOut, packages, remains, edits, objectEdits, renewal);
+        request, reviewed, settled, leftOut, packages, remains, edits, objectEdits, renewal, texts);
+  }
+
+  public PreparedPlan with(TextUndo earlier) {
+    return new PreparedPlan(
+        request,
+        planned,
+        settled,
+        leftOut,
+        packages,
+        remains,
+        edits,
+        objectEdits,
+        renewal,
+        earlier);
   }
 
   /** Remembers the values that match the manifests, if this plan compared any guests with them. */

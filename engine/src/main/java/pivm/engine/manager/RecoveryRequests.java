@@ -30,6 +30,7 @@ import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.ManifestEdits;
+import pivm.engine.manager.edit.TextUndo;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -343,16 +344,27 @@ record RecoveryRequests(
 
     remains.addAll(
         UndoRemainders.of(record, request, changes, withWaysBack(planned.inventory(), changes)));
-    return new PreparedPlan(
-        request,
-        planned,
-        request.guests().isEmpty() ? records.earlierPart(record) : List.of(),
-        new TreeMap<>(),
-        null,
-        remains,
-        simplify(Stream.concat(edits.stream(), objects.get().memberEdits().stream()).toList()),
-        objectEdits,
-        PlanRenewal.none());
+    var byFields =
+        new PreparedPlan(
+            request,
+            planned,
+            request.guests().isEmpty() ? records.earlierPart(record) : List.of(),
+            new TreeMap<>(),
+            null,
+            remains,
+            simplify(Stream.concat(edits.stream(), objects.get().memberEdits().stream()).toList()),
+            objectEdits,
+            PlanRenewal.none());
+    return TextUndo.addTo(
+        byFields, record.asked().manifests(), workspace, declared, this::compared);
+  }
+
+  private Plan compared(Workspace other, DeclaredResources entries, Request.Reconcile request)
+      throws InterruptedException {
+    return new RequestPlanner(parts, entries, other)
+        .plan(request, new PlanApprovals(parts.context(), other))
+        .planned()
+        .plan();
   }
 
   private Inventory withHaState(Inventory seen, RunChanges changes) {

@@ -133,7 +133,7 @@ record RequestApplier(
     // The health checks take their time, and earlier runs must keep their work until this one
     // begins.
 
-    RequestRecorder.Begun begun = recorder.begin(approved, rollback().before(approved));
+    RequestRecorder.Begun begun = recorder.begin(approved, declared, rollback().before(approved));
     List<Integer> replaced = begun.open().restored();
     RunResult result = runHolding(turn, approved, answers, begun);
     PreparedPlan again =
@@ -142,7 +142,7 @@ record RequestApplier(
       workspace.remark(
           "The backup holds device nodes, which an unprivileged container can't have. Restoring it without them.");
       approved = again;
-      begun = recorder.begin(again, List.of());
+      begun = recorder.begin(again, declared, List.of());
       result = run(turn, again, unanswered(), begun.line());
     }
     recorder.ended(begun.open(), approved.planned(), result);

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.edit.PlannedFields;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.memory.Duty;
@@ -33,19 +34,27 @@ record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable O
   record Begun(OpenRequest open, JournalRecord.Requested line) {}
 
   /** Records a plan that is about to run. */
-  Begun begin(PreparedPlan approved, List<Duty.Check> checks) {
+  Begun begin(PreparedPlan approved, DeclaredResources declared, List<Duty.Check> checks) {
     PlanningResult planned = approved.planned();
-    return begin(
-        approved,
-        open ->
-            open.with(checks)
-                .with(
-                    RestoreProgress.duties(
-                        approved.request(),
-                        planned.plan(),
-                        planned.inventory(),
-                        context.requests()::restoreLeft,
-                        open.at())));
+    Begun begun =
+        begin(
+            approved,
+            open ->
+                open.with(checks)
+                    .with(
+                        RestoreProgress.duties(
+                            approved.request(),
+                            planned.plan(),
+                            planned.inventory(),
+                            context.requests()::restoreLeft,
+                            open.at())));
+    return begun.line().first() != null
+        ? begun
+        : new Begun(
+            begun.open(),
+            begun
+                .line()
+                .withManifests(new PlannedFields(declared).recordRequest(workspace, approved)));
   }
 
   /**

@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
 public final class FileEdits {
   private final List<Edit> edits = new ArrayList<>();
 
-  private record Edit(Path file, @Nullable String before, String after) {}
+  private record Edit(Path file, @Nullable String before, @Nullable String after) {}
 
   /**
    * Adds a file.
    *
    * @param before the text that was read; null for a new file
+   * @param after null to delete the file
    */
-  public void add(Path file, @Nullable String before, String after) {
+  public void add(Path file, @Nullable String before, @Nullable String after) {
     edits.add(new Edit(file, before, after));
   }
 
@@ -45,7 +46,11 @@ public final class FileEdits {
     int written = 0;
     try {
       for (Edit edit : edits) {
-        SafeFile.replace(edit.file(), edit.before() == null ? "" : edit.before(), edit.after());
+        if (edit.after() == null) {
+          Files.deleteIfExists(edit.file());
+        } else {
+          SafeFile.replace(edit.file(), edit.before() == null ? "" : edit.before(), edit.after());
+        }
         written++;
       }
     } finally {
@@ -69,7 +74,7 @@ public final class FileEdits {
     for (Edit edit : written.reversed()) {
       try {
         if (edit.before() != null) {
-          SafeFile.replace(edit.file(), edit.after(), edit.before());
+          SafeFile.replace(edit.file(), edit.after() == null ? "" : edit.after(), edit.before());
         } else if (Files.readString(edit.file()).equals(edit.after())) {
           Files.delete(edit.file());
         }

@@ -42,9 +42,13 @@ public final class ManifestFile<T> {
     this.workspace = workspace;
     this.kind = kind;
     this.files =
-        files.stream()
-            .map(file -> ManifestSize.checked(workspace, workspace.trusted(file)))
-            .toList();
+        workspace
+            .supposed()
+            .manifests(
+                kind,
+                files.stream()
+                    .map(file -> ManifestSize.checked(workspace, workspace.trusted(file)))
+                    .toList());
   }
 
   /**
@@ -206,7 +210,8 @@ public final class ManifestFile<T> {
    */
   static String text(Workspace workspace, Path file) {
     try {
-      return Files.readString(ManifestSize.checked(workspace, file));
+      String supposed = workspace.supposed().text(file);
+      return supposed != null ? supposed : Files.readString(ManifestSize.checked(workspace, file));
     } catch (IOException unreadable) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,

@@ -1,6 +1,7 @@
 package pivm.engine.workspace;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import pivm.engine.text.UserText;
@@ -45,6 +46,19 @@ public final class UserFiles {
    * @throws pivm.engine.PivmException if another user can write to it
    */
   public String text(String path) throws IOException {
+    Path file = checked(path);
+    String supposed = workspace.supposed().text(file);
+    return UserText.decode(
+        supposed == null ? Files.readAllBytes(file) : supposed.getBytes(StandardCharsets.UTF_8),
+        workspace.relative(file));
+  }
+
+  /** Returns the text of a file as it is stored, so that writing it gives the same bytes. */
+  String exactText(String path) throws IOException {
+    return Files.readString(checked(path));
+  }
+
+  private Path checked(String path) throws IOException {
     Path file = folder.resolve(path);
     if (!Files.isRegularFile(file)) {
       throw new IOException("there is no file " + workspace.relative(file));
@@ -57,6 +71,6 @@ public final class UserFiles {
     if (Files.size(file) > LARGEST) {
       throw new IOException(workspace.relative(file) + " is larger than 1 MiB");
     }
-    return UserText.decode(Files.readAllBytes(workspace.trusted(file)), workspace.relative(file));
+    return workspace.trusted(file);
   }
 }

@@ -42,6 +42,7 @@ public final class Workspace {
   private @Nullable Settings settings;
   private @Nullable SavedLogin login;
   private boolean loginRead;
+  private SupposedFiles supposed = SupposedFiles.NONE;
 
   /**
    * @param directory the current folder
@@ -103,6 +104,18 @@ public final class Workspace {
     other.put("--manifest", manifests.toString());
     other.put("--updates", manifests.toString());
     return new Workspace(directory, home, shipped, environment, other, remarks);
+  }
+
+  /** Returns a workspace that reads other texts in place of some files, and shows no warnings. */
+  Workspace supposing(SupposedFiles files) {
+    var other = new Workspace(directory, home, shipped, environment, options, _ -> {});
+    other.settings = settings;
+    other.supposed = files;
+    return other;
+  }
+
+  SupposedFiles supposed() {
+    return supposed;
   }
 
   /** Returns the manifest folder that the timers use; null if PIVM isn't installed. */

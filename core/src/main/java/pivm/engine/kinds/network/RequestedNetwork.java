@@ -29,7 +29,7 @@ public record RequestedNetwork(RequestedFields fields, String scope) {
   private static final String EXISTENCE = "type";
 
   /** Stands for a node's DNS settings and hosts file. No interface can have this name. */
-  private static final String NAMES = " names";
+  public static final String NAMES = " names";
 
   /** Returns the fields in which two network manifests differ. */
   public static RequestedFields between(DesiredNetwork before, DesiredNetwork after) {

@@ -46,6 +46,9 @@ final class EditedTexts {
   private final Workspace workspace;
   private final SortedMap<Path, Edited> edited = new TreeMap<>();
 
+  /** The files to delete, with their texts. */
+  private final SortedMap<Path, String> deleted = new TreeMap<>();
+
   EditedTexts(Workspace workspace) {
     this.workspace = workspace;
   }
@@ -83,6 +86,28 @@ final class EditedTexts {
       throw new IllegalArgumentException(
           workspace.relative(file)
               + " exists with another text; declare it as a source, or move it");
+    }
+  }
+
+  /**
+   * Replaces the edits of a file by a text that has been checked already.
+   *
+   * @param read the text of the file; null for a new one
+   * @param text null to delete the file
+   */
+  void replace(Path file, @Nullable String read, @Nullable String text) {
+    Path known =
+        edited.keySet().stream()
+            .filter(one -> one.toAbsolutePath().normalize().equals(file))
+            .findFirst()
+            .orElse(file);
+    Edited earlier = edited.remove(known);
+    // The first reading counts, so that no edit since then is overwritten.
+    String first = earlier == null ? read : earlier.read();
+    if (text != null) {
+      edited.put(known, new Edited(first, text, text, null));
+    } else if (first != null) {
+      deleted.put(known, first);
     }
   }
 
@@ -125,6 +150,7 @@ final class EditedTexts {
   FileEdits write() throws IOException {
     var files = new FileEdits();
     checked().forEach((file, text) -> files.add(file, text.read(), text.after()));
+    deleted.forEach((file, text) -> files.add(file, text, null));
     files.write();
     return files;
   }

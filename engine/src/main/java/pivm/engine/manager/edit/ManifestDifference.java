@@ -32,11 +32,18 @@ public record ManifestDifference(
   /** This variant is for callers that have already read the guests. */
   public static RequestedFields between(
       Workspace earlier, DesiredState was, Workspace later, DesiredState now) {
-    var versions =
-        new ManifestDifference(
-            new DeclaredResources(earlier), was, new DeclaredResources(later), now);
+    return new ManifestDifference(
+            new DeclaredResources(earlier), was, new DeclaredResources(later), now)
+        .fields();
+  }
+
+  static RequestedFields between(DeclaredResources before, DeclaredResources after) {
+    return new ManifestDifference(before, before.guests(), after, after.guests()).fields();
+  }
+
+  private RequestedFields fields() {
     return ResourceKinds.ALL.stream()
-        .map(kind -> KindContract.of(kind).changed(versions))
+        .map(kind -> KindContract.of(kind).changed(this))
         .reduce(RequestedFields::and)
         .orElseThrow();
   }

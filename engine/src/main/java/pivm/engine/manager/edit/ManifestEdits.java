@@ -2,6 +2,7 @@ package pivm.engine.manager.edit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,11 +15,18 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.restore.FormerNeeds;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.memory.ManifestVersion;
+import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.workspace.AllManifests;
+import pivm.engine.workspace.FileEdits;
+import pivm.engine.workspace.ManifestEditLock;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 
@@ -36,29 +44,11 @@ public final class ManifestEdits {
    * @param result null if nothing had to be run
    */
   public void follow(PreparedPlan applied, @Nullable RunResult result) {
-    SortedSet<Integer> left = left(applied, result);
-    // When a commit is applied, the manifests are only a copy, so any edit must be proposed in git.
-    boolean ofCommit = workspace.settings().text(GitKeys.URL) != null;
-    List<EntryEdit> edits =
-        applied.edits(result).stream()
-            .filter(edit -> !ofCommit && !left.contains(edit.vmid()))
-            .filter(edit -> !FormerNeeds.isEarly(edit, applied.edits(), left))
-            .toList();
-    List<ManifestChange> changes = new ArrayList<>();
-    if (!edits.isEmpty()) {
-      changes.add(new ManifestChange.EditEntries(edits));
-    }
-    if (!ofCommit) {
-      changes.addAll(applied.objectEdits(result));
-    }
     try {
-      if (!changes.isEmpty()) {
-        ManifestTexts.write(workspace, changes)
-            .files()
-            .forEach(file ->
-                workspace.remark(
-                    workspace.relative(file)
-                        + " was reverted too. Commit it, so that git agrees with the cluster."));
+      // When a commit is applied, the manifests are only a copy, so any edit must be proposed in
+      // git.
+      if (applied.editsManifests() && workspace.settings().text(GitKeys.URL) == null) {
+        write(applied, result);
       }
     } catch (IOException unwritable) {
       throw new PivmException(
@@ -70,6 +60,61 @@ public final class ManifestEdits {
               "Once the manifest is writable, run the same command again to update it."),
           unwritable);
     }
+  }
+
+  private void write(PreparedPlan applied, @Nullable RunResult result) throws IOException {
+    List<String> known = errors(workspace).stream().map(ManifestEdits::withoutPlace).toList();
+    TextUndo texts = applied.texts();
+    FileEdits written =
+        ManifestEditLock.withLock(
+            workspace,
+            () -> {
+              ManifestTexts edited = new ManifestTexts(workspace).apply(changes(applied, result));
+              if (texts != null) {
+                texts.restore(edited, workspace, applied, result);
+              }
+              return edited.write(
+                  ManifestVersion.Event.ofUndo(texts == null ? "" : texts.request()));
+            });
+    for (Path file : written.files()) {
+      workspace.remark(
+          workspace.relative(file)
+              + " was reverted too. Commit it, so that git agrees with the cluster.");
+    }
+    errors(workspace).stream()
+        .filter(one -> !known.contains(withoutPlace(one)))
+        .forEach(one -> workspace.remark("warning: correct this before you apply: " + one));
+  }
+
+  /** Returns the edits of the fields that have been reverted in the cluster. */
+  static List<ManifestChange> changes(PreparedPlan applied, @Nullable RunResult result) {
+    SortedSet<Integer> left = left(applied, result);
+    List<EntryEdit> edits =
+        applied.edits(result).stream()
+            .filter(edit -> !left.contains(edit.vmid()))
+            .filter(edit -> !FormerNeeds.isEarly(edit, applied.edits(), left))
+            .toList();
+    List<ManifestChange> changes = new ArrayList<>();
+    if (!edits.isEmpty()) {
+      changes.add(new ManifestChange.EditEntries(edits));
+    }
+    changes.addAll(applied.objectEdits(result));
+    return changes;
+  }
+
+  /** Returns none if a manifest can't be read, which must not prevent an edit of another. */
+  static List<Finding> errors(Workspace workspace) {
+    try {
+      return AllManifests.read(workspace, NewerKeys.remembered(workspace)).findings().stream()
+          .filter(Finding::isError)
+          .toList();
+    } catch (PivmException unreadable) {
+      return List.of();
+    }
+  }
+
+  static String withoutPlace(Finding error) {
+    return error.subject() + ": " + Place.removeFrom(error.message());
   }
 
   /**

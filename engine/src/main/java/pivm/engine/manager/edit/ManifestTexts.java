@@ -40,6 +40,7 @@ import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.query.NamedGuest;
+import pivm.engine.memory.ManifestVersion;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
@@ -64,6 +65,7 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
+import pivm.engine.workspace.ManifestVersions;
 import pivm.engine.workspace.UserFiles;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
@@ -126,6 +128,17 @@ public final class ManifestTexts {
       throws IOException {
     return ManifestEditLock.withLock(
         workspace, () -> new ManifestTexts(workspace).apply(changes).write());
+  }
+
+  /** Like {@link #write(Workspace, Collection)}, for the edits that follow an action. */
+  public static FileEdits writeFollowUp(Workspace workspace, ManifestChange change)
+      throws IOException {
+    return ManifestEditLock.withLock(
+        workspace,
+        () ->
+            new ManifestTexts(workspace)
+                .apply(List.of(change))
+                .write(ManifestVersion.Event.of(ManifestVersion.Cause.FOLLOW_UP)));
   }
 
   /** Sees edits just before they are written, and may refuse them. */
@@ -547,6 +560,10 @@ public final class ManifestTexts {
     return kinds.edited(kind);
   }
 
+  EditedTexts texts() {
+    return texts;
+  }
+
   /** Returns the updated entries by VMID. */
   public SortedMap<Integer, EntryUpdate.Result> updates() {
     return updates;
@@ -572,13 +589,17 @@ public final class ManifestTexts {
    * @throws PivmException if any text has an error, in which case nothing is written
    */
   public FileEdits write() throws IOException {
+    return write(ManifestVersion.Event.of(ManifestVersion.Cause.EDIT));
+  }
+
+  FileEdits write(ManifestVersion.Event event) throws IOException {
     if (adoption != null) {
       guests.main(); // Prevents writing to PIVM's own sources.
     }
     if (WATCHER.isBound() && !changed().isEmpty()) {
       WATCHER.get().beforeWrite(guests.read(keys).value(), this);
     }
-    FileEdits written = texts.write();
+    FileEdits written = new ManifestVersions(workspace).writing(event, texts::write);
     warnings().forEach(workspace::remark);
     return written;
   }

@@ -11,6 +11,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.memory.ManifestVersion;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -18,6 +19,7 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
+import pivm.engine.workspace.ManifestVersions;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 
@@ -105,7 +107,13 @@ final class ManifestCopy implements AutoCloseable {
         folder.workspace(),
         () -> {
           try {
-            edits.write();
+            new ManifestVersions(folder.workspace())
+                .writing(
+                    ManifestVersion.Event.of(ManifestVersion.Cause.DRAFT),
+                    () -> {
+                      edits.write();
+                      return edits;
+                    });
           } catch (SafeFile.Changed other) {
             throw new PivmException(
                 ExitCode.FAILED,

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.edit.TextUndo;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
@@ -132,10 +132,15 @@ public record PlanViews(
             .toList();
     List<String> edits =
         Stream.concat(
-                seen.prepared().edits(null).stream()
+                seen.prepared().shownEdits().stream()
                     .filter(edit -> userPlan.filter().sees(edit.vmid()))
                     .map(edit -> name(edit.vmid()) + ": " + edit.words()),
-                seen.prepared().objectEdits(null).stream().map(PreparedPlan::words))
+                Stream.concat(
+                    seen.prepared().shownObjectEdits().stream(),
+                    seen.prepared().textLines().stream()
+                        .filter(line ->
+                            line.guests().stream().allMatch(vmid -> userPlan.filter().sees(vmid)))
+                        .map(TextUndo.Line::text)))
             .toList();
     return Stream.of(
             new PlanView.NoteSection("Left out", leftOut()),

@@ -1,0 +1,183 @@
+package pivm.engine.memory;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.manifest.row.VmidRange;
+import pivm.engine.text.JsonParts;
+import pivm.engine.text.JsonTree;
+
+/** Compares and combines versions of a folder's texts, entry by entry. Each text is parsed once. */
+public final class ManifestParts {
+  private final Map<String, JsonParts> parsed = new HashMap<>();
+
+  /**
+   * An entry, a profile, a field of one, or the like.
+   *
+   * @param path the names in {@link JsonParts}; empty for the whole file
+   */
+  public record Part(String file, List<String> path) {
+    Part child(String name) {
+      return new Part(file, Stream.concat(path.stream(), Stream.of(name)).toList());
+    }
+
+    boolean contains(Part other) {
+      return file.equals(other.file)
+          && other.path.size() >= path.size()
+          && other.path.subList(0, path.size()).equals(path);
+    }
+
+    /** Returns the path without the name of the list of guests. */
+    private List<String> inList() {
+      return path.size() > 1 && path.getFirst().equals("guests")
+          ? path.subList(1, path.size())
+          : path;
+    }
+
+    /** Returns the guests in whose entry this is; null for any other part. */
+    @Nullable VmidRange guests() {
+      return path.isEmpty() || !file.startsWith(ResourceKinds.GUESTS.location().folder())
+          ? null
+          : VmidRange.of(new JsonTree.Text(0, 0, inList().getFirst()));
+    }
+
+    /** Returns the same guests; none for any other part. */
+    public List<Integer> vmids() {
+      VmidRange guests = guests();
+      return guests == null ? List.of() : guests.vmids().boxed().toList();
+    }
+
+    boolean isGuestEntry() {
+      return guests() != null && inList().size() == 1;
+    }
+
+    /** {@code 210}, {@code 210 memory}, {@code cluster/pools.json, pools web}. */
+    public String words() {
+      return guests() != null
+          ? String.join(" ", inList())
+          : path.isEmpty() ? file : file + ", " + String.join(" ", path);
+    }
+  }
+
+  ManifestParts() {}
+
+  private @Nullable JsonParts at(Map<String, String> texts, Part part) {
+    String text = texts.get(part.file());
+    return text == null ? null : parsed.computeIfAbsent(text, JsonParts::new).at(part.path());
+  }
+
+  boolean has(Map<String, String> texts, Part part) {
+    return at(texts, part) != null;
+  }
+
+  boolean differs(Part part, Map<String, String> one, Map<String, String> other) {
+    if (Objects.equals(one.get(part.file()), other.get(part.file()))) {
+      return false;
+    }
+    JsonParts first = at(one, part);
+    JsonParts second = at(other, part);
+    return (first == null || second == null)
+        ? (first != null || second != null)
+        : !first.isSameAs(second);
+  }
+
+  /** Returns the entries and other parts that differ. */
+  List<Part> changed(Map<String, String> one, Map<String, String> other) {
+    var files = new TreeSet<>(one.keySet());
+    files.addAll(other.keySet());
+    return files.stream()
+        .map(file -> new Part(file, List.of()))
+        .filter(file -> differs(file, one, other))
+        // Any other file is only known while an entry names it.
+        .filter(file -> isManifest(file.file()) || (has(one, file) && has(other, file)))
+        .flatMap(file -> changed(file, one, other))
+        .toList();
+  }
+
+  private Stream<Part> changed(Part part, Map<String, String> one, Map<String, String> other) {
+    return isEntry(part, one)
+            || !isManifest(part.file())
+            || !isAlike(at(one, part), at(other, part))
+        ? Stream.of(part)
+        : split(part, one, other).stream().flatMap(inner -> changed(inner, one, other));
+  }
+
+  static boolean isManifest(String file) {
+    return ResourceKinds.ALL.stream().anyMatch(kind -> kind.path().equals(file))
+        || file.matches(ResourceKinds.GUESTS.location().folder() + "/[^/]+\\.json");
+  }
+
+  private static boolean isAlike(@Nullable JsonParts one, @Nullable JsonParts other) {
+    return one != null
+        && other != null
+        && one.isDivisible()
+        && other.isDivisible()
+        && (one.value() instanceof JsonTree.Arr) == (other.value() instanceof JsonTree.Arr);
+  }
+
+  private boolean isEntry(Part part, Map<String, String> texts) {
+    if (part.path().isEmpty()) {
+      return false;
+    }
+    List<String> above = part.path().subList(0, part.path().size() - 1);
+    JsonParts parent = at(texts, new Part(part.file(), above));
+    return part.path().equals(List.of("defaults"))
+        || above.equals(List.of("profiles"))
+        || (parent != null && parent.value() instanceof JsonTree.Arr);
+  }
+
+  /** Returns the differing parts within a part. An entry only comes and goes as a whole. */
+  List<Part> split(Part part, Map<String, String> earlier, Map<String, String> later) {
+    JsonParts was = at(earlier, part);
+    JsonParts now = at(later, part);
+    if (now == null
+        || !isManifest(part.file())
+        || (was == null ? isEntry(part, later) : !isAlike(was, now))) {
+      return List.of();
+    }
+    var names = new LinkedHashSet<>(now.names());
+    names.addAll(was == null ? List.of() : was.names());
+    return names.stream().map(part::child).filter(one -> differs(one, earlier, later)).toList();
+  }
+
+  /** Returns the texts with some parts as another version has them. */
+  Map<String, String> with(
+      Map<String, String> texts, Map<String, String> other, Collection<Part> parts) {
+    var result = new TreeMap<>(texts);
+    Map<String, List<List<String>>> files =
+        parts.stream()
+            .collect(
+                Collectors.groupingBy(
+                    Part::file,
+                    Collectors.mapping(Part::path, Collectors.toCollection(ArrayList::new))));
+    files.forEach((file, paths) -> {
+      var whole = new Part(file, List.of());
+      JsonParts mine = at(texts, whole);
+      String theirs = other.get(file);
+      if (paths.contains(List.of())) {
+        result.compute(file, (_, _) -> theirs);
+      } else if (mine != null) {
+        String merged = mine.with(at(other, whole), paths);
+        result.put(
+            file, theirs != null && onlySpacingDiffers(file, merged, theirs) ? theirs : merged);
+      }
+    });
+    return result;
+  }
+
+  /** Adding an entry to a list can change the line breaks and commas around it. */
+  private boolean onlySpacingDiffers(String file, String one, String other) {
+    return one.replaceAll("[\\s,]+", "").equals(other.replaceAll("[\\s,]+", ""))
+        && changed(Map.of(file, one), Map.of(file, other)).isEmpty();
+  }
+}

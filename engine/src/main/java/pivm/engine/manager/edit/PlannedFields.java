@@ -1,0 +1,128 @@
+package pivm.engine.manager.edit;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.kinds.network.RequestedNetwork;
+import pivm.engine.manager.DeclaredResources;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.kind.KindContract;
+import pivm.engine.memory.FieldSet;
+import pivm.engine.memory.FieldSet.Field;
+import pivm.engine.memory.ManifestVersion.Cause;
+import pivm.engine.memory.ManifestVersion.Event;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Step;
+import pivm.engine.request.Request;
+import pivm.engine.workspace.ManifestVersions;
+import pivm.engine.workspace.Workspace;
+
+/** Names the fields in a plan as the manifests do. */
+public record PlannedFields(DeclaredResources declared) {
+  /** Records the manifests with which a request begins, and returns the version's id, if any. */
+  public String recordRequest(Workspace workspace, PreparedPlan approved) {
+    var versions = new ManifestVersions(workspace);
+    List<Change> all =
+        approved.planned().plan().changes().stream().filter(PlannedFields::isWork).toList();
+    if (!(approved.request() instanceof Request.Reconcile apply)) {
+      return approved.request().outdatesEntries()
+          ? versions.add(Event.of(Cause.ACTION, of(all)))
+          : "";
+    }
+    if (apply.fields() != null && versions.endsWithDraft()) {
+      return versions.add(Event.of(Cause.APPLY_DRAFT, of(all)));
+    }
+    // An edit that is blocked, or waits for approval, isn't a part of this request.
+    List<Step> steps = approved.planned().reviewed().runnable();
+    FieldSet begun =
+        of(all.stream().filter(one -> steps.stream().anyMatch(one::includes)).toList());
+    FieldSet asked = FieldSet.of(apply.requested());
+    return versions.add(
+        Event.of(
+            Cause.APPLY,
+            asked.isEmpty() ? begun : begun.only(asked::covers).and(asked.only(begun::covers))));
+  }
+
+  /** Records where the manifests agree with the cluster, so that no undo takes back older edits. */
+  public void recordComparison(Workspace workspace, Request.Reconcile request, Plan plan) {
+    FieldSet compared =
+        request.fields() != null
+            ? FieldSet.of(request.requested())
+            : !request.guests().isEmpty()
+                ? FieldSet.of(RequestedFields.allOf(request.guests()))
+                : new FieldSet(
+                    request.resources().stream()
+                        .map(kind -> new Field(kind.word(), FieldSet.ANY, FieldSet.ANY))
+                        .toList());
+    new ManifestVersions(workspace)
+        .add(new Event(Cause.COMPARISON, compared, unapplied(plan).and(undecided(plan)), ""));
+  }
+
+  /** Returns the fields that a plan would change. */
+  FieldSet unapplied(Plan plan) {
+    return of(plan.changes().stream().filter(PlannedFields::isWork).toList());
+  }
+
+  /** Returns the objects that a plan couldn't read, or can't change. */
+  FieldSet undecided(Plan plan) {
+    return objects(
+        Stream.concat(
+            plan.obstacles().stream().map(one -> one.about().address()),
+            plan.coverage().unseen().stream().map(one -> one.about().address())));
+  }
+
+  FieldSet objects(Stream<Address> addresses) {
+    return new FieldSet(addresses.distinct().map(this::object).toList());
+  }
+
+  private static boolean isWork(Change change) {
+    return change.action() != ChangeAction.REPORT
+        && change.action() != ChangeAction.PENDING
+        && change.action() != ChangeAction.GONE;
+  }
+
+  private FieldSet of(List<Change> changes) {
+    List<Field> fields = new ArrayList<>();
+    for (Change change : changes) {
+      Field object = object(change.about().address());
+      keys(change, object).forEach(key -> fields.add(new Field(object.kind(), object.id(), key)));
+    }
+    return new FieldSet(fields);
+  }
+
+  private static Collection<String> keys(Change change, Field object) {
+    if (change.vmid() != null) {
+      return GuestValues.open(FieldSelection.ALL, change).fields().keySet();
+    }
+    return change.action() != ChangeAction.CHANGE || ClusterCollections.find(object.kind()) == null
+        ? List.of(FieldSet.ANY)
+        : change.fields().stream()
+            .filter(field -> field.effect() != ChangeEffect.REPORTED)
+            .map(field -> FieldSelection.key(field.path()))
+            .toList();
+  }
+
+  private Field object(Address address) {
+    String id = address.id();
+    for (ResourceKind<?> kind : ResourceKinds.ALL) {
+      if (!address.isGuest() && kind.word().equals(address.kind())) {
+        id = KindContract.of(kind).id(address, declared);
+      }
+    }
+    if (address.kind().equals(Address.NETWORK)) {
+      id = id.replaceFirst("/(dns|hosts)$", "/" + RequestedNetwork.NAMES);
+    }
+    return new Field(address.kind(), id.isEmpty() ? FieldSet.ANY : id, FieldSet.ANY);
+  }
+}

@@ -1,0 +1,186 @@
+package pivm.engine.manager.edit;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.DeclaredResources;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.memory.EarlierTexts;
+import pivm.engine.memory.FieldSet;
+import pivm.engine.memory.FieldSet.Field;
+import pivm.engine.memory.ManifestParts.Part;
+import pivm.engine.memory.ManifestVersion;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.request.Request;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.workspace.FolderTexts;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.ManifestVersions;
+import pivm.engine.workspace.Workspace;
+
+/**
+ * The part of an undo that gives entries their {@linkplain EarlierTexts earlier text}. That is
+ * predicted for the plan, and decided after the run, when the cluster shows what went back.
+ *
+ * @param request the version of the manifests at which the undone request began
+ * @param lines what is predicted, beyond the reverted fields
+ * @param replaced the objects whose reverted fields aren't written, because of the lines
+ */
+public record TextUndo(String request, Planner planner, List<Line> lines, FieldSet replaced) {
+  /** Compares other manifests with the cluster. */
+  public interface Planner {
+    Plan plan(Workspace workspace, DeclaredResources declared, Request.Reconcile request)
+        throws InterruptedException;
+  }
+
+  /**
+   * @param guests the guests that it is about; empty for other objects
+   */
+  public record Line(List<Integer> guests, String text) {}
+
+  /** Adds the earlier texts to the plan of an undo, if this machine knows them. */
+  public static PreparedPlan addTo(
+      PreparedPlan undo,
+      @Nullable String request,
+      Workspace workspace,
+      DeclaredResources declared,
+      Planner planner) {
+    FolderTexts folder = FolderTexts.of(workspace);
+    if (folder == null || request == null) {
+      return undo;
+    }
+    var texts = new TextUndo(request, planner, List.of(), FieldSet.NONE);
+    try {
+      // The plan that verifies an undo still has the entries from before it.
+      return new DeclaredResources(folder.supposing(Map.of(), Map.of())).isSameAs(declared)
+          ? undo.with(texts.predicted(undo, folder))
+          : undo;
+    } catch (IOException | PivmException unreadable) {
+      // The edit of the fields reports this, and it must not keep the guests from going back.
+      return undo;
+    }
+  }
+
+  private TextUndo predicted(PreparedPlan undo, FolderTexts folder) throws IOException {
+    List<ManifestVersion> versions = new ManifestVersions(folder.workspace()).including(request);
+    if (versions.isEmpty()) {
+      return this;
+    }
+    Map<String, String> now = versions.getLast().texts();
+    Map<String, String> byFields =
+        byFields(
+            new ManifestTexts(folder.workspace()).apply(ManifestEdits.changes(undo, null)),
+            folder,
+            now);
+    var judge = new TextJudge(folder, now, planner, undo.planned().plan());
+    EarlierTexts.Result result = earlier(versions, byFields, undo, null, judge);
+    List<Line> all = new ArrayList<>();
+    result.restored().forEach(part -> all.add(line(part, "its earlier text")));
+    result.removed().forEach(part -> all.add(line(part, "removed")));
+    return new TextUndo(
+        request,
+        planner,
+        all,
+        new FieldSet(result.replaced().stream().flatMap(TextUndo::objects).toList()));
+  }
+
+  private static Stream<Field> objects(Part entry) {
+    if (entry.file().startsWith(GuestManifests.FOLDER)) {
+      return entry.vmids().stream().map(vmid -> Field.ofGuest(vmid, FieldSet.ANY));
+    }
+    return ResourceKinds.ALL.stream()
+        .filter(kind ->
+            kind.path().equals(entry.file())
+                && (entry.path().size() < 2 || entry.path().contains(kind.format().list())))
+        .map(kind ->
+            new Field(
+                kind.word(),
+                entry.path().isEmpty() ? FieldSet.ANY : entry.path().getLast(),
+                FieldSet.ANY));
+  }
+
+  private static Line line(Part part, String what) {
+    return new Line(part.vmids(), part.words() + ": " + what);
+  }
+
+  /**
+   * Replaces the reverted fields by the earlier texts, wherever that is possible.
+   *
+   * @param result null if nothing had to be run
+   */
+  void restore(
+      ManifestTexts edited, Workspace workspace, PreparedPlan undo, @Nullable RunResult result)
+      throws IOException {
+    FolderTexts folder = Objects.requireNonNull(FolderTexts.of(workspace));
+    List<ManifestVersion> versions = new ManifestVersions(workspace).including(request);
+    if (versions.isEmpty()) {
+      return;
+    }
+    Map<String, String> now = versions.getLast().texts();
+    Map<String, String> byFields = byFields(edited, folder, now);
+    Map<String, String> texts =
+        earlier(versions, byFields, undo, result, new TextJudge(folder, now, planner, null))
+            .texts();
+    if (texts.equals(byFields) && !lines.isEmpty()) {
+      workspace.remark(
+          "warning: no entry got its earlier text back, because that couldn't be shown to agree with the cluster. To see what differs: pivm plan");
+    }
+    var files = new TreeSet<>(byFields.keySet());
+    files.addAll(texts.keySet());
+    for (String file : files) {
+      if (!Objects.equals(texts.get(file), byFields.get(file))) {
+        edited.texts().replace(folder.root().resolve(file), now.get(file), texts.get(file));
+      }
+    }
+  }
+
+  private static Map<String, String> byFields(
+      ManifestTexts edited, FolderTexts folder, Map<String, String> now) throws IOException {
+    var texts = new TreeMap<>(now);
+    for (Path file : edited.texts().files()) {
+      texts.put(folder.name(file), edited.texts().text(file));
+    }
+    return texts;
+  }
+
+  private EarlierTexts.Result earlier(
+      List<ManifestVersion> versions,
+      Map<String, String> byFields,
+      PreparedPlan undo,
+      @Nullable RunResult result,
+      TextJudge judge) {
+    Set<Integer> guests = ((Request.Undo) undo.request()).guests();
+    PlannedFields fields = judge.fields();
+    Plan plan = undo.planned().plan();
+    Set<String> open = new HashSet<>();
+    if (result != null) {
+      result.steps().stream().filter(step -> !step.done()).forEach(step -> open.add(step.step()));
+    }
+    FieldSet left =
+        fields
+            .undecided(plan)
+            .and(
+                fields.objects(
+                    plan.steps().stream()
+                        .filter(step -> open.contains(step.id()))
+                        .map(step -> step.operation().address())));
+    return EarlierTexts.of(
+        versions,
+        request,
+        byFields,
+        fields.unapplied(plan),
+        field -> (guests.isEmpty() || guests.contains(field.vmid())) && !left.touches(field),
+        judge);
+  }
+}
