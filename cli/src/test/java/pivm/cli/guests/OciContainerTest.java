@@ -227,7 +227,7 @@ class OciContainerTest extends GuestsFixture {
             call -> call.method().equals("POST") && call.path().endsWith("/lxc"),
             new Fault.ErrorResponse(400, "Parameter verification failed."));
     assertThat(pivm.run("apply", "--yes").exit()).isEqualTo(ExitCode.FAILED);
-    assertThat(pivm.run("undo", "--dry-run").err()).contains("left nothing to undo");
+    assertThat(pivm.run("undo", "--dry-run").out()).contains("211: removed");
     done("apply", "--yes");
     assertThat(value(211, "hostname")).isEqualTo("wiki");
   }

@@ -255,7 +255,7 @@ class UndoTest extends UndoFixture {
     done("undo");
     assertThat(value(100, "memory")).isEqualTo("640");
     assertThat(value(102, "memory")).isEqualTo("640");
-    assertThat(Files.readString(manifest())).contains("640}, // web");
+    assertThat(Files.readString(manifest())).isEqualTo(BEFORE);
   }
 
   @Test
