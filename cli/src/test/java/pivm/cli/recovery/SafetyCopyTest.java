@@ -69,6 +69,9 @@ class SafetyCopyTest {
       assertThat(scene.run("guest set 101 tty=5 restart=allowed --apply --yes"))
           .endsWith("exit FAILED");
       assertThat(scene.<Boolean>guest(101, Guest::isRunning)).isFalse();
+      assertThat(scene.run("guest set 101 cpuunits=70 --apply --yes"))
+          .contains("way back is still", "✓ 101/configure")
+          .doesNotContain("101/snapshot", "101/backup");
       assertThat(scene.approved("rollback 101")).contains("✓ 101/start").endsWith("exit DONE");
     }
   }

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param former the history of guests that the plan creates, and of lost ones whose VMID it renames
  * @param backupTimes the duration of a guest's last backup, if known
  * @param made see {@link QuestionBinding#made}
- * @param interruptedRestarts guests that ran on a node that is out of service, until a run left
- *     them off
+ * @param interruptedRestarts guests that ran until a run left them off
  * @param halfRestored guests that an interrupted restore has left without their data disks
  * @param detached the volumes that earlier runs took from the keys that now get a new one
  * @param refusedValues the verdicts on new values whose targets had to be looked up

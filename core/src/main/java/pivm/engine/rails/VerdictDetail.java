@@ -24,6 +24,8 @@ public sealed interface VerdictDetail {
   /** The substitute for a snapshot. */
   enum Substitute {
     RECENT_BACKUP,
+    /** The safety copy from before the change that left the guest off. */
+    EARLIER_COPY,
     NEW_BACKUP,
 
     /**

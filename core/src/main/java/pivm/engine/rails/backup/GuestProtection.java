@@ -10,6 +10,7 @@ import pivm.engine.model.inventory.ReplicationJob;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Advice;
@@ -24,6 +25,7 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.move.MovedSnapshots;
 import pivm.engine.rails.move.StorageChange;
 import pivm.engine.rails.prediction.PredictedState;
@@ -268,6 +270,9 @@ public final class GuestProtection {
    * snapshot is taken.
    */
   private boolean protect(ObservedGuest of, SnapshotSteps own) {
+    if (keepsCopy(of)) {
+      return false;
+    }
     SnapshotAbility ability =
         SnapshotAbility.forSafety(asBefore(changes.getFirst(), of), request.inventory());
     if (!ability.possible()) {
@@ -296,6 +301,31 @@ public final class GuestProtection {
             + ")"
             + taken.remarks().stream().map(remark -> "; " + remark).collect(Collectors.joining()));
     return true;
+  }
+
+  /** Settings alone need no new copy of a guest that a failed change has left off. */
+  private boolean keepsCopy(ObservedGuest of) {
+    if (of.running()
+        || !request.background().interruptedRestarts().contains(vmid)
+        || steps.stream().anyMatch(step -> step.operation() instanceof Operation.Migrate)
+        || !changes.stream()
+            .map(Step::operation)
+            .allMatch(one ->
+                one instanceof Operation.Configure
+                    || one instanceof GuestFileOperation.SetRawLines)) {
+      return false;
+    }
+    SafetyCopy copy =
+        SafetyCopies.of(of, request.inventory())
+            .beforeFailure(request.now().minus(request.policy().fallbackBackupMaxAge()));
+    if (copy != null) {
+      String note = "the way back is still the " + copy.form().noun() + " " + copy.id();
+      safeguards.allowed(
+          changes.getFirst(),
+          vmid + " was left off by a run, so " + note,
+          new VerdictDetail.Protection(VerdictDetail.Substitute.EARLIER_COPY, note));
+    }
+    return copy != null;
   }
 
   /** Protects a guest during changes that Proxmox refuses to make while the guest has snapshots. */

@@ -129,6 +129,17 @@ public record SafetyCopies(List<SafetyCopy> all, String newestBackup) {
   }
 
   /**
+   * Returns the copy that still protects a guest which a failed change has left off; null if there
+   * is none. A new one would replace the working state with the broken one, and prolong the outage.
+   *
+   * @param since older copies aren't used
+   */
+  @Nullable SafetyCopy beforeFailure(Instant since) {
+    SafetyCopy copy = latest();
+    return copy != null && copy.precedesChange() && !copy.isBefore(since) ? copy : null;
+  }
+
+  /**
    * Returns the copies that a new one replaces. Those of the other form only expire: a backup may
    * hold a disk that was deleted, and whatever prevents a snapshot may prevent deleting one.
    */

@@ -559,8 +559,10 @@ public final class Pipeline {
             .withInterruptedRestarts(
                 plan.steps().stream()
                         .noneMatch(step ->
-                            step.operation() instanceof Operation.Start
-                                && inventory.cluster().isOutOfService(step.node()))
+                            (step.operation() instanceof Operation.Start
+                                    && inventory.cluster().isOutOfService(step.node()))
+                                || Stream.ofNullable(inventory.guest(step.vmid()))
+                                    .anyMatch(one -> !one.running()))
                     ? Set.of()
                     : context.requests().owedStartsSinceDrain())
             .withFormerMemory(
