@@ -161,6 +161,15 @@ class UndoTextsTest extends CollectionsFixture {
   }
 
   @Test
+  void aNodesFirstInterfaceGoesWithItsList() throws IOException {
+    Map<Path, String> before = files();
+    done("network set pve-1/vmbr0 comments=LAN");
+    done("network apply --confirm-when-reachable");
+    String said = done("undo");
+    assertThat(files()).as(said).isEqualTo(before);
+  }
+
+  @Test
   void aGrownDiskKeepsItsSize() throws IOException {
     write(GUESTS.replace("lvm:4", "lvm:5").replace("0.5G", "1G"));
     done("apply");
