@@ -155,9 +155,24 @@ class UndoTextsTest extends CollectionsFixture {
         .change(all -> Objects.requireNonNull(all.findGuest(102)).cooperative(false));
     write(GUESTS.replace("0.5G", "1G"));
     assertThat(here().confirmed("apply", "--yes").exit()).isNotEqualTo(ExitCode.DONE);
+
     String said = done("undo");
     assertThat(files()).as(said).isEqualTo(before);
     done("plan --detailed-exitcode");
+  }
+
+  @Test
+  void anEditThatNeverTookEffectIsSaved() throws IOException {
+    simulation
+        .cluster()
+        .change(all -> all.guests().forEach(guest -> guest.failsToStartIf(_ -> true)));
+    String edited =
+        GUESTS.replace("stopped", "running").replace("\"running\"", "\"running\" /* mine */");
+    write(edited);
+    assertThat(here().confirmed("apply", "--yes").exit()).isNotEqualTo(ExitCode.DONE);
+
+    assertThat(Path.of(done("undo").replaceFirst("(?s).*saved\\s+in\\s+(\\S+).*", "$1")))
+        .hasContent(edited);
   }
 
   @Test

@@ -19,14 +19,17 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.memory.EarlierTexts;
 import pivm.engine.memory.FieldSet;
 import pivm.engine.memory.FieldSet.Field;
+import pivm.engine.memory.HiddenPasswords;
 import pivm.engine.memory.ManifestParts.Part;
 import pivm.engine.memory.ManifestVersion;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.FolderTexts;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestVersions;
+import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -129,9 +132,9 @@ public record TextUndo(String request, Planner planner, List<Line> lines, FieldS
     }
     Map<String, String> now = versions.getLast().texts();
     Map<String, String> byFields = byFields(edited, folder, now);
-    Map<String, String> texts =
-        earlier(versions, byFields, undo, result, new TextJudge(folder, now, planner, null))
-            .texts();
+    EarlierTexts.Result earlier =
+        earlier(versions, byFields, undo, result, new TextJudge(folder, now, planner, null));
+    Map<String, String> texts = earlier.texts();
     if (texts.equals(byFields) && !lines.isEmpty()) {
       workspace.remark(
           "warning: no entry got its earlier text back, because that couldn't be shown to agree with the cluster. To see what differs: pivm plan");
@@ -141,7 +144,24 @@ public record TextUndo(String request, Planner planner, List<Line> lines, FieldS
     for (String file : files) {
       if (!Objects.equals(texts.get(file), byFields.get(file))) {
         edited.texts().replace(folder.root().resolve(file), now.get(file), texts.get(file));
+        if (result == null || !earlier.removed().isEmpty()) {
+          keepCopy(workspace, file, now);
+        }
       }
+    }
+  }
+
+  /**
+   * No second undo brings back an edit that never took effect, and it may be long and written by
+   * hand.
+   */
+  private static void keepCopy(Workspace workspace, String file, Map<String, String> texts)
+      throws IOException {
+    String text = new HiddenPasswords().hide(texts).get(file);
+    if (text != null) {
+      Path copy = StateFolder.of(workspace).resolve("undone").resolve(file.replace('/', '-'));
+      OwnerOnly.replace(copy, text);
+      workspace.remark("The edit that never took effect is saved in " + copy);
     }
   }
 
