@@ -89,11 +89,30 @@ public record ActionHolds(ClusterBooks books) {
               || review.activeHold(hold.vmid()) != null);
     }
     Predicate<Hold> released =
-        hold -> ended.contains(hold) && (hold.isManualChange() || hold.cause() == Hold.Cause.HELD);
-    if (ended.stream().anyMatch(released)) {
+        hold ->
+            (ended.contains(hold) && (hold.isManualChange() || hold.cause() == Hold.Cause.HELD))
+                || isOrphan(hold, approved);
+    if (review.holds().values().stream().anyMatch(released)) {
       books.releaseIf(released);
     }
     books.share(review, ended);
+  }
+
+  /**
+   * No edit ends a hold without an entry, which would go on to bind the next guest with its VMID.
+   */
+  private static boolean isOrphan(Hold hold, PreparedPlan approved) {
+    ReviewRequest review = approved.planned().request();
+    int vmid = hold.vmid();
+    return approved.request() instanceof Request.Reconcile apply
+        && !apply.isSingleKind()
+        && !(review.actor() instanceof Actor.Assistant)
+        && hold.equals(review.holds().get(vmid))
+        && review.entry(vmid) == null
+        && (hold.hasExpired(review.now())
+            || (!hold.isForAnyEntry()
+                && review.inventory().guest(vmid) == null
+                && review.inventory().wouldShow(vmid)));
   }
 
   public void release(Set<Integer> guests) {

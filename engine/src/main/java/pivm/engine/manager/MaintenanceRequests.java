@@ -3,6 +3,7 @@ package pivm.engine.manager;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.order.MaintenanceSchedule;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -13,6 +14,7 @@ import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.procedures.maintenance.NodeMaintenance;
 import pivm.engine.procedures.maintenance.OutOfService;
+import pivm.engine.rails.Hold;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.DateText;
@@ -110,7 +112,10 @@ public final class MaintenanceRequests {
         node,
         declared.relations(),
         chosen,
-        parts.context().books().holds().keySet(),
+        context.books().holds().values().stream()
+            .filter(hold -> !hold.hasExpired(context.time().now()))
+            .map(Hold::vmid)
+            .collect(Collectors.toSet()),
         windowed,
         context.window(),
         context.time().now());
