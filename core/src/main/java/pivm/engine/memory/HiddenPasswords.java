@@ -23,7 +23,7 @@ public final class HiddenPasswords {
   private static final Pattern HIDDEN = Pattern.compile("\"" + MARK + "\\w+\"");
   private static final Pattern SUSPECT =
       Pattern.compile(
-          "(?i)passw|pass\\s*[=:]|secret|token|credential|api.?key|private.?key|//[^/@\\s:]*:[^/@\\s]+@");
+          "(?i)passw|pass\\s*[=:]|secret|token|credential|(?:api|auth).?key|psk|bearer|private.?key|//[^/@\\s:]*:[^/@\\s]+@");
 
   /** The hidden values of the present manifests, by what stands for them. */
   private final Map<String, String> known = new HashMap<>();
