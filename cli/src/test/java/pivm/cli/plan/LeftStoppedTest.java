@@ -231,16 +231,16 @@ class LeftStoppedTest {
     assertThat(done("resume --yes")).contains("No interrupted run");
   }
 
-  @Test
-  void anUndoStartsAGuestThatHaHasGivenUpOn() {
+  @ParameterizedTest
+  @ValueSource(strings = {"undo", "rollback"})
+  void theWayBackStartsAGuestThatHaHasGivenUpOn(String command) {
     scene.api("POST", "/cluster/ha/resources", "sid=ct:201", "state=started");
     scene.api(
         "PUT", "/access/acl", "path=/", "users=ops@pve", "tokens=ops@pve!t", "roles=PVESysAdmin");
-    guest(201)
-        .failsToStartIf(one -> String.valueOf(one.config().get("rootfs")).startsWith("spare:"));
-    assertThat(scene.run(confirmed(MOVE))).contains("HA reports an error");
+    breakIt();
+    assertThat(scene.run("guest start 201 --yes")).contains("HA reports an error");
 
-    assertThat(done("undo 201 --yes")).contains("HA has given up on it");
+    assertThat(done(command + " 201 --yes")).contains("HA has given up on it");
     assertThat(runs(201)).isTrue();
     assertThat(scene.api("GET", "/cluster/ha/resources/ct:201")).contains("started");
   }
@@ -300,5 +300,28 @@ class LeftStoppedTest {
 
     assertThat(scene.run(command + " --yes")).contains(named).endsWith("exit FAILED");
     assertThat(scene.config(201)).isEqualTo(before);
+  }
+
+  @Test
+  void aFailedStartIsNotOwedToTheNextGuestWithThatVmid() {
+    breakIt();
+    shell("pct destroy 201");
+    shell(
+        "pct create 201 local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst --rootfs local-zfs:1 --net0 name=eth0,bridge=vmbr0");
+
+    done("resume --yes");
+    assertThat(runs(201)).isFalse();
+  }
+
+  @Test
+  void anUndoDoesNotStartAGuestThatItsFailedRestartNeverStopped() {
+    shell("qm create 203 --memory 256");
+    shell("qm start 203");
+    guest(203).cooperative(false);
+    assertThat(scene.run(confirmed("guest reboot 203 --timeout 1 --yes")))
+        .contains("failed while restarting");
+    shell("qm stop 203");
+
+    assertThat(scene.run("undo --yes")).endsWith("exit DONE"); assertThat(guest(203).isRunning()).isFalse();
   }
 }

@@ -31,6 +31,7 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.request.Request;
 import pivm.engine.request.RequestParts;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -89,7 +90,7 @@ public record NewRun(
     var pending = new TreeMap<String, List<FieldChange>>();
     for (ObservedGuest guest : interrupted()) {
       GuestConfig config = guest.config();
-      if (config != null && !config.pending().isEmpty()) {
+      if (config != null && !config.pending().isEmpty() && restarts(guest)) {
         pending.put(
             Integer.toString(guest.vmid()),
             PendingChange.of(config).stream()
@@ -138,6 +139,15 @@ public record NewRun(
               return asked.and(mine.requested().ofGuest(vmid)).equals(asked);
             })
         : request.equals(theirs.request());
+  }
+
+  /** A live move leaves a VM's pending values as they are. */
+  private boolean restarts(ObservedGuest guest) {
+    return guest.type() == GuestType.LXC
+        || steps.stream()
+            .filter(step -> step.vmid() == guest.vmid())
+            .map(Step::operation)
+            .anyMatch(one -> OwedStart.mayStop(one) && !(one instanceof Operation.Migrate));
   }
 
   private Request limited() {

@@ -14,10 +14,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
@@ -126,6 +128,15 @@ public record OpenRequest(
     return duties(Duty.Restore.class).stream().map(one -> one.restore().vmid()).toList();
   }
 
+  /** True if a guest isn't the one that had its VMID when the work began. */
+  public boolean isReplaced(@Nullable ObservedGuest guest) {
+    return guest != null
+        && duties(Duty.Changes.class).stream()
+            .anyMatch(work ->
+                GuestIdentity.differs(
+                    guest, work.identities().get(Integer.toString(guest.vmid()))));
+  }
+
   /** Returns what the work acts on. */
   public Set<Address> objects() {
     return duties(Duty.Changes.class).stream()
@@ -166,8 +177,7 @@ public record OpenRequest(
   private OpenRequest sparing(
       Duty.Changes work, Change change, Plan rest, Inventory seen, Consumer<String> told) {
     Address address = change.about().address();
-    if (work.objects().contains(address)
-        && GuestIdentity.differs(seen.guest(address.vmid()), work.identities().get(address.id()))) {
+    if (work.objects().contains(address) && isReplaced(seen.guest(address.vmid()))) {
       told.accept(
           change.subject()
               + " isn't the guest that the run began with, so resume leaves it alone.");

@@ -20,6 +20,9 @@ import pivm.engine.model.plan.StepStatus;
  * @param stop the step that took it down
  */
 public record OwedStart(int vmid, JournalRecord.Intent stop, Due due) {
+  /** Marks a restart or move that has failed without stopping its guest. */
+  public static final String STILL_RUNNING = "still running";
+
   /** When the guest is started. */
   public enum Due {
     /** Without a question: it is in the middle of a restart, or off for work that has failed. */
@@ -123,6 +126,12 @@ public record OwedStart(int vmid, JournalRecord.Intent stop, Due due) {
     return sent != null
         && step.mayHaveEffect()
         && mayStop(sent)
+        && !(step.hasFailed()
+            && run.records().stream()
+                .anyMatch(one ->
+                    one instanceof JournalRecord.Mark mark
+                        && mark.step().equals(step.step())
+                        && mark.text().equals(STILL_RUNNING)))
         && (sent instanceof Operation.Call
             || run.calls().stream()
                 .anyMatch(call -> call.step().equals(step.step()) && mayStop(call.operation())));

@@ -31,7 +31,6 @@ import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
-import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.AccessSteps;
 import pivm.engine.rails.Actor;
@@ -112,9 +111,7 @@ record RequestApplier(
     gate.begin(approved);
     new ActionHolds(parts.context().books()).update(approved, parts.context().store());
     var edits = new ManifestEdits(workspace);
-    if (request instanceof Request.Act act && act.action().power() == DesiredGuest.Power.STOPPED) {
-      parts.context().requests().keepStopped(act.vmids());
-    }
+    recorder.keepStopped(approved);
     if (approved.planned().plan().steps().isEmpty()) {
       if (request.isRepeatable()) {
         remember(approved, approved.planned());

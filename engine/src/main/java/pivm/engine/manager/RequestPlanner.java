@@ -15,6 +15,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.guest.change.GuestRemoval;
+import pivm.engine.kinds.guest.restore.HaRestart;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.connection.NewerKeys;
@@ -250,8 +251,7 @@ final class RequestPlanner {
             ? inventory
             : parts.context().observer().details(inventory, WayBack.listings(target, guest));
     boolean owedStart = parts.context().requests().owedStarts().contains(guest.vmid());
-    return rollback.plan(
-        pipeline.files(inventory).rawLines(List.of(guest.vmid())).completed(guest),
+    Inventory hosted =
         target == null || !(guest.running() || owedStart)
             ? listed
             : parts
@@ -260,9 +260,14 @@ final class RequestPlanner {
                 .withHosting(
                     listed,
                     List.of(guest.withConfig(GuestConfig.of(guest.type(), target.config()))),
-                    List.of()),
-        UnlistedSnapshots.after(rollback.name(), guest, inventory, parts.context().shell()),
-        owedStart);
+                    List.of());
+    Plan plan =
+        rollback.plan(
+            pipeline.files(inventory).rawLines(List.of(guest.vmid())).completed(guest),
+            hosted,
+            UnlistedSnapshots.after(rollback.name(), guest, inventory, parts.context().shell()),
+            owedStart);
+    return owedStart && guest.byHa() && !guest.running() ? HaRestart.in(plan, guest, hosted) : plan;
   }
 
   /** After a rollback, a guest runs if it ran before the change. */

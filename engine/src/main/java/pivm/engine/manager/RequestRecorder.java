@@ -6,8 +6,10 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.edit.PlannedFields;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -20,6 +22,7 @@ import pivm.engine.memory.RequestRecord;
 import pivm.engine.memory.RestoreProgress;
 import pivm.engine.memory.RunChanges;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.workspace.Workspace;
@@ -32,6 +35,28 @@ import pivm.engine.workspace.Workspace;
 record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable Owed resumed) {
   /** A run's duties, and the line for its journal. */
   record Begun(OpenRequest open, JournalRecord.Requested line) {}
+
+  /**
+   * Ends the owed starts of the guests that a request wants off, even if it has nothing to do for
+   * that.
+   */
+  void keepStopped(PreparedPlan approved) {
+    if (approved.request() instanceof Request.Act act
+        && act.action().power() == DesiredGuest.Power.STOPPED) {
+      context.requests().keepStopped(act.vmids());
+    } else if (approved.request() instanceof Request.Reconcile apply && resumed == null) {
+      context
+          .requests()
+          .keepStopped(
+              approved.planned().desired().guests().stream()
+                  .filter(entry ->
+                      entry.power() == DesiredGuest.Power.STOPPED
+                          && apply.requested().ofGuest(entry.vmid()).has(GuestValues.POWER))
+                  .map(DesiredGuest::vmid)
+                  .filter(vmid -> apply.guests().isEmpty() || apply.guests().contains(vmid))
+                  .collect(Collectors.toSet()));
+    }
+  }
 
   /** Records a plan that is about to run. */
   Begun begin(PreparedPlan approved, DeclaredResources declared, List<Duty.Check> checks) {

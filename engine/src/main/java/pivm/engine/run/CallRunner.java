@@ -174,7 +174,11 @@ final class CallRunner {
       StepAttempt.End blocked = askRails(step, node, guest);
       return blocked != null
           ? blocked
-          : runningAgain.checked(sender.send(attempts, guest, node), attempts.call(), guest);
+          : runningAgain.checked(
+              sender.send(attempts, guest, node),
+              attempts.call(),
+              guest,
+              () -> recorder.stillRunning(attempts.step()));
     } catch (ProxmoxException checkFailure) {
       return unreadable(attempts, checkFailure);
     }

@@ -21,8 +21,10 @@ record RunningAgain(CurrentGuestReader guests, RunWaits waits, WaitLimits limits
 
   /**
    * @param before the guest as it was when the call was sent
+   * @param spared is called if the call has failed, and the guest still runs
    */
-  StepAttempt checked(StepAttempt attempt, Operation.Call call, @Nullable ObservedGuest before) {
+  StepAttempt checked(
+      StepAttempt attempt, Operation.Call call, @Nullable ObservedGuest before, Runnable spared) {
     if (!(call instanceof Operation.Migrate || call instanceof Operation.Reboot)
         || !(attempt instanceof StepAttempt.End end)
         || before == null
@@ -30,7 +32,12 @@ record RunningAgain(CurrentGuestReader guests, RunWaits waits, WaitLimits limits
       return attempt;
     }
     if (end.status() != StepStatus.DONE) {
-      return end.status() == StepStatus.FAILED && end.settled() && isOff(call.vmid())
+      PowerState power =
+          end.status() == StepStatus.FAILED && end.settled() ? power(call.vmid()) : null;
+      if (power == PowerState.RUNNING) {
+        spared.run();
+      }
+      return power == PowerState.STOPPED
           ? StepAttempt.failed(
               "it was stopped" + StepResult.NOT_RUNNING + "again: " + end.message(), end.log())
           : attempt;
@@ -75,12 +82,12 @@ record RunningAgain(CurrentGuestReader guests, RunWaits waits, WaitLimits limits
     }
   }
 
-  private boolean isOff(int vmid) {
+  private @Nullable PowerState power(int vmid) {
     try {
       ObservedGuest now = guests.find(vmid);
-      return now != null && now.power() == PowerState.STOPPED;
+      return now == null ? null : now.power();
     } catch (ProxmoxException unread) {
-      return false;
+      return null;
     }
   }
 }

@@ -180,7 +180,9 @@ public record OpenRequests(Store store, TimeSource time) {
       for (int vmid : List.copyOf(left)) {
         try {
           ObservedGuest guest = observer.guest(vmid);
-          if (guest == null ? !owed.open().has(Duty.Restore.class) : guest.running()) {
+          if (guest == null
+              ? !owed.open().has(Duty.Restore.class)
+              : (guest.running() || owed.open().isReplaced(guest))) {
             left.remove(vmid);
           } else if (guest != null && guest.power() == PowerState.STOPPED) {
             off.add(vmid);
@@ -220,6 +222,8 @@ public record OpenRequests(Store store, TimeSource time) {
             .filter(vmids::contains)
             .map(Address::guest)
             .collect(Collectors.toSet());
-    change(one -> one.without(taken));
+    if (!taken.isEmpty()) {
+      change(one -> one.without(taken));
+    }
   }
 }

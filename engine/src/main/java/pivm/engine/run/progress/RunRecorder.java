@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.OwedStart;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.StepCommand;
@@ -176,5 +177,15 @@ public final class RunRecorder {
     set.keySet().removeAll(List.of(ImageMark.ENV, ImageMark.ENTRYPOINT));
     return new Operation.Configure(
         change.type(), change.vmid(), set, change.delete(), change.revert());
+  }
+
+  /**
+   * Records that a failed step hasn't stopped its guest. The marks of other steps belong to their
+   * workers.
+   */
+  public void stillRunning(Step step) {
+    if (step.operation() instanceof Operation.Call) {
+      write(new JournalRecord.Mark(now(), step.id(), OwedStart.STILL_RUNNING));
+    }
   }
 }

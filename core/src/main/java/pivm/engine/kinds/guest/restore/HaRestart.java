@@ -23,7 +23,7 @@ import pivm.engine.model.plan.Step;
  * Starts a guest that is off although HA is told to run it. HA only leaves its error state if the
  * resource is disabled (pve-ha-manager, src/PVE/HA/Manager.pm {@code next_state_error}).
  */
-final class HaRestart {
+public final class HaRestart {
   private HaRestart() {}
 
   private static boolean hasFailed(ObservedGuest guest, Inventory inventory) {
@@ -37,7 +37,7 @@ final class HaRestart {
    *
    * @param former the guest as the plan leaves it
    */
-  static Plan in(Plan plan, ObservedGuest former, Inventory inventory) {
+  public static Plan in(Plan plan, ObservedGuest former, Inventory inventory) {
     int vmid = former.vmid();
     ObservedGuest now = Objects.requireNonNull(inventory.guest(vmid));
     if (plan.obstacles().stream().anyMatch(one -> Objects.equals(one.vmid(), vmid))) {
