@@ -20,6 +20,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -58,7 +59,12 @@ public final class GuestHealthChecks {
             Thread.ofVirtual()
                 .start(() -> {
                   try {
-                    found.put(vmid, check.diagnose(guest, health));
+                    boolean needsConfig =
+                        guest.type() == GuestType.QEMU
+                            && guest.config() == null
+                            && (health.tcp() != null || health.http() != null);
+                    found.put(
+                        vmid, needsConfig ? diagnose(vmid, health) : check.diagnose(guest, health));
                   } catch (InterruptedException ended) {
                     Thread.currentThread().interrupt();
                   }

@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
@@ -15,6 +16,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.config.Subnet;
 
 /** Runs a single health check on a guest. */
 public final class HealthCheck {
@@ -103,7 +105,7 @@ public final class HealthCheck {
   private void reach(ObservedGuest guest, GuestHealth health) throws IOException {
     SortedMap<Integer, List<String>> known = new AddressReader(proxmox).read(List.of(guest));
     IOException last = new IOException("it reports no address");
-    for (String address : known.getOrDefault(guest.vmid(), List.of())) {
+    for (String address : known.getOrDefault(guest.vmid(), configured(guest))) {
       try {
         reach(address, health, networks.apply(guest.node()));
         return;
@@ -112,6 +114,16 @@ public final class HealthCheck {
       }
     }
     throw last;
+  }
+
+  /** A VM without an agent reports no address, but cloud-init may give it a static one. */
+  private static List<String> configured(ObservedGuest guest) {
+    return guest.type() == GuestType.LXC
+        ? List.of()
+        : NetworkCard.of(guest.config()).stream()
+            .flatMap(card -> card.networks().stream())
+            .map(one -> Subnet.shortened(one.address()))
+            .toList();
   }
 
   private static void reach(String address, GuestHealth health, GuestReach network)

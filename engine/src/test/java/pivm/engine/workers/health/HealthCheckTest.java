@@ -9,6 +9,7 @@ import java.net.NetworkInterface;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -112,5 +113,25 @@ class HealthCheckTest {
       assertThatThrownBy(() -> GuestReach.real().connect(address, 22))
           .hasMessageContaining("is not a guest's address");
     }
+  }
+
+  @Test
+  void aVmWithoutAnAgentIsAskedAtItsStaticAddress() throws Exception {
+    cluster.addGuest(
+        Kind.QEMU,
+        103,
+        "pve-01",
+        "memory: 512\nnet0: virtio=BC:24:11:00:00:03,bridge=vmbr0\nide2: local-lvm:vm-103-cloudinit,media=cdrom\nipconfig0: ip=192.0.2.7/24\n",
+        true);
+    var check = new HealthCheck(proxmox, (_, _, _) -> "", proxmox, _ -> network);
+
+    assertThat(
+            check
+                .diagnose(
+                    Objects.requireNonNull(Observer.over(proxmox).guest(103)),
+                    new GuestHealth(443, null, false, null, Duration.ZERO))
+                .works())
+        .isTrue();
+    assertThat(asked).isEqualTo("192.0.2.7");
   }
 }
