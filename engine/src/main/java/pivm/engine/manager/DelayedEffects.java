@@ -15,6 +15,7 @@ import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.PendingChange;
+import pivm.engine.request.Request;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -49,6 +50,7 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
         sentences.add(
             "HA " + (set.stops() ? "shuts down " : "starts ") + guest.subject() + " shortly.");
       } else if (operation instanceof FirewallOperation
+          && !(outcome.prepared().request() instanceof Request.Undo)
           && lacksSwitch(guest, left.desired().guest(guest.vmid()))) {
         sentences.add(
             "The rules of %s take effect when its cards get firewall=1: pivm apply %d."

@@ -274,6 +274,10 @@ final class HealthRollback {
           .hold(
               new Hold(
                   guest.vmid(), context.time().now(), Hold.Cause.UNHEALTHY, reason, guest.entry()));
+      workspace.remark(
+          guest.subject()
+              + " is on hold until its entry changes. To take the edit back: pivm undo "
+              + guest.vmid());
     }
   }
 }
