@@ -322,6 +322,17 @@ class LeftStoppedTest {
         .contains("failed while restarting");
     shell("qm stop 203");
 
-    assertThat(scene.run("undo --yes")).endsWith("exit DONE"); assertThat(guest(203).isRunning()).isFalse();
+    assertThat(scene.run("undo --yes")).endsWith("exit DONE");
+    assertThat(guest(203).isRunning()).isFalse();
+  }
+
+  @Test
+  void aVmsRestartHasTheResultOfTheTaskThatStartsIt() {
+    shell("qm create 203 --memory 256");
+    shell("qm start 203");
+    guest(203).failsToStartIf(_ -> true);
+
+    assertThat(scene.run(confirmed("guest reboot 203 --yes")))
+        .contains("is off", "did not start again: ", "pivm undo 203");
   }
 }

@@ -47,7 +47,7 @@ final class CallRunner {
     this.recorder = recorder;
     this.waits = parts.waits();
     this.sender = new CallSender(context, parts, basis, recorder);
-    this.runningAgain = new RunningAgain(parts.guests(), waits, context.limits());
+    this.runningAgain = new RunningAgain(parts.guests(), parts.tasks(), waits, context.limits());
   }
 
   /** Returns the context of a step's work, whose calls the rails have allowed with the step. */

@@ -1,6 +1,8 @@
 package pivm.engine.run;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -8,16 +10,21 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.follow.CurrentGuestReader;
 import pivm.engine.run.follow.RunWaits;
+import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.follow.TaskFollower;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.progress.StepResult;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.Upid;
 
 /**
  * Waits until a guest runs again after a migration or a reboot. Proxmox moves a container's
  * configuration first and starts it last, and the task of a VM's reboot ends before the VM is
  * started.
  */
-record RunningAgain(CurrentGuestReader guests, RunWaits waits, WaitLimits limits) {
+record RunningAgain(
+    CurrentGuestReader guests, TaskFollower tasks, RunWaits waits, WaitLimits limits) {
 
   /**
    * @param before the guest as it was when the call was sent
@@ -51,12 +58,53 @@ record RunningAgain(CurrentGuestReader guests, RunWaits waits, WaitLimits limits
             + ". To see why: pivm guest start "
             + call.vmid();
     try {
-      return comesUp(before)
+      boolean up = comesUp(before);
+      TaskEnd start =
+          call instanceof Operation.Reboot && call.type() == GuestType.QEMU
+              ? startAfterReboot(before)
+              : null;
+      if (start != null && !start.ok() && power(call.vmid()) != PowerState.RUNNING) {
+        return StepAttempt.failed(
+            done + StepResult.NOT_RUNNING + "again: " + start.exitStatus(), start.log());
+      }
+      return (up || (start != null && power(call.vmid()) == PowerState.RUNNING))
           ? attempt
           : StepAttempt.failed(done + StepResult.NOT_RUNNING + outcome, end.log());
     } catch (ProxmoxException unread) {
       return StepAttempt.failed(
           done + ", but PIVM can't tell whether it runs: " + unread.getMessage(), end.log());
+    }
+  }
+
+  /**
+   * Waits for root's task that starts a VM again (qemu-server, src/PVE/CLI/qm.pm {@code cleanup}).
+   * The VM counts as running as soon as QEMU has a process, even if that then fails.
+   *
+   * @return null if this account sees no such task
+   */
+  private @Nullable TaskEnd startAfterReboot(ObservedGuest vm) {
+    try {
+      List<Upid> all =
+          tasks
+              .begun(
+                  vm.node(),
+                  Integer.toString(vm.vmid()),
+                  List.of("qmreboot", "qmstart"),
+                  waits.now().minus(Duration.ofHours(1)))
+              .reversed();
+      Instant reboot =
+          all.stream()
+              .filter(task -> task.type().equals("qmreboot"))
+              .map(Upid::startTime)
+              .findFirst()
+              .orElse(Instant.MAX);
+      return all.stream()
+          .filter(task -> task.type().equals("qmstart") && !task.startTime().isBefore(reboot))
+          .findFirst()
+          .map(task -> tasks.follow(task, _ -> {}))
+          .orElse(null);
+    } catch (ProxmoxException.Forbidden hidden) {
+      return null;
     }
   }
 

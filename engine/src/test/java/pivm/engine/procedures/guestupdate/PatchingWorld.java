@@ -30,6 +30,7 @@ import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
+import pivm.engine.run.RunCause;
 import pivm.engine.run.RunConnection;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.RunServices;
@@ -280,7 +281,8 @@ final class PatchingWorld {
             told::addAll);
     try (PlanApplier applier = PlanApplier.begin(context, "test")) {
       RunResult result =
-          applier.run(planned, new StopSignal(), RunEventListener.none(), renewal, null, null);
+          applier.run(
+              planned, new StopSignal(), RunEventListener.none(), renewal, RunCause.NONE, null);
       return new Overtaken(result, told, prepared[0].left());
     }
   }
