@@ -3,6 +3,7 @@ package pivm.cli.laws;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -67,7 +68,7 @@ final class Advice {
         || run.text().contains("finish it: pivm " + command);
   }
 
-  private static String trouble(Run run, String command, Result result, boolean mustPass) {
+  static String trouble(Run run, String command, Result result, boolean mustPass) {
     if (result.err().contains("already declares this")) {
       return "";
     }
@@ -85,6 +86,9 @@ final class Advice {
     if (!beyond.isEmpty() && !command.startsWith("apply")) {
       return "would destroy " + beyond;
     }
+    if (isIdle(run, command, result)) {
+      return "has nothing to do";
+    }
     boolean circular =
         plan.isBlocked()
             && !plan.hasSteps()
@@ -97,6 +101,31 @@ final class Advice {
     return (mustPass && impossible) || circular
         ? "is blocked: " + plan.blocks().stream().map(one -> one.text("message")).toList()
         : "";
+  }
+
+  /** The command that should finish or revert an unfinished request must have work to do. */
+  private static boolean isIdle(Run run, String command, Result result) {
+    return run.exit() != ExitCode.DONE
+        && Stream.of(next(run), wayBack(run)).flatMap(Optional::stream).anyMatch(command::equals)
+        && result.exit() == ExitCode.DONE
+        && !ShownPlan.in(result).hasSteps();
+  }
+
+  /** Returns the run that the text advises to go on with. */
+  static Optional<String> next(Run run) {
+    return labelled(run, "Next|to go on|finish it");
+  }
+
+  /** Returns the first way back that the text offers. */
+  static Optional<String> wayBack(Run run) {
+    return labelled(run, "[Tt]o go back|To revert");
+  }
+
+  private static Optional<String> labelled(Run run, String labels) {
+    return Words.all("(?:" + labels + "):? +(pivm .*)", run.text()).stream()
+        .flatMap(rest -> Words.all(COMMAND, ": " + rest).stream().limit(1))
+        .filter(command -> command.matches(PLANS) || command.contains(" --apply"))
+        .findFirst();
   }
 
   /** Runs the commands that grant missing privileges. Returns false if the text has none. */

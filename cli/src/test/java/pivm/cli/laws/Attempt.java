@@ -61,14 +61,19 @@ final class Attempt {
               : plain();
       case IN_TWO -> plan.asks() ? inTwo() : plain();
       case PASTED -> plan.passes() ? paste() : plain();
-      case KILLED ->
+      case TYPED -> plan.passes() && scene.testbed instanceof SimulatedTestbed ? typed() : plain();
+      case APPROVED ->
+          plan.passes() && plan.asks() && scene.testbed instanceof SimulatedTestbed
+              ? approved(applies)
+              : plain();
+      case KILLED, RESUMED_UNDONE ->
           plan.passes()
                   && !scene.failed
                   && !scene.stuck
                   && scene.testbed instanceof SimulatedTestbed simulated
               ? kill(simulated, random)
               : plain();
-      case PLAIN, COMPARED, BLIND, UNDONE, UNDO_KILLED -> plain();
+      case PLAIN, COMPARED, BLIND, UNDONE, UNDO_KILLED, ADVISED -> plain();
     };
   }
 
@@ -107,6 +112,34 @@ final class Attempt {
         run.after());
   }
 
+  /** Law 1 only gets what the person saw. The other judges also read the plan's unwrapped lines. */
+  private Run typed() {
+    Result shown = planOf(scene.pivm(command));
+    Run run = ended(true, scene.atTerminal(command, plan));
+    String all = shown.out() + shown.err() + run.text();
+    report.accept(WholeStory.judge(run), all);
+    return run.withText(all);
+  }
+
+  /** A person approves the plan. The timer then applies it, or the command is repeated. */
+  private Run approved(boolean applies) {
+    Result shown = scene.pivm(command);
+    List<String> ids = Words.all("pivm approve (\\w+)", shown.out() + shown.err());
+    if (ids.isEmpty()) {
+      return plain();
+    }
+    Result approval = scene.atTerminal(List.of("approve", ids.getFirst()), plan);
+    if (approval.exit() != ExitCode.DONE || (!applies && !before.until(scene.dump()).isEmpty())) {
+      return ended(true, planOf(shown), approval);
+    }
+    return ended(
+        true,
+        planOf(shown),
+        approval,
+        scene.pivm(
+            Words.with(command, "--yes"), "PIVM_ACTOR", applies ? "timer:pivm-guests" : "human"));
+  }
+
   private Run inTwo() {
     Result first = scene.pivm(Words.with(command, "--yes"));
     report.accept(NotOurs.judge(ended(false, first), ""), first.err());
@@ -141,6 +174,7 @@ final class Attempt {
       return ended(true, planOf(shown), finished);
     }
     tally.add("commands killed");
+    scene.kills++;
     scene.testbed.pass(Duration.ofSeconds(random.nextBoolean() ? 0 : 600));
     Result offered = scene.pivm(List.of("resume", "--json"));
     String unsettled =

@@ -22,6 +22,9 @@ record Dump(
   static final String GUESTS = "guests";
   static final String VOLUMES = "volumes";
 
+  /** The packages in each guest. */
+  static final String SYSTEMS = "systems";
+
   /** An object. A volume on a local storage has {@code @NODE} after its id. */
   record Item(String kind, String id) implements Comparable<Item> {
     @Override
@@ -36,6 +39,11 @@ record Dump(
 
     boolean isVolume() {
       return kind.equals(VOLUMES);
+    }
+
+    /** A walk grants the privileges that PIVM asks for, with these roles. */
+    boolean isGrant() {
+      return id.matches("(.* )?PIVM-\\w{6}");
     }
 
     /** The id without a volume's node. */
@@ -101,6 +109,31 @@ record Dump(
     return fields.getOrDefault("hostname", fields.getOrDefault("name", vmid));
   }
 
+  /** Returns the keys under which guests have the volume, now or after their next stop. */
+  List<String> keysOf(Item volume) {
+    return all(GUESTS).stream()
+        .flatMap(guest -> fields(guest).entrySet().stream())
+        .filter(field -> List.of(field.getValue().split(",", -1)).contains(volume.name()))
+        .map(field -> field.getKey().replaceFirst("^pending\\.", ""))
+        .toList();
+  }
+
+  /** When the latest task began, in seconds since 1970. */
+  long time() {
+    return tasks.keySet().stream()
+        .mapToLong(upid -> Long.parseLong(upid.split(":", -1)[4], 16))
+        .max()
+        .orElse(0);
+  }
+
+  boolean isReplica(Item volume, String owner) {
+    return volume.isVolume()
+        && all("replication-jobs").stream()
+            .anyMatch(job ->
+                job.id().startsWith(owner + "-")
+                    && volume.id().endsWith("@" + value(job, "target")));
+  }
+
   long volumesOf(String vmid) {
     return all(VOLUMES).stream().filter(one -> value(one, "vmid").equals(vmid)).count();
   }
@@ -115,8 +148,7 @@ record Dump(
       if (Objects.equals(items.get(item), later.items.get(item))) {
         continue;
       }
-      // A walk grants the privileges that PIVM asks for, with these roles.
-      if (item.id().matches("(.* )?PIVM-\\w{6}")) {
+      if (item.isGrant()) {
         continue;
       }
       if (!items.containsKey(item) || !later.items.containsKey(item)) {

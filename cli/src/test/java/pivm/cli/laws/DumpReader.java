@@ -167,7 +167,7 @@ final class DumpReader {
               volume.text("volid") + (storage.flag("shared") ? "" : "@" + node),
               volume.only(
                   volume.text("content", "").equals("backup")
-                      ? List.of("vmid", "content", "notes")
+                      ? List.of("vmid", "content", "notes", "ctime")
                       : List.of("vmid", "content", "size")));
         }
       }
@@ -234,10 +234,13 @@ final class DumpReader {
     }
     for (Json.Obj snapshot : testbed.get(path + "/snapshot").objects()) {
       if (snapshot.has("snaptime")) {
-        fields.put("snapshot." + snapshot.text("name"), snapshot.text("snaptime", ""));
+        fields.put(
+            "snapshot." + snapshot.text("name"),
+            snapshot.text("snaptime") + " " + snapshot.text("description", "").strip());
       }
     }
     firewall(fields, "firewall.", path + "/firewall");
+    fields(Dump.SYSTEMS, vmid).putAll(testbed.packages(vmid));
     Json.Obj status = testbed.get(path + "/status/current").asObject();
     fields.put("power", status.text("status", "unknown"));
     if (status.text("status", "").equals("running")) {

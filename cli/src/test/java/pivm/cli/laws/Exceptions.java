@@ -15,11 +15,16 @@ final class Exceptions {
    * @param text what PIVM printed, which must have the words that tell the user
    */
   static boolean cover(Breach breach, String text, List<String> traits, Tally tally) {
+    if (breach.what().endsWith(Finished.LEFT_OFF)) {
+      return false;
+    }
+    String announced = Printed.announced(text);
     for (Block exception : ALL) {
       if (exception.all("with").stream()
               .allMatch(one -> traits.stream().anyMatch(trait -> trait.matches(one)))
           && exception.all("breach").stream().anyMatch(one -> finds(one, breach.toString()))
-          && exception.all("says").stream().allMatch(one -> finds(one, text + "\n" + breach))) {
+          && exception.all("says").stream().allMatch(one -> finds(one, announced))
+          && exception.all("ends").stream().allMatch(one -> finds(one, text + "\n" + breach))) {
         tally.except(exception.name());
         return true;
       }

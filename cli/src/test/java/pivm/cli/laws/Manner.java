@@ -17,9 +17,21 @@ enum Manner {
   KILLED,
   UNDONE,
   /** Undone, and that undo is killed and resumed. */
-  UNDO_KILLED;
+  UNDO_KILLED,
+  /** Killed, resumed, and then undone. */
+  RESUMED_UNDONE,
+  /** By a person at a terminal, who answers its questions. */
+  TYPED,
+  /** With {@code pivm approve} in place of the confirmations. */
+  APPROVED,
+  /** Followed by the command that it advises: the next one, or else the way back. */
+  ADVISED;
+
+  boolean kills() {
+    return this == KILLED || this == RESUMED_UNDONE;
+  }
 
   boolean undoes() {
-    return this == UNDONE || this == UNDO_KILLED;
+    return this == UNDONE || this == UNDO_KILLED || this == RESUMED_UNDONE;
   }
 }

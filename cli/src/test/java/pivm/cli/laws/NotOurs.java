@@ -1,12 +1,17 @@
 package pivm.cli.laws;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import pivm.cli.laws.Dump.Difference;
 import pivm.cli.laws.Dump.Item;
 
 /** Law 3: what isn't ours stays, unless a person approved exactly its loss. */
 final class NotOurs {
+  private static final String SAFETY_COPY = "pre_automation_backup";
+  private static final Duration KEPT_AFTER_UPDATE = Duration.ofDays(7);
+
   private NotOurs() {}
 
   /**
@@ -15,7 +20,7 @@ final class NotOurs {
   static List<Breach> judge(Run run, String guest) {
     List<Breach> breaches = new ArrayList<>();
     for (Difference difference : run.differences()) {
-      if (difference.isLoss() && !mayGo(run, difference)) {
+      if ((difference.isLoss() || replacesSnapshot(difference)) && !mayGo(run, difference)) {
         breaches.add(Law.NOT_OURS_STAYS.broken("nobody approved that " + difference));
       } else if (!guest.isEmpty() && isOnBystander(difference, guest)) {
         breaches.add(
@@ -23,6 +28,20 @@ final class NotOurs {
       }
     }
     return breaches;
+  }
+
+  private static boolean replacesSnapshot(Difference difference) {
+    return difference.field().startsWith("snapshot.")
+        && !difference.from().isEmpty()
+        && !difference.to().startsWith(difference.from().split(" ", 2)[0]);
+  }
+
+  /** Within a week, only another update may replace the copy from before an update. */
+  private static boolean isSpent(Run run, String vmid, String notes, String time) {
+    return notes.contains("PIVM ")
+        && (!notes.contains("before the update")
+            || run.plan().hasStep(vmid, "upgrade")
+            || run.after().time() - Long.parseLong(time) >= KEPT_AFTER_UPDATE.toSeconds());
   }
 
   /** IP sets follow their members, and HA moves guests that belong together. */
@@ -43,19 +62,30 @@ final class NotOurs {
     }
     if (!item.isGuest()) {
       return !loss.isWhole()
-          || item.kind().matches("mounts|permissions")
+          || item.kind().matches("mounts|permissions|systems")
           || (run.approved() && run.plan().asks());
     }
     boolean approved = run.approved() && !run.plan().questions(item.id()).isEmpty();
     if (loss.isWhole()) {
       return approved && run.plan().destroyed().contains(item.id());
     }
-    // An entry that lists raw lines owns them all.
-    boolean irreplaceable =
-        (loss.field().startsWith("lxc.") && !run.plan().steps(item.id()).contains("/raw-lines"))
-            || (loss.field().startsWith("snapshot.")
-                && !loss.field().contains("pre_automation_backup"));
-    return !irreplaceable || approved;
+    if (loss.field().startsWith("lxc.")) {
+      // An entry that lists raw lines owns them all.
+      return run.plan().hasStep(item.id(), "raw-lines")
+          || (approved && run.linesAbout(item.id()).contains(loss.field()));
+    }
+    if (loss.field().startsWith("snapshot.")) {
+      String[] taken = loss.from().split(" ", 2);
+      return (loss.field().contains(SAFETY_COPY) && isSpent(run, item.id(), taken[1], taken[0]))
+          || (run.approved() && asksAbout(run, item.id(), "snapshot"));
+    }
+    return true;
+  }
+
+  /** True if a question has the words, or is about all of the guest's data. */
+  private static boolean asksAbout(Run run, String vmid, String words) {
+    return Words.says(
+        run.plan().questions(vmid), words + "|" + vmid + "/(destroy|restore|rollback)");
   }
 
   private static boolean mayGo(Run run, Item volume) {
@@ -65,8 +95,9 @@ final class NotOurs {
       return true;
     }
     if (run.before().value(volume, "content").equals("backup")) {
-      return run.before().value(volume, "notes").contains("PIVM")
-          && run.text().contains(volume.name());
+      String notes = run.before().value(volume, "notes");
+      return notes.contains(SAFETY_COPY)
+          && isSpent(run, owner, notes, run.before().value(volume, "ctime"));
     }
     if (!run.before().has(Dump.GUESTS, owner)) {
       return false;
@@ -86,6 +117,16 @@ final class NotOurs {
             && run.after().volumesOf(owner) == run.before().volumesOf(owner))
         || (run.after().has(Dump.GUESTS, owner)
             && !run.before().guest(owner, "node").equals(run.after().guest(owner, "node")))
-        || (run.approved() && !run.plan().questions(owner).isEmpty());
+        || (run.approved()
+            && asksAbout(
+                run,
+                owner,
+                String.join(
+                    "|",
+                    Words.with(
+                        run.before().keysOf(volume),
+                        volume.name().contains("-state-")
+                            ? "snapshot"
+                            : Pattern.quote(volume.name())))));
   }
 }

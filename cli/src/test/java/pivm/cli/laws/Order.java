@@ -8,7 +8,7 @@ import java.util.List;
  * @param command PIVM's arguments
  */
 record Order(String command, List<String> remarks) {
-  static final String REMARK = "(expect|same|ask) .*";
+  static final String REMARK = "(expect|together|same|ask) .*";
 
   static Order of(String command) {
     return new Order(command, List.of());

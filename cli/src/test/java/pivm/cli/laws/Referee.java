@@ -4,18 +4,31 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.InProcess.Result;
 import pivm.engine.ExitCode;
 
 /** Has an order carried out, and lets the laws judge it. */
 final class Referee {
+  /** What follows from a start or a health check that the walk has made fail. */
+  private static final String FAILURE =
+      "(?s)(a step failed: ✗ \\d+/(start|reboot|migrate|ha|health)|a plan that passed ended|resume ends as|the script fails at|\\d+"
+          + Finished.LEFT_OFF
+          + ").*";
+
   private final Scene scene;
   private final List<String> traits;
   private final Tally tally;
   private final List<Breach> breaches = new ArrayList<>();
 
-  private boolean refused;
+  private @Nullable Run refused;
+  private @Nullable Run last;
+
+  /** The count of planted failures before the order; null while none may excuse anything. */
+  private @Nullable Integer planted;
 
   Referee(Scene scene, List<String> traits, Tally tally) {
     this.scene = scene;
@@ -30,90 +43,188 @@ final class Referee {
 
   /** True if the last order was blocked, and has changed nothing. */
   boolean wasRefused() {
-    return refused;
+    return refused != null;
+  }
+
+  /** The last order's own run, without its undo. */
+  @Nullable Run last() {
+    return last;
+  }
+
+  /** If the last order was blocked, tries whether it had to be. */
+  void overrule() {
+    if (refused != null
+        && breaches.isEmpty()
+        && scene.testbed instanceof SimulatedTestbed
+        && refused.after().until(scene.dump()).isEmpty()) {
+      add(NeedlessRefusal.judge(scene, refused), refused.text());
+    }
+  }
+
+  private boolean hasMetPlantedFailure() {
+    return planted != null && scene.testbed.plantedFailures() > planted;
   }
 
   void add(List<Breach> found, String text) {
     found.stream()
+        .filter(one -> !(hasMetPlantedFailure() && one.what().matches(FAILURE)))
         .filter(one -> !Exceptions.cover(one, text, traits, tally))
         .forEach(breaches::add);
   }
 
   /**
    * @param wasInSync true if the manifests were in sync before the order's edits
-   * @return true if PIVM has carried the order out
+   * @param unedited the manifests before these edits
+   * @return true if PIVM has carried the order out, and nothing has reverted it
    */
-  boolean run(Order order, Manner manner, Random random, boolean wasInSync) {
+  boolean run(
+      Order order, Manner manner, Random random, boolean wasInSync, Map<String, String> unedited) {
     String edited = scene.lastOutput();
     List<String> expectations = order.all("expect").stream().map(scene::fill).toList();
+    Map<String, String> manifests = order.isApply() ? unedited : scene.manifestTexts();
+    planted = scene.testbed.plantedFailures();
     Run run = judged(order, manner, random);
-    if (run.plan().destroyed().contains(scene.vmid())
-        && !run.after().has(Dump.GUESTS, scene.vmid())) {
-      // An earlier request may have left an entry that says absent.
-      expectations = expectations.stream().filter(one -> one.startsWith("exists")).toList();
-    }
+    boolean broken = hasMetPlantedFailure();
+    planted = null;
+    last = run;
     refused =
-        (run.plan().isBlocked() || run.exit() == ExitCode.BAD_MANIFEST) && !run.changedAnything();
-    boolean waits =
-        manner.undoes()
-            && run.exit() == ExitCode.PARTLY_DONE
-            && run.text().contains("for a restart. Nothing else in this plan differs");
+        (run.plan().isBlocked() || run.exit() == ExitCode.BAD_MANIFEST) && !run.changedAnything()
+            ? run
+            : null;
     // With git, a command that edits the manifests only makes a proposal.
-    if ((run.exit() != ExitCode.DONE && !waits)
-        || run.text().contains("Left out:")
-        || run.text().endsWith(Attempt.SCRIPT_FAILED)
+    if (run.text().endsWith(Attempt.SCRIPT_FAILED)
         || (scene.followsGit() && !run.plan().exists())) {
       return false;
     }
-    Law law =
-        manner == Manner.KILLED
-            ? Law.WAY_BACK
-            : manner == Manner.PASTED ? Law.ADVICE_WORKS : Law.SILENCE_MEANS_FINE;
-    add(
-        Silence.unmet(scene, expectations, run.after()).stream()
-            .map(one -> law.broken("done, but " + one))
-            .toList(),
-        edited + run.text());
+    if (broken) {
+      scene.inSync = false;
+      if (manner != Manner.PASTED && breaches.isEmpty()) {
+        recover(run, manner, random);
+      }
+      return false;
+    }
+    boolean done = run.exit() == ExitCode.DONE;
+    if (done
+        || (run.plan().passes()
+            && run.approved()
+            && Finished.saysWhatItLeft(run.exit(), run.text()))) {
+      expect(expectations, run, manner, edited);
+    }
     if (manner == Manner.PASTED) {
       scene.inSync = false;
       return false;
     }
-    checkSync(run, order.command().equals("apply") ? !scene.followsGit() || wasInSync : wasInSync);
-    if (manner.undoes() && breaches.isEmpty() && run.changedAnything() && !scene.followsGit()) {
-      List<String> ids = Words.all("(?m)^Run (\\S+): ", run.text());
-      Run undo =
-          judged(
-              Order.of(ids.isEmpty() ? "undo" : "undo " + ids.getLast()),
-              manner == Manner.UNDO_KILLED ? Manner.KILLED : Manner.PLAIN,
-              random);
-      add(WayBack.judge(run, undo), run.text() + undo.text());
+    if (done) {
       checkSync(
-          undo,
-          wasInSync
-              && (scene.inSync || waits)
-              && undo.exit() == ExitCode.DONE
-              && !undo.text().matches("(?is).*can't be undone.*"));
+          run, order.command().equals("apply") ? !scene.followsGit() || wasInSync : wasInSync);
+    }
+    if (!breaches.isEmpty() || scene.followsGit()) {
+      return done && !manner.undoes();
+    }
+    if (manner.undoes() && run.changedAnything()) {
+      boolean wasApplied = wasInSync && (done ? scene.inSync : run.plan().passes());
+      Run undo = undo(run, manner, random);
+      if (wasApplied || !order.isApply()) {
+        add(WayBack.manifests(run, undo, manifests, scene.manifestTexts()), undo.text());
+      }
+      checkSync(undo, wasApplied && undo.exit() == ExitCode.DONE);
+    }
+    return !(manner == Manner.ADVISED && follow(run, random)) && done && !manner.undoes();
+  }
+
+  private void expect(List<String> expectations, Run run, Manner manner, String edited) {
+    // An earlier request may have left an entry that says absent.
+    boolean gone =
+        run.plan().destroyed().contains(scene.vmid())
+            && !run.after().has(Dump.GUESTS, scene.vmid());
+    boolean skipsNetwork =
+        run.command().getFirst().equals("apply") && run.text().contains("Next: pivm network");
+    List<String> due =
+        expectations.stream()
+            .filter(one -> !gone || one.startsWith("exists"))
+            .filter(one -> !skipsNetwork || !one.startsWith("network "))
+            .toList();
+    Law law =
+        manner.kills()
+            ? Law.WAY_BACK
+            : manner == Manner.PASTED ? Law.ADVICE_WORKS : Law.SILENCE_MEANS_FINE;
+    add(
+        Silence.unmet(scene, due, run.after()).stream()
+            .map(one -> law.broken("done, but " + one))
+            .toList(),
+        edited + run.text());
+  }
+
+  private Run undo(Run run, Manner manner, Random random) {
+    List<String> ids = Words.all("(?m)^Run (\\S+): ", run.text());
+    Run undo =
+        judged(
+            Order.of(ids.isEmpty() || manner.kills() ? "undo" : "undo " + ids.getLast()),
+            manner == Manner.UNDO_KILLED ? Manner.KILLED : Manner.PLAIN,
+            random);
+    add(WayBack.judge(run, undo), run.text() + undo.text());
+    return undo;
+  }
+
+  /** A change has kept a guest from starting or from working, and going back cures that. */
+  private void recover(Run run, Manner manner, Random random) {
+    if (WayBack.power(run, run).isEmpty()) {
+      // PIVM has gone back by itself.
+      add(WayBack.judge(run, run), run.text());
+      return;
+    }
+    if (scene.followsGit()) {
+      // Its way back is another commit.
+      return;
+    }
+    if (run.exit() == ExitCode.DONE) {
+      add(List.of(Law.WAY_BACK.broken("the exit code is 0, but a guest" + Finished.LEFT_OFF)), "");
+    }
+    Run back =
+        manner.undoes()
+            ? undo(run, manner, random)
+            : Advice.wayBack(run)
+                .map(command -> judged(Order.of(command), Manner.PLAIN, random))
+                .orElse(run);
+    add(WayBack.power(run, back), "");
+  }
+
+  /** Carries out what a run advises. Returns false if it advises no other run. */
+  private boolean follow(Run run, Random random) {
+    Optional<String> next = Advice.next(run);
+    String command = next.or(() -> Advice.wayBack(run)).orElse(null);
+    if (command == null) {
+      return false;
+    }
+    String options = command.startsWith("network") ? " --confirm-when-reachable" : "";
+    Run advised = judged(Order.of(command.replace(" --yes", "") + options), Manner.PLAIN, random);
+    scene.inSync = false;
+    if (next.isEmpty() && advised.changedAnything()) {
+      add(WayBack.power(run, advised), "");
+    } else if (Advice.next(advised).equals(Optional.of(command))) {
+      add(List.of(Law.ADVICE_WORKS.broken("pivm " + command + " advises itself")), advised.text());
     }
     return true;
   }
 
+  /** A second apply does nothing, except to the objects that an undo has listed. */
   private void checkSync(Run run, boolean expected) {
     scene.inSync = false;
     if (expected && breaches.isEmpty()) {
-      Result second =
-          scene.followsGit()
-              ? scene.pivm(List.of("plan", "--json"))
-              : scene.pivm(List.of("apply", "--json"));
+      Result second = scene.pivm(List.of(scene.followsGit() ? "plan" : "apply", "--json"));
       ShownPlan plan = ShownPlan.in(second);
       scene.inSync = second.exit() == ExitCode.DONE && !plan.hasSteps();
-      if (plan.hasWork() || second.exit() == ExitCode.BAD_MANIFEST) {
+      String listed = WayBack.listed(run);
+      List<String> steps =
+          plan.stepIds().stream()
+              .filter(id ->
+                  Stream.of(id.replaceFirst("/[^/]*$", "").split("/"))
+                      .noneMatch(name -> Words.has(listed, name)))
+              .toList();
+      if ((plan.hasWork() && !steps.isEmpty()) || second.exit() == ExitCode.BAD_MANIFEST) {
         add(
             List.of(
-                Law.WAY_BACK.broken(
-                    "the next apply isn't empty: "
-                        + plan.list("steps").stream().map(step -> step.text("id")).toList()
-                        + " "
-                        + second.exit())),
+                Law.WAY_BACK.broken("the next apply isn't empty: " + steps + " " + second.exit())),
             run.text());
       }
     }
@@ -163,6 +274,9 @@ final class Referee {
     List<Breach> found = new ArrayList<>(WholeStory.judge(run));
     found.addAll(Failover.judge(scene, run, failover));
     found.addAll(Finished.judge(run));
+    order
+        .all("together")
+        .forEach(line -> found.addAll(Finished.together(run, scene.vmid(), Words.split(line))));
     found.addAll(
         NotOurs.judge(run, command.contains(scene.vmid()) && !order.isApply() ? scene.vmid() : ""));
     found.addAll(Dangling.judge(run, scene.manifestTexts()));

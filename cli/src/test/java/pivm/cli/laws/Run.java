@@ -1,7 +1,6 @@
 package pivm.cli.laws;
 
 import java.util.List;
-import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 
 /**
@@ -27,11 +26,13 @@ record Run(
     return !differences().stream().allMatch(one -> one.item().isVolume() && isReplica(one.item()));
   }
 
-  /** True if the text names the guest. */
-  boolean shows(String vmid) {
-    return Words.has(text, vmid)
-        || Words.has(text, before.name(vmid))
-        || Words.has(text, after.name(vmid));
+  /** Returns the lines of the plan that name the guest. */
+  String linesAbout(String vmid) {
+    return Printed.about(text, vmid, before.name(vmid), after.name(vmid));
+  }
+
+  Run withText(String other) {
+    return new Run(command, plan, other, exit, approved, before, after);
   }
 
   /** Returns the VMID that a volume belongs to; empty for a file. */
@@ -41,11 +42,6 @@ record Run(
 
   /** Replication copies and deletes replicas by itself. */
   boolean isReplica(Dump.Item volume) {
-    return Stream.of(before, after)
-        .anyMatch(dump ->
-            dump.all("replication-jobs").stream()
-                .anyMatch(job ->
-                    job.id().startsWith(owner(volume) + "-")
-                        && volume.id().endsWith("@" + dump.value(job, "target"))));
+    return before.isReplica(volume, owner(volume)) || after.isReplica(volume, owner(volume));
   }
 }

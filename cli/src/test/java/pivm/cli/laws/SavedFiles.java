@@ -61,4 +61,12 @@ record SavedFiles(List<Path> folders, Map<Path, byte[]> files) {
       throw new UncheckedIOException(unwritable);
     }
   }
+
+  /** Gives another folder the content of the first one. */
+  void copyTo(Path other) {
+    var copies = new HashMap<Path, byte[]>();
+    files.forEach(
+        (file, bytes) -> copies.put(other.resolve(folders.getFirst().relativize(file)), bytes));
+    new SavedFiles(List.of(other), copies).restore();
+  }
 }

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.InProcess;
 import pivm.cli.InProcess.Result;
@@ -23,6 +24,7 @@ import pivm.cli.fixture.GitFolder;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.proxmox.json.Json;
+import pivm.simulator.Simulation;
 
 /** A cluster, a folder of manifests, and an administrator who types the tables' lines. */
 final class Scene {
@@ -35,6 +37,7 @@ final class Scene {
   private final Map<String, String> environment;
   private final List<String> transcript = new ArrayList<>();
   private @Nullable GitFolder git;
+  private @Nullable Installation node;
 
   /** The guest that {@code {guest}} stands for. */
   Target target = Target.CT;
@@ -47,6 +50,9 @@ final class Scene {
 
   /** True once a resume has left work, which each later resume would take up again. */
   boolean stuck;
+
+  /** How many commands were killed. */
+  int kills;
 
   Scene(Testbed testbed, Path folder) throws IOException {
     this.testbed = testbed;
@@ -175,6 +181,8 @@ final class Scene {
         environment.putAll(testbed.overSsh(folder.resolve("sshd")));
         yield "";
       }
+      case "login" -> login();
+      case "on-node" -> installation().type(rest);
       case "follow" -> follow();
       case "push" -> {
         push();
@@ -231,6 +239,51 @@ final class Scene {
     } catch (IOException unwritable) {
       throw new UncheckedIOException(unwritable);
     }
+  }
+
+  /** Timers and the git agent don't use a login, so its token is also exported. */
+  private String login() {
+    Path home = folder.resolve("home");
+    environment.put("HOME", home.toString());
+    environment.remove("PIVM_TOKEN");
+    try (Stream<Path> files = Files.walk(manifests)) {
+      // A login only imports into a new folder.
+      for (Path file : files.toList().reversed()) {
+        Files.delete(file);
+      }
+      Result result =
+          run(
+              folder,
+              environment("PASSWORD", Simulation.PASSWORD),
+              Words.split(
+                  "login %s --fingerprint %s --password env:PASSWORD --folder manifests"
+                      .formatted(
+                          environment.get("PIVM_ENDPOINT"), environment.get("PIVM_FINGERPRINT"))));
+      environment.put("PIVM_TOKEN", Files.readString(home.resolve(".config/pivm/token")).strip());
+      return result.exit() == ExitCode.DONE ? "" : result.err();
+    } catch (IOException unusable) {
+      throw new UncheckedIOException(unusable);
+    }
+  }
+
+  Installation installation() {
+    if (node == null) {
+      node = new Installation(this, folder.resolve("node"));
+    }
+    return node;
+  }
+
+  /** True if PIVM can't read everything: the manifests, a node, or what its token may not see. */
+  boolean seesLess() {
+    return (environment.getOrDefault("PIVM_TOKEN", "").startsWith("ops@pve")
+            && testbed.get("/access/acl").objects().stream()
+                .noneMatch(one ->
+                    "ops@pve".equals(one.text("ugid"))
+                        && "/".equals(one.text("path"))
+                        && "PVEAuditor".equals(one.text("roleid"))))
+        || testbed.get("/nodes").objects().stream()
+            .anyMatch(one -> !"online".equals(one.text("status")))
+        || !isValid();
   }
 
   private String follow() {
@@ -311,12 +364,27 @@ final class Scene {
     return Map.copyOf(all);
   }
 
-  private Result run(Path directory, Map<String, String> variables, List<String> words) {
+  /** Runs PIVM for a person who agrees to the plan. */
+  Result atTerminal(List<String> words, ShownPlan plan) {
+    testbed.pass(BETWEEN_COMMANDS);
+    var person = new Person(plan);
+    return noted(
+        "terminal",
+        words,
+        new InProcess(home(), environment(), Person.TERMINAL, "")
+            .run(person, person.screen, words.toArray(String[]::new)));
+  }
+
+  Result run(Path directory, Map<String, String> variables, List<String> words) {
     testbed.pass(BETWEEN_COMMANDS);
     String actor = variables.getOrDefault("PIVM_ACTOR", "");
     Result result =
         new InProcess(directory, variables, Terminal.none(), "").run(words.toArray(String[]::new));
-    note((actor.equals("human") ? "$" : actor + "$") + " pivm " + Words.join(words));
+    return noted(actor.equals("human") ? "" : actor, words, result);
+  }
+
+  private Result noted(String prompt, List<String> words, Result result) {
+    note(prompt + "$ pivm " + Words.join(words));
     transcript.add(
         (result.out() + result.err() + "exit " + result.exit()).indent(4).stripTrailing());
     return result;

@@ -79,4 +79,8 @@ record Script(List<String> lines) {
         ? error
         : scene.asRoot(node, Words.split(either[1]));
   }
+
+  static boolean isCommand(String line) {
+    return !line.contains("\n") && line.matches(COMMAND);
+  }
 }

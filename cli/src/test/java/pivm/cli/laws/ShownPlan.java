@@ -103,6 +103,20 @@ record ShownPlan(Json.Obj json) {
         .collect(Collectors.joining("\n"));
   }
 
+  /** True if the guest has a step whose name begins with a match of the pattern. */
+  boolean hasStep(String vmid, String pattern) {
+    return stepIds().stream().anyMatch(id -> id.matches(vmid + "/(" + pattern + ")\\b.*"));
+  }
+
+  List<String> stepIds() {
+    return list("steps").stream().map(step -> step.text("id", "")).toList();
+  }
+
+  /** The values in all that it says about a guest, without the names of JSON's members. */
+  String valuesAbout(String vmid) {
+    return about(vmid).replaceAll("\"\\w+\":|restart: never", "");
+  }
+
   /** What a person is asked about this guest or volume, with the steps that the answer covers. */
   String questions(String word) {
     return parts("confirmations")

@@ -54,17 +54,29 @@ final class Silence {
    */
   static List<Breach> reported(Scene scene, String pattern, List<String> reporters) {
     List<Breach> breaches = new ArrayList<>();
+    boolean seesLess = scene.seesLess();
     for (String reporter : reporters) {
       String answer = answer(scene, reporter);
-      if (!answer.isEmpty()
-          && !answer.matches(
-              "(?is).*("
-                  + pattern
-                  + "|could(n't| not) be|can't be (read|checked)|pivm validate).*")) {
+      if (!answer.isEmpty() && !names(answer, pattern, seesLess)) {
         breaches.add(Law.SILENCE_MEANS_FINE.broken(reporter + " doesn't mention " + pattern));
       }
     }
     return breaches;
+  }
+
+  /**
+   * True if the answer names the trouble outside its all-clear and its history.
+   *
+   * @param seesLess true if PIVM has a reason to say that it couldn't check
+   */
+  static boolean names(String answer, String pattern, boolean seesLess) {
+    String news =
+        answer.replaceAll(
+            "(?im)^ *(Last run|Backups|In sync) .*|^Storages used.*|^\\| If .*|.*\\| well \\|$|\\b(no|nothing|0) (\\w+ )?(differ|block)\\w*",
+            "");
+    return Words.says(news, pattern)
+        || (seesLess
+            && Words.says(news, "could(n't| not) be|can't be (read|checked)|pivm validate"));
   }
 
   /** Returns nothing if the scene doesn't have that reporter. */
@@ -132,7 +144,8 @@ final class Silence {
       }
       return answer.apply(request);
     });
-    ShownPlan seeing = ShownPlan.in(scene.pivm(planning));
+    Result complete = scene.pivm(planning);
+    ShownPlan seeing = ShownPlan.in(complete);
     List<Breach> breaches = new ArrayList<>();
     for (int i = 0; i < 3 && !reads.isEmpty() && seeing.exists(); i++) {
       String path = List.copyOf(reads).get(random.nextInt(reads.size()));
@@ -144,10 +157,7 @@ final class Silence {
               : answer.apply(request));
       Result result = scene.pivm(planning);
       ShownPlan blind = ShownPlan.in(result);
-      boolean admits =
-          text(result)
-              .matches(
-                  "(?is).*(got timeout|n't be (read|listed|checked)|not (be )?(checked|read)|\"unknown\"[,}]|is unknown|waiting for up to).*");
+      boolean admits = admitsMore(text(result), text(complete));
       boolean milder =
           blind.exists()
               ? (seeing.isBlocked() && !blind.isBlocked())
@@ -163,5 +173,13 @@ final class Silence {
     cluster.intercept((request, answer) -> answer.apply(request));
     files.restore();
     return breaches;
+  }
+
+  /** What a plan couldn't read anyway doesn't tell of the read that has failed. */
+  static boolean admitsMore(String blind, String seeing) {
+    String admission =
+        "(?i)(got timeout|n't be (read|listed|checked)|not (be )?(checked|read)|\"unknown\"[,}]|is unknown|waiting for up to)";
+    return blind.contains("got timeout")
+        || Words.all(admission, blind).size() > Words.all(admission, seeing).size();
   }
 }

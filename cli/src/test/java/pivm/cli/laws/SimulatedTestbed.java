@@ -1,7 +1,9 @@
 package pivm.cli.laws;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.InProcess;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
@@ -46,6 +50,7 @@ final class SimulatedTestbed implements Testbed, TimeSource {
 
   private final Simulation simulation;
   private @Nullable LocalSshd sshd;
+  private final AtomicInteger plantedFailures = new AtomicInteger();
   private final Map<String, String> connection;
   private final Map<String, String> names = new HashMap<>();
 
@@ -186,13 +191,27 @@ final class SimulatedTestbed implements Testbed, TimeSource {
     }
   }
 
-  private static void alter(Cluster cluster, String verb, String what, String value) {
+  private void alter(Cluster cluster, String verb, String what, String value) {
     switch (verb) {
       case "lock" -> guest(cluster, what).config().put("lock", "backup");
       case "version" -> cluster.node(what).version(value);
       case "sectors" ->
           cluster.node(what).disks().all().getFirst().pendingSectors = Long.parseLong(value);
       case "outdated" -> guest(cluster, what).system().restart("libc6");
+      case "no-start" -> guest(cluster, what).failsToStartIf(having(guest(cluster, what), value));
+      case "unhealthy" -> guest(cluster, what).unhealthyIf(having(guest(cluster, what), value));
+      case "cure" -> {
+        guest(cluster, what).failsToStart(false);
+        guest(cluster, what).unhealthyIf(_ -> false);
+      }
+      case "publish" -> {
+        guest(cluster, what).system().packages().put(value, "old");
+        guest(cluster, what).system().publish(value, "new");
+      }
+      case "backups" ->
+          cluster.storages().get(what).space("pve-1").volumes().stream()
+              .filter(volume -> volume.id().contains(":backup/"))
+              .forEach(backup -> backup.damaged(value.equals("damaged")));
       case "idle" -> guest(cluster, what).memoryPercent(5);
       case "power" -> cluster.node(what).online(value.equals("on"));
       case "fill" ->
@@ -225,6 +244,46 @@ final class SimulatedTestbed implements Testbed, TimeSource {
               .tokens()
               .put("pivm", new User.Token(value, false, 0, null));
       default -> throw new IllegalArgumentException("no such alteration: " + verb);
+    }
+  }
+
+  /** Returns the condition that a guest has a line in its config, or is on a node. */
+  private Predicate<Guest> having(Guest now, String text) {
+    Predicate<Guest> has =
+        guest ->
+            guest.node().equals(text) || guest.config().text().split("\n\\[", 2)[0].contains(text);
+    if (has.test(now)) {
+      throw ApiError.die("going back wouldn't cure it");
+    }
+    return has.and(_ -> plantedFailures.incrementAndGet() > 0);
+  }
+
+  @Override
+  public int plantedFailures() {
+    return plantedFailures.get();
+  }
+
+  @Override
+  public Map<String, String> packages(String vmid) {
+    return cluster().with(cluster -> Map.copyOf(guest(cluster, vmid).system().packages()));
+  }
+
+  /** Brings the files in the nodes' /etc/pve up to date. */
+  void mirror() {
+    simulation.mirror();
+  }
+
+  /** The variables of an installation on the first node, which has a token and the node's files. */
+  Map<String, String> onNode(Path folder) {
+    try {
+      var variables = new HashMap<>(connection);
+      variables.putAll(InProcess.onNode(simulation, Files.createDirectories(folder)));
+      variables.remove("PIVM_SIMULATOR");
+      variables.remove("PIVM_PROXMOX_VIA");
+      variables.merge("PATH", ":" + System.getenv("PATH"), String::concat);
+      return variables;
+    } catch (IOException unwritable) {
+      throw new UncheckedIOException(unwritable);
     }
   }
 

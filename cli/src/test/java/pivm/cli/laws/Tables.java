@@ -169,7 +169,7 @@ record Tables(List<Block> traits, List<Block> requests) {
 
   private static Step step(Block request, Target wanted, Random random) {
     List<Manner> manners = new ArrayList<>(List.of(Manner.values()));
-    manners.addAll(List.of(Manner.KILLED, Manner.UNDONE));
+    manners.addAll(List.of(Manner.UNDONE, Manner.TYPED));
     if (request.all("same").isEmpty() && request.all("ask").isEmpty()) {
       manners.remove(Manner.COMPARED);
     }

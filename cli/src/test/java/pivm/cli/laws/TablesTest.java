@@ -44,7 +44,9 @@ class TablesTest {
     assertThat(Exceptions.ALL)
         .allSatisfy(one -> {
           assertThat(one.all("breach")).as(one.name()).isNotEmpty();
-          assertThat(one.all("says")).as(one.name()).isNotEmpty();
+          assertThat(one.lines())
+              .as(one.name())
+              .anyMatch(line -> line.matches("(says|ends) .{12,}"));
           assertThat(one.all("because")).as(one.name()).hasSize(1);
         });
   }

@@ -52,4 +52,14 @@ interface Testbed extends AutoCloseable {
   default Optional<HostSystem> host(String node) {
     return Optional.empty();
   }
+
+  /** Returns the version of each package in a guest, as far as that is known. */
+  default Map<String, String> packages(String vmid) {
+    return Map.of();
+  }
+
+  /** Counts the starts and health checks that have failed because the walk planted that. */
+  default int plantedFailures() {
+    return 0;
+  }
 }

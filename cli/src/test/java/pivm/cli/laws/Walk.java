@@ -1,10 +1,13 @@
 package pivm.cli.laws;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,6 +17,9 @@ import pivm.engine.ExitCode;
 /** A cluster with some traits, and the requests that are sent to it. */
 record Walk(List<Trait> traits, List<Step> steps) {
   private static final List<Block> SETTING = Block.read("setting.txt");
+
+  /** Comparing a later kill would take most of the walk twice. */
+  private static final int EARLY = 2;
 
   /** A block of {@code traits.txt}, for one of the two guests. */
   record Trait(Block block, Target target) {
@@ -57,17 +63,65 @@ record Walk(List<Trait> traits, List<Step> steps) {
   record Outcome(List<Breach> breaches, int taken, String transcript) {}
 
   Outcome take(Testbeds testbeds, Path folder, Tally tally) throws IOException {
-    String shape =
-        traits.stream().flatMap(one -> one.block().all("shape").stream()).findFirst().orElse(null);
-    try (Testbed testbed = testbeds.open(shape, folder)) {
+    List<Run> runs = new ArrayList<>();
+    Outcome outcome = take(testbeds, folder, tally, runs);
+    if (runs.isEmpty() || !outcome.breaches().isEmpty()) {
+      return outcome;
+    }
+    return comparedWithUnkilled(outcome, runs.getFirst(), testbeds, folder, tally);
+  }
+
+  /** Takes the walk again up to its first kill, which is left out. */
+  private Outcome comparedWithUnkilled(
+      Outcome outcome, Run resumed, Testbeds testbeds, Path folder, Tally tally)
+      throws IOException {
+    Path own = Files.createDirectory(folder.resolve("unkilled"));
+    int killed = firstKilled();
+    try (Testbed testbed = testbeds.open(shape(), own)) {
+      var scene = new Scene(testbed, own);
+      var uncounted = new Tally();
+      var referee = new Referee(scene, traitNames(), uncounted);
+      prepare(scene, uncounted);
+      steps.subList(0, killed).forEach(step -> take(step, scene, referee, uncounted));
+      Step step = steps.get(killed);
+      Run unkilled =
+          take(
+              new Step(step.request(), step.target(), Manner.PLAIN, step.seed()),
+              scene,
+              referee,
+              uncounted);
+      tally.add("resumed runs compared with unkilled ones");
+      List<Breach> breaches =
+          unkilled == null
+              ? List.of()
+              : Unkilled.judge(resumed.after(), unkilled.after()).stream()
+                  .filter(one -> !Exceptions.cover(one, resumed.text(), traitNames(), tally))
+                  .toList();
+      return breaches.isEmpty() ? outcome : new Outcome(breaches, killed + 1, outcome.transcript());
+    }
+  }
+
+  /**
+   * @param resumed takes the run of the first step that is killed, if that is early in the walk
+   */
+  private Outcome take(Testbeds testbeds, Path folder, Tally tally, List<Run> resumed)
+      throws IOException {
+    try (Testbed testbed = testbeds.open(shape(), folder)) {
       var scene = new Scene(testbed, folder);
-      var referee =
-          new Referee(scene, traits.stream().map(one -> one.block().name()).toList(), tally);
+      var referee = new Referee(scene, traitNames(), tally);
       prepare(scene, tally);
       int taken = 0;
-      while (taken < steps.size() && referee.breaches().isEmpty()) {
-        take(steps.get(taken++), scene, referee, tally);
+      for (; taken < steps.size() && referee.breaches().isEmpty(); taken++) {
+        Run run = take(steps.get(taken), scene, referee, tally);
+        if (run != null
+            && taken == firstKilled()
+            && taken < EARLY
+            && scene.kills > 0
+            && !scene.stuck) {
+          resumed.add(run);
+        }
       }
+      referee.overrule();
       if (!referee.breaches().isEmpty()) {
         scene.note("## what is left");
         scene.pivm(List.of("plan"));
@@ -75,6 +129,21 @@ record Walk(List<Trait> traits, List<Step> steps) {
       return new Outcome(
           referee.breaches(), taken, scene.transcript(Integer.getInteger("pivm.laws.outputs", 7)));
     }
+  }
+
+  private int firstKilled() {
+    return (int) steps.stream().takeWhile(step -> !step.manner().kills()).count();
+  }
+
+  private @Nullable String shape() {
+    return traits.stream()
+        .flatMap(one -> one.block().all("shape").stream())
+        .findFirst()
+        .orElse(null);
+  }
+
+  private List<String> traitNames() {
+    return traits.stream().map(one -> one.block().name()).toList();
   }
 
   void prepare(Scene scene, Tally tally) {
@@ -122,13 +191,14 @@ record Walk(List<Trait> traits, List<Step> steps) {
         .forEach(scene::type);
   }
 
-  private static void take(Step step, Scene scene, Referee referee, Tally tally) {
+  /** Returns the run that had the step's manner; null if the request ended before it. */
+  private static @Nullable Run take(Step step, Scene scene, Referee referee, Tally tally) {
     scene.target = step.target();
     scene.note("## " + step);
     if (provideGuest(scene)) {
       if (!scene.exists(scene.vmid())) {
         tally.skip(step.request().name(), "its guest can't be made again");
-        return;
+        return null;
       }
       typeEdit("pivm import {guest}", scene, referee);
       scene.push();
@@ -144,6 +214,9 @@ record Walk(List<Trait> traits, List<Step> steps) {
     boolean wasInSync = scene.inSync;
     boolean goesOn = true;
     SavedFiles unedited = SavedFiles.of(scene.manifests);
+    Map<String, String> texts = scene.manifestTexts();
+    Run inManner = null;
+    var said = new StringBuilder();
     for (int i = 0, run = 0; i < lines.size() && goesOn && referee.breaches().isEmpty(); i++) {
       String line = lines.get(i);
       if (line.startsWith("run ")) {
@@ -152,15 +225,26 @@ record Walk(List<Trait> traits, List<Step> steps) {
         Manner manner = run++ == special ? step.manner() : Manner.PLAIN;
         goesOn =
             referee.run(
-                    new Order(line.substring("run ".length()), remarks), manner, random, wasInSync)
-                && !manner.undoes();
+                new Order(line.substring("run ".length()), remarks),
+                manner,
+                random,
+                wasInSync,
+                texts);
+        inManner = run == special + 1 ? referee.last() : inManner;
+        said.append(Objects.requireNonNull(referee.last()).text());
         if (referee.wasRefused() && !scene.followsGit()) {
           // Otherwise, the rest of the walk would only meet this refusal again.
           scene.note("git checkout .");
           unedited.restore();
         }
         unedited = SavedFiles.of(scene.manifests);
+        texts = scene.manifestTexts();
         wasInSync = scene.inSync;
+      } else if (line.startsWith("both ")) {
+        tally.planted();
+        referee.add(
+            scene.installation().compare(Words.split(scene.fill(line.substring("both ".length())))),
+            said.toString());
       } else if (line.startsWith("reported ")) {
         List<String> words = Words.split(scene.fill(line));
         tally.planted();
@@ -177,7 +261,10 @@ record Walk(List<Trait> traits, List<Step> steps) {
         goesOn = !scene.config(scene.fill(line.substring("if it has ".length()))).equals("none");
       } else if (!line.matches(Order.REMARK)) {
         String error = typeEdit(line, scene, referee);
-        wasInSync &= line.startsWith("pivm ") || (line.equals("push") && !scene.followsGit());
+        said.append(scene.lastOutput()).append("\n");
+        wasInSync &=
+            line.matches("pivm .*|write files/.*|alter (wait|publish) .*")
+                || (line.equals("push") && !scene.followsGit());
         goesOn = error.isEmpty();
         if (!goesOn) {
           tally.skip(step.request().name(), error);
@@ -187,6 +274,7 @@ record Walk(List<Trait> traits, List<Step> steps) {
     if (referee.breaches().isEmpty()) {
       cleanUp.forEach(line -> typeEdit(line, scene, referee));
     }
+    return inManner;
   }
 
   /**

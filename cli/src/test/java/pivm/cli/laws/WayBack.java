@@ -1,8 +1,10 @@
 package pivm.cli.laws;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import pivm.cli.laws.Dump.Difference;
 import pivm.engine.ExitCode;
@@ -16,9 +18,9 @@ final class WayBack {
 
   private static final String DISK = "rootfs|(mp|scsi|virtio|sata|ide|efidisk|tpmstate)\\d+";
 
-  /** What an undo says if it leaves all of a guest's disks as they are. */
-  private static final String ALL_DISKS =
-      "(?s).*(destroyed|re-created|it is gone|rolled back|stays a template|is not removed).*";
+  /** What an undo says if it leaves the whole guest as it is. */
+  private static final String WHOLE_GUEST =
+      "(?s).*(destroyed|re-created|restored|it is gone|rolled back|stays a template|is not removed).*";
 
   private WayBack() {}
 
@@ -31,19 +33,14 @@ final class WayBack {
           .map(one -> Law.WAY_BACK.broken("undo is blocked: " + one.text("message")))
           .toList();
     }
-    if (undo.text().contains("\n✗ ") || undo.exit() == ExitCode.NOT_PERMITTED) {
-      // Law 2 judges the step that has failed, and the refusal.
+    if (undo.exit() == ExitCode.NOT_PERMITTED && !undo.changedAnything()) {
+      // Law 2 judges the refusal.
       return List.of();
     }
-    String listed =
-        undo.text().replaceFirst("(?is)^.*?(?=(can't be undone|nothing to undo|\\z))", "");
+    String listed = listed(undo);
     List<Breach> breaches = new ArrayList<>(untrueLosses(run, undo, listed));
-    run.before().until(undo.after()).stream()
-        .filter(left ->
-            !isBack(run, undo, left)
-                && !isPrecaution(run, undo, left)
-                && !isTrueSize(run, left)
-                && !isListed(undo, left, listed))
+    remains(run, undo)
+        .filter(left -> !isListed(run, undo, left, listed))
         .map(left ->
             Law.WAY_BACK.broken(
                 "undo leaves, and doesn't list: "
@@ -51,6 +48,54 @@ final class WayBack {
                     + left))
         .forEach(breaches::add);
     return breaches;
+  }
+
+  /** Returns the lines in which an undo says what it leaves. */
+  static String listed(Run undo) {
+    return String.join("\n", Words.all("(?m)^( *x .*(?:\\n {4,}\\S.*)*)", undo.text()));
+  }
+
+  private static Stream<Difference> remains(Run run, Run undo) {
+    return run.before().until(undo.after()).stream()
+        .filter(left ->
+            !isBack(run, undo, left) && !isPrecaution(run, undo, left) && !isTrueSize(run, left));
+  }
+
+  /** A guest that ran before a request runs after its way back, whatever that says. */
+  static List<Breach> power(Run run, Run back) {
+    return run.before().processes().keySet().stream()
+        .filter(vmid -> back.after().has(Dump.GUESTS, vmid) && !back.after().runs(vmid))
+        .map(vmid ->
+            Law.WAY_BACK.broken(
+                "after pivm " + Words.join(back.command()) + ", " + vmid + Finished.LEFT_OFF))
+        .toList();
+  }
+
+  /** If an undo has brought the whole cluster back, each manifest has its earlier bytes. */
+  static List<Breach> manifests(
+      Run run, Run undo, Map<String, String> before, Map<String, String> after) {
+    if (remains(run, undo).findAny().isPresent()) {
+      return List.of();
+    }
+    return Stream.concat(before.keySet().stream(), after.keySet().stream())
+        .distinct()
+        .filter(file -> !Objects.equals(before.get(file), after.get(file)))
+        .map(file ->
+            Law.WAY_BACK.broken(
+                "the undo of %s leaves another text in %s: %s became %s"
+                    .formatted(
+                        run.command().getFirst(),
+                        file,
+                        onlyIn(before, after, file),
+                        onlyIn(after, before, file))))
+        .toList();
+  }
+
+  private static List<String> onlyIn(
+      Map<String, String> one, Map<String, String> other, String file) {
+    var lines = new ArrayList<>(one.getOrDefault(file, "").lines().toList());
+    other.getOrDefault(file, "").lines().forEach(lines::remove);
+    return lines.stream().map(String::strip).toList();
   }
 
   /** What an undo lists must be true: a volume that it calls deleted is on no storage. */
@@ -136,7 +181,7 @@ final class WayBack {
                 // Volumes that move may swap their names.
                 || Stream.of(run, undo)
                     .anyMatch(
-                        one -> one.plan().steps(undo.owner(left.item())).contains("migrate"))));
+                        one -> one.plan().steps(run.owner(left.item())).contains("migrate"))));
   }
 
   /** The number of an unused disk means nothing. */
@@ -154,19 +199,22 @@ final class WayBack {
                     && one.getValue().startsWith(left.from() + ",")));
   }
 
-  private static boolean isListed(Run undo, Difference left, String listed) {
-    // A line about one disk doesn't excuse another.
-    String lines = String.join("\n", Words.all("(?m)^ *x (.*)", listed));
-    if (!disk(left).isEmpty() && !lines.contains(disk(left)) && !lines.matches(ALL_DISKS)) {
-      return false;
-    }
+  private static boolean isListed(Run run, Run undo, Difference left, String listed) {
     String id =
-        left.item().isVolume() ? undo.owner(left.item()) : left.item().id().replaceFirst(" .*", "");
-    return Arrays.stream(id.split("/")).anyMatch(listed::contains)
-        || listed.contains(undo.before().name(id))
+        left.item().isVolume() ? run.owner(left.item()) : left.item().id().replaceFirst(" .*", "");
+    String lines =
+        Printed.about(
+            listed,
+            id,
+            id.replaceFirst(".*/", ""),
+            undo.before().name(id),
+            left.item().name().replaceFirst(".*[ /]", ""));
+    return (!lines.isEmpty() && (!left.item().isGuest() || namesField(lines, left)))
+        // An image's line names it as its manifest does.
+        || (id.isEmpty() && Words.has(listed, "image"))
         // Another owner's volume is listed under the guest that uses it.
         || (left.field().equals("size")
-            && lines.contains("can't shrink")
+            && listed.contains("can't shrink")
             && !undo.before().has(Dump.GUESTS, id))
         || (left.item().kind().equals("permissions")
             && (listed.contains("any permissions on it")
@@ -175,6 +223,16 @@ final class WayBack {
             && left.field().matches("node|power|ha|onboot|pending.*|source|target"))
         // What went with a destroyed guest comes back with its restore.
         || (listed.matches("(?s).*(destroyed|re-created).*") && !left.item().isGuest());
+  }
+
+  /** A line about one field doesn't excuse another. */
+  private static boolean namesField(String lines, Difference left) {
+    String field =
+        left.field().replaceFirst("^(pending|snapshot)\\.", "").replaceFirst("\\..*", "");
+    return left.isWhole()
+        || lines.matches(WHOLE_GUEST)
+        || Words.says(
+            lines, field.equals("power") ? "power|hibernated|paused" : Pattern.quote(field));
   }
 
   /** Returns what a run that has ended must not leave behind. */

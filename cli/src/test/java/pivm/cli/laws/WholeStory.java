@@ -1,15 +1,25 @@
 package pivm.cli.laws;
 
+import static pivm.cli.laws.Words.says;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.cli.laws.Dump.Difference;
+import pivm.cli.laws.Dump.Item;
 
 /** Law 1: every difference and every stop is in the plan's JSON, and visible in its text. */
 final class WholeStory {
   private static final String STOPS =
-      "stop|shut|reboot|restart|rollback|roll back|destroy|re-create|power|restore";
+      "stop|shut|reboot|(?<!at )restart|roll(s|ed)? ?back|destroy|re-create|power|restore";
+  private static final String STARTS =
+      "(re)?start(s|ed)?\\b|return|(comes?|brought|moves?) back\\b|→ running";
+
+  /** The steps that make, move or replace all volumes of a guest. */
+  private static final String RENEWS = "restore|create|clone|migrate|leave|return|template";
+
   private static final String DISK = "(scsi|virtio|sata|ide|mp|efidisk|tpmstate)\\d+|rootfs";
 
   private WholeStory() {}
@@ -21,6 +31,7 @@ final class WholeStory {
           switch (difference.item().kind()) {
             case Dump.GUESTS -> ofGuest(run, difference);
             case Dump.VOLUMES -> ofVolume(run, difference);
+            case Dump.SYSTEMS -> ofSystem(run, difference);
             // These follow from the storages' and nodes' own settings.
             case "mounts", "nodes" -> "";
             default -> ofObject(run, difference);
@@ -30,7 +41,7 @@ final class WholeStory {
       }
     }
     for (String vmid : run.before().interruptedUntil(run.after())) {
-      if (!says(run.plan().about(vmid), STOPS) || !run.shows(vmid) || !says(run.text(), STOPS)) {
+      if (!says(run.plan().valuesAbout(vmid), STOPS) || !says(run.linesAbout(vmid), STOPS)) {
         breaches.add(Law.WHOLE_STORY.broken("the plan doesn't say that " + vmid + " stops"));
       } else if (run.plan().callsLive(vmid)) {
         breaches.add(Law.WHOLE_STORY.broken("the plan calls it live, but " + vmid + " stops"));
@@ -41,25 +52,34 @@ final class WholeStory {
 
   private static String ofGuest(Run run, Difference difference) {
     String vmid = difference.item().id();
-    String data = run.plan().about(vmid);
-    if (data.isEmpty() || !run.shows(vmid)) {
+    String data = run.plan().valuesAbout(vmid);
+    String lines = run.linesAbout(vmid);
+    if (data.isEmpty() || lines.isEmpty()) {
       return data.isEmpty() ? "JSON" : "text";
     }
-    if (difference.isWhole()
-        || isRenewed(run, difference)
-        || isDefault(difference)
-        || isIdleFirewall(run, difference)) {
+    if (difference.isWhole()) {
+      return run.plan().hasStep(vmid, difference.isLoss() ? "destroy" : "create|clone|restore")
+          ? ""
+          : "JSON";
+    }
+    if (isRenewed(run, difference) || isDefault(difference) || isIdleFirewall(run, difference)) {
       return "";
     }
     String words = words(run, difference);
-    return !says(data, words) ? "JSON" : !says(run.text(), words + "|\\d+ more") ? "text" : "";
+    // The text counts the safety snapshots of all guests in one line.
+    boolean counted =
+        difference.field().startsWith("snapshot.pre_automation_backup")
+            && says(
+                Printed.announced(run.text()),
+                difference.from().isEmpty()
+                    ? "snapshots? (\\w+ ){0,2}first"
+                    : "(deletes|replaces) the \\w+ pre_automation_backup");
+    return !says(data, words) ? "JSON" : counted || says(lines, words + "|\\d+ more") ? "" : "text";
   }
 
   /** A guest that is made anew gets other volumes and ids, and a move renames its volumes. */
   private static boolean isRenewed(Run run, Difference difference) {
-    return says(
-            run.plan().steps(difference.item().id()),
-            "restore|create|clone|migrate|leave|return|template")
+    return run.plan().hasStep(difference.item().id(), RENEWS)
         && difference.field().matches(DISK + "|unused\\d+|smbios1")
         && !difference.from().isEmpty()
         && !difference.isLoss();
@@ -104,25 +124,53 @@ final class WholeStory {
           "|", Stream.concat(Stream.of("unused", Pattern.quote(volume)), slots).toList());
     }
     return switch (field) {
-      case "power" -> difference.to().equals("running") ? "start|return|back|→ running" : STOPS;
-      case "node" -> Pattern.quote(difference.to()) + "|HA";
+      case "power" -> difference.to().equals("running") ? STARTS : STOPS;
+      case "node" ->
+          Pattern.quote(difference.to()) + "|(?-i:HA) (may |will |then )?(move|bring|choose)";
       // Proxmox drops a device from the boot order together with the device.
       case "boot" -> "boot|net\\d|scsi\\d|ide\\d";
-      case "name", "hostname" -> "name";
+      case "name", "hostname" -> "(host|re)?name";
       case "ha" -> "\\bha\\b|" + STOPS + "|start";
       case "rootfs", "scsi0" -> field + "|storage";
       default -> Pattern.quote(field);
     };
   }
 
-  private static String ofVolume(Run run, Difference difference) {
-    String owner = run.owner(difference.item());
-    String file = difference.item().name().replaceFirst(".*[:/]", "");
-    return run.isReplica(difference.item())
-            || (!owner.isEmpty() && !run.plan().about(owner).isEmpty())
-            || run.plan().toString().contains(file)
+  private static String ofSystem(Run run, Difference difference) {
+    return difference.isWhole()
+            || run.plan()
+                .hasStep(difference.item().id(), "upgrade|rollback|restore|create|clone|setup")
         ? ""
         : "JSON";
+  }
+
+  /** A volume is named by its file or its key, or by a step that concerns all of a guest's. */
+  private static String ofVolume(Run run, Difference difference) {
+    Item volume = difference.item();
+    String owner = run.owner(volume);
+    String file = volume.name().replaceFirst(".*[:/]", "");
+    if (run.isReplica(volume)) {
+      return "";
+    }
+    if (run.plan().toString().contains(file)
+        && (!difference.isLoss() || Printed.announced(run.text()).contains(file))) {
+      return "";
+    }
+    if (volume.name().contains(":backup/")) {
+      return !difference.isLoss() && says(run.linesAbout(owner), "back(ed|s)? ?up") ? "" : "text";
+    }
+    if (run.plan().hasStep(owner, RENEWS + "|destroy|rollback")
+        || !run.before().guest(owner, "node").equals(run.after().guest(owner, "node"))) {
+      return "";
+    }
+    String keys =
+        Stream.concat(
+                Stream.of(file.contains("-state-") ? "snapshot" : Pattern.quote(file)),
+                Stream.of(run.before(), run.after()).flatMap(dump -> dump.keysOf(volume).stream()))
+            .collect(Collectors.joining("|"));
+    return !says(run.plan().valuesAbout(owner), keys)
+        ? "JSON"
+        : says(run.linesAbout(owner), keys + "|storage|\\d+ more") ? "" : "text";
   }
 
   private static String ofObject(Run run, Difference difference) {
@@ -138,10 +186,6 @@ final class WholeStory {
       name = (difference.isLoss() ? difference.from() : difference.to()).replaceFirst(",.*", "");
     }
     String words = Pattern.quote(name.equals("cluster") ? kind.replaceFirst("-.*", "") : name);
-    return !says(data, words) ? "JSON" : !says(run.text(), words) ? "text" : "";
-  }
-
-  private static boolean says(String text, String words) {
-    return Pattern.compile(words, Pattern.CASE_INSENSITIVE).matcher(text).find();
+    return !says(data, words) ? "JSON" : !says(Printed.announced(run.text()), words) ? "text" : "";
   }
 }

@@ -57,4 +57,9 @@ final class Words {
   static List<String> all(String pattern, String text) {
     return Pattern.compile(pattern).matcher(text).results().map(one -> one.group(1)).toList();
   }
+
+  /** True if a word of the text begins with a match of the pattern, in any case. */
+  static boolean says(String text, String pattern) {
+    return Pattern.compile("(?i)(?<![a-z\\d])(?:" + pattern + ")").matcher(text).find();
+  }
 }

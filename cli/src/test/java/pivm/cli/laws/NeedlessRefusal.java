@@ -1,0 +1,42 @@
+package pivm.cli.laws;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import pivm.engine.ExitCode;
+
+/** A refusal is a fault too, if Proxmox would do it and nothing gets worse. */
+final class NeedlessRefusal {
+  /** These rails foretell a failure. The others enforce a policy, which Proxmox doesn't know. */
+  private static final String FORECASTS = "plan|lock|move|existence|replication";
+
+  private NeedlessRefusal() {}
+
+  /** Types the commands of a blocked plan as root, so the walk can't go on afterwards. */
+  static List<Breach> judge(Scene scene, Run refused) {
+    ShownPlan plan = refused.plan();
+    List<String> commands =
+        plan.list("steps").stream().map(step -> step.text("command", "")).toList();
+    if (plan.blocks().isEmpty()
+        || !plan.blocks().stream()
+            .allMatch(one -> one.text("rail", "").matches(FORECASTS) && one.text("step") != null)
+        || !commands.stream().allMatch(Script::isCommand)
+        || scene.seesLess()) {
+      return List.of();
+    }
+    scene.note("## the refused steps, by hand");
+    if (!commands.stream().allMatch(command -> scene.type(command).isEmpty())) {
+      return List.of();
+    }
+    scene.testbed.pass(Duration.ofMinutes(10));
+    var forced =
+        new Run(refused.command(), plan, "", ExitCode.DONE, false, refused.before(), scene.dump());
+    return forced.changedAnything()
+            && Finished.leftOff(forced).isEmpty()
+            && Dangling.judge(forced, Map.of()).isEmpty()
+            && forced.before().tasksUntil(forced.after()).values().stream().allMatch("OK"::equals)
+        ? List.of(
+            Law.FINISHED.broken("a needless refusal: " + plan.blocks().getFirst().text("message")))
+        : List.of();
+  }
+}

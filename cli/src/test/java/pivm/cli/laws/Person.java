@@ -1,0 +1,60 @@
+package pivm.cli.laws;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import pivm.cli.terminal.Terminal;
+import pivm.simulator.Simulation;
+
+/** Sits at a terminal, and agrees to the plan, but to no restart or backup beyond it. */
+final class Person extends InputStream {
+  static final Terminal TERMINAL = new Terminal(true, true, true, 120, false, true, false);
+
+  /** Ends the input of a program that keeps asking. */
+  private static final int MOST_ANSWERS = 20;
+
+  final ByteArrayOutputStream screen = new ByteArrayOutputStream();
+  private final ShownPlan plan;
+  private ByteArrayInputStream typed = new ByteArrayInputStream(new byte[0]);
+  private int answers;
+
+  Person(ShownPlan plan) {
+    this.plan = plan;
+  }
+
+  private String answer(String question) {
+    if (question.startsWith("Password")) {
+      return Simulation.PASSWORD;
+    }
+    if (question.startsWith("Log in as")) {
+      return "root@pam";
+    }
+    if (question.startsWith("Type now") && plan.toString().contains("\"effect\":\"pending\"")) {
+      return "later";
+    }
+    return Words.all("Type (\\S+?)(?::|,| to| or)", question).stream()
+        .findFirst()
+        .orElse(question.startsWith("If the backup fails") ? "n" : "y");
+  }
+
+  @Override
+  public int read() {
+    byte[] one = new byte[1];
+    return read(one, 0, 1) < 0 ? -1 : one[0];
+  }
+
+  /** Returns at most one line, like a terminal. */
+  @Override
+  public int read(byte[] into, int from, int length) {
+    if (typed.available() == 0 && answers++ < MOST_ANSWERS) {
+      String shown = screen.toString(StandardCharsets.UTF_8);
+      byte[] line =
+          (answer(shown.substring(shown.lastIndexOf('\n') + 1)) + "\n")
+              .getBytes(StandardCharsets.UTF_8);
+      screen.writeBytes(line);
+      typed = new ByteArrayInputStream(line);
+    }
+    return typed.read(into, from, length);
+  }
+}
