@@ -162,6 +162,11 @@ class StartObstaclesTest {
             .contains("may not start again: pve-1 has no bridge vmbr9, unless it is in")
             .doesNotContain("blocked");
       }
+      scene.run("import 100");
+      scene.run("guest set 100 restart=allowed");
+      assertThat(scene.run("guest reboot 100 --yes"))
+          .contains("doesn't start again")
+          .endsWith("exit UNCONFIRMED");
       scene.run("guest backup 100 --yes");
       assertThat(scene.run("guest restore 100")).contains("may not start again");
       scene.api("POST", "/nodes/pve-1/qemu/100/status/stop");

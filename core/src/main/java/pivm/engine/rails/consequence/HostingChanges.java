@@ -137,19 +137,16 @@ final class HostingChanges {
     String bridge = StartCheck.unlistedBridge(guest.after().inventory(), guest.will());
     if (bridge != null
         && !bridge.equals(StartCheck.unlistedBridge(guest.before().inventory(), was))) {
-      doubtBridge(guest, bridge);
+      guest.note(Topic.START, Direction.CHANGED, doubt(guest, bridge));
     }
   }
 
-  private static void doubtBridge(GuestComparison guest, String bridge) {
-    guest.note(
-        Topic.START,
-        Direction.CHANGED,
-        "may not start again: "
-            + guest.will().node()
-            + " has no bridge "
-            + bridge
-            + StartCheck.UNLESS_UNLISTED);
+  private static String doubt(GuestComparison guest, String bridge) {
+    return "may not start again: "
+        + guest.will().node()
+        + " has no bridge "
+        + bridge
+        + StartCheck.UNLESS_UNLISTED;
   }
 
   /** Warns about a guest that only runs because it was started before something went missing. */
@@ -166,13 +163,13 @@ final class HostingChanges {
     }
   }
 
-  /** Warns about a running guest that the plan stops or restarts, if what it needs may be gone. */
+  /** Warns about a guest that the plan stops, starts or restarts, if what it needs may be gone. */
   static void interrupted(GuestComparison guest) {
     unlistedBridge(guest);
     ObservedGuest was = guest.was();
     ObservedGuest will = guest.will();
     String unread = new PathCheck(guest.after().inventory(), will.node()).unread(will);
-    if (unread != null && was != null && was.running() && !will.template()) {
+    if (unread != null && (will.running() || (was != null && was.running())) && !will.template()) {
       guest.note(Topic.START, Direction.CHANGED, unread);
     }
   }
@@ -187,8 +184,13 @@ final class HostingChanges {
       return;
     }
     String bridge = StartCheck.unlistedBridge(guest.after().inventory(), will);
-    if (bridge != null) {
-      doubtBridge(guest, bridge);
+    if (bridge != null && will.running()) {
+      guest.worse(
+          Topic.START,
+          doubt(guest, bridge),
+          Approval.of("risk that {} doesn't start again").about("unlisted-bridge", bridge));
+    } else if (bridge != null) {
+      guest.note(Topic.START, Direction.CHANGED, doubt(guest, bridge));
     }
   }
 

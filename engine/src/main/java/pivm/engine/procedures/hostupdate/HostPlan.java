@@ -218,6 +218,14 @@ final class HostPlan {
     return guests(node, move -> move.way() == Evacuation.MoveMethod.SHUT_DOWN);
   }
 
+  /** The guests that are off while the node restarts, whether PIVM or the node shuts them down. */
+  private List<ObservedGuest> stoppedInPlace(String node) {
+    return leaving(node).stream()
+        .filter(move -> move.way() == Evacuation.MoveMethod.SHUT_DOWN)
+        .map(Evacuation.GuestMove::guest)
+        .toList();
+  }
+
   /** An upgrade starts by updating the package lists, so it fails if the lists can't be updated. */
   private void sources(String node, HostReader.Report report, HostFacts facts) {
     if (report.stale() != null) {
@@ -296,9 +304,13 @@ final class HostPlan {
     }
   }
 
+  /** The manifest's permission doesn't cover a reboot that may leave a guest off. */
   private @Nullable String rebootPermission(String node) {
     HostPreflight preflight = observation.preflights().get(node);
-    return manifest.rebootSaid() && preflight != null && preflight.complete()
+    return manifest.rebootSaid()
+            && preflight != null
+            && preflight.complete()
+            && new StoppedGuests(stoppedInPlace(node)).allStartAgain(observation.inventory())
         ? ManifestPermission.rebootNode(manifest.reboot().word())
         : null;
   }
@@ -380,6 +392,9 @@ final class HostPlan {
               evacuation,
               observation.inventory(),
               observation.declared().order(observation.inventory())));
+    } else {
+      warnings.addAll(
+          new StoppedGuests(stoppedInPlace(node)).unableToStart(observation.inventory()));
     }
     if (!manifest.window()) {
       note(

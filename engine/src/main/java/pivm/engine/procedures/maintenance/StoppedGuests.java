@@ -101,6 +101,16 @@ public final class StoppedGuests {
         .toList();
   }
 
+  /**
+   * False if a guest lacks something that it needs to start, or Proxmox doesn't list its bridge.
+   */
+  public boolean allStartAgain(Inventory inventory) {
+    return stopped.stream()
+        .allMatch(guest ->
+            StartCheck.obstacle(inventory, guest) == null
+                && StartCheck.unlistedBridge(inventory, guest) == null);
+  }
+
   /** Warns about the guests that can't start again where they are. */
   public List<String> unableToStart(Inventory inventory) {
     List<String> warnings = new ArrayList<>();

@@ -81,6 +81,18 @@ class HostUpdateGuestsTest extends HostUpdateScene {
   }
 
   @Test
+  void aPersonIsAskedBeforeARebootThatLeavesAGuestOff() throws InterruptedException {
+    assertThat(plan(SHUT_DOWN, null, "pve-01").reviewed().openConfirmations()).isEmpty();
+    config(201, "ide2", "local:iso/gone.iso,media=cdrom");
+
+    PlanningResult planned = plan(SHUT_DOWN, null, "pve-01");
+
+    assertThat(planned.reviewed().openConfirmations()).isNotEmpty();
+    assertThat(planned.plan().changes().getFirst().notes())
+        .anyMatch(note -> note.contains("vm201 is shut down, and wouldn't start again"));
+  }
+
+  @Test
   void whatTheStopOfItsGuestsMakesActiveIsTold() throws InterruptedException {
     pending(config -> config.putPending("cores", "2"));
 

@@ -59,6 +59,9 @@ record RecreationChange(int vmid, List<Step> steps, Inventory inventory) {
     if (old != null && old.running() && entry.power() == DesiredGuest.Power.STOPPED) {
       notes.add("it is left stopped, as its entry says");
     }
+    if (old != null && !old.running() && entry.power() == DesiredGuest.Power.RUNNING) {
+      notes.add("it is started, as its entry says");
+    }
     notes.addAll(furtherNotes);
 
     Set<String> shown = Set.copyOf(dataDisks.keySet());
