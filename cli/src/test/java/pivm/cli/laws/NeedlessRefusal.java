@@ -24,13 +24,13 @@ final class NeedlessRefusal {
         || scene.seesLess()) {
       return List.of();
     }
+    Dump before = scene.dump();
     scene.note("## the refused steps, by hand");
     if (!commands.stream().allMatch(command -> scene.type(command).isEmpty())) {
       return List.of();
     }
     scene.testbed.pass(Duration.ofMinutes(10));
-    var forced =
-        new Run(refused.command(), plan, "", ExitCode.DONE, false, refused.before(), scene.dump());
+    var forced = new Run(refused.command(), plan, "", ExitCode.DONE, false, before, scene.dump());
     return forced.changedAnything()
             && Finished.leftOff(forced).isEmpty()
             && Dangling.judge(forced, Map.of()).isEmpty()

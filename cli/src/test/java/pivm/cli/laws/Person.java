@@ -33,7 +33,7 @@ final class Person extends InputStream {
     if (question.startsWith("Type now") && plan.toString().contains("\"effect\":\"pending\"")) {
       return "later";
     }
-    return Words.all("Type (\\S+?)(?::|,| to| or)", question).stream()
+    return Words.all("Type (.+?)(?::|,| to | or )", question).stream()
         .findFirst()
         .orElse(question.startsWith("If the backup fails") ? "n" : "y");
   }
