@@ -29,9 +29,14 @@ public final class GuestRecreateCommand implements Command {
   public ExitCode run(CommandCall call) throws InterruptedException {
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
-      ExitCode exit = new ApplyFlow(call, manager, new Request.Recreate(vmid)).apply();
+      var flow = new ApplyFlow(call, manager, new Request.Recreate(vmid));
+      ExitCode exit = flow.apply();
       if (exit == ExitCode.DONE) {
-        KeptBackups.print(call, manager.connection().observer(), vmid, true);
+        KeptBackups.print(
+            call,
+            manager.connection().observer(),
+            vmid,
+            flow.outcome().prepared().planned().inventory());
       }
       return exit;
     }

@@ -84,8 +84,12 @@ public final class GuestRestoreCommand implements Command {
                 + copy
                 + "; to remove the copy: pivm undo.");
       } else if (exit == ExitCode.DONE) {
-        boolean replaced = flow.outcome().prepared().planned().inventory().guest(vmid) != null;
-        KeptBackups.print(call, manager.connection().observer(), vmid, replaced);
+
+        KeptBackups.print(
+            call,
+            manager.connection().observer(),
+            vmid,
+            flow.outcome().prepared().planned().inventory());
         boolean declared = manager.declared().guests().guest(vmid) != null;
         call.printProgress(
             "Guest "

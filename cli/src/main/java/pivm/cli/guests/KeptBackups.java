@@ -3,6 +3,7 @@ package pivm.cli.guests;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.kinds.guest.restore.RestoreAdvice;
@@ -25,9 +26,9 @@ final class KeptBackups {
   private KeptBackups() {}
 
   /**
-   * @param replaced false if there was no guest to go back to
+   * @param before the cluster before the run, whose guest is the one to go back to
    */
-  static void print(CommandCall call, Observer observer, int vmid, boolean replaced) {
+  static void print(CommandCall call, Observer observer, int vmid, Inventory before) {
     try {
       Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>(List.of(vmid))));
       ObservedGuest guest = seen.guest(vmid);
@@ -36,7 +37,7 @@ final class KeptBackups {
             call,
             guest,
             LastBackup.findAll(vmid, observer.details(seen, backups(guest, seen))),
-            replaced);
+            before.guest(vmid));
       }
     } catch (ProxmoxException silent) {
       call.printProgress("Its backups can't be listed: " + silent.getMessage());
@@ -56,7 +57,10 @@ final class KeptBackups {
   }
 
   private static void print(
-      CommandCall call, ObservedGuest guest, List<Storage.Volume> backups, boolean replaced) {
+      CommandCall call,
+      ObservedGuest guest,
+      List<Storage.Volume> backups,
+      @Nullable ObservedGuest replaced) {
     if (backups.isEmpty()) {
       return;
     }
@@ -66,9 +70,11 @@ final class KeptBackups {
       call.printProgress("  " + backup.id() + ", " + DisplayUnits.size(backup.size()));
     }
     // Otherwise the latest one is from an earlier replacement.
-    if (replaced && !call.caller().withoutBackup()) {
+    if (replaced != null && !call.caller().withoutBackup()) {
       call.printProgress(
-          "To revert: " + RestoreAdvice.command(guest.vmid(), backups.getLast().id()));
+          "To revert: "
+              + RestoreAdvice.command(guest.vmid(), backups.getLast().id())
+              + (replaced.running() ? " --start" : ""));
     }
     String oldest = backups.getFirst().id();
     call.printProgress(

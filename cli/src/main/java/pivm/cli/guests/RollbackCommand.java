@@ -49,9 +49,14 @@ public final class RollbackCommand implements Command {
       String named = call.parsed().text("--to", words.size() > 1 ? words.get(1) : "");
       Request request = request(call, manager, vmid, named);
       Hold before = manager.books().holds().get(vmid);
-      ExitCode exit = new ApplyFlow(call, manager, request).apply();
+      var flow = new ApplyFlow(call, manager, request);
+      ExitCode exit = flow.apply();
       if (exit == ExitCode.DONE && request instanceof Request.Restore) {
-        KeptBackups.print(call, manager.connection().observer(), vmid, true);
+        KeptBackups.print(
+            call,
+            manager.connection().observer(),
+            vmid,
+            flow.outcome().prepared().planned().inventory());
       }
       Hold hold = manager.books().holds().get(vmid);
       if (hold != null && !hold.equals(before)) {
