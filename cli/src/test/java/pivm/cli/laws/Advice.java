@@ -38,6 +38,8 @@ final class Advice {
     commands.removeIf(one ->
         one.matches(ELSEWHERE)
             || one.matches("plan|status|history|guest list")
+            // A hold is in the cluster, so this trial couldn't be taken back.
+            || one.startsWith("guest release")
             || (one.startsWith("token issue") && run.exit() != ExitCode.DONE)
             || one.replaceAll("'[^']*'", "").matches(".*(\\b[A-Z]{2,}\\b|…).*"));
     if (commands.isEmpty()) {

@@ -246,7 +246,7 @@ final class Attempt {
       left.restore();
       // This process lives on, so its lock wouldn't count as abandoned.
       cluster.change(
-          state -> state.pools().keySet().removeIf(pool -> pool.startsWith("pivm-lock")));
+          state -> state.pools().keySet().removeIf(pool -> pool.matches("pivm-lock(?!-holds).*")));
     }
     return left == null ? result : null;
   }

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import pivm.cli.terminal.Terminal;
 import pivm.simulator.Simulation;
 
-/** Sits at a terminal, and agrees to the plan, but to no restart or backup beyond it. */
+/** Sits at a terminal, and agrees to the plan, but to no restart, backup or clean-up beyond it. */
 final class Person extends InputStream {
   static final Terminal TERMINAL = new Terminal(true, true, true, 120, false, true, false);
 
@@ -23,7 +23,11 @@ final class Person extends InputStream {
     this.plan = plan;
   }
 
-  private String answer(String question) {
+  private String answer(String shown) {
+    String question = shown.substring(shown.lastIndexOf('\n') + 1);
+    if (shown.contains("safety copies have expired")) {
+      return "n";
+    }
     if (question.startsWith("Password")) {
       return Simulation.PASSWORD;
     }
@@ -49,9 +53,7 @@ final class Person extends InputStream {
   public int read(byte[] into, int from, int length) {
     if (typed.available() == 0 && answers++ < MOST_ANSWERS) {
       String shown = screen.toString(StandardCharsets.UTF_8);
-      byte[] line =
-          (answer(shown.substring(shown.lastIndexOf('\n') + 1)) + "\n")
-              .getBytes(StandardCharsets.UTF_8);
+      byte[] line = (answer(shown) + "\n").getBytes(StandardCharsets.UTF_8);
       screen.writeBytes(line);
       typed = new ByteArrayInputStream(line);
     }

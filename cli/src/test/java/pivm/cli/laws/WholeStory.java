@@ -157,7 +157,10 @@ final class WholeStory {
       return "";
     }
     if (volume.name().contains(":backup/")) {
-      return !difference.isLoss() && says(run.linesAbout(owner), "back(ed|s)? ?up") ? "" : "text";
+      String words = difference.isLoss() ? "backup\\b[^;\n]* (removed|deleted)" : "back(ed|s)? ?up";
+      return difference.isLoss() && !run.plan().steps(owner).contains(file)
+          ? "JSON"
+          : says(run.linesAbout(owner), words) ? "" : "text";
     }
     if (run.plan().hasStep(owner, RENEWS + "|destroy|rollback")
         || !run.before().guest(owner, "node").equals(run.after().guest(owner, "node"))) {
