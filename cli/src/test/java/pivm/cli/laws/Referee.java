@@ -13,9 +13,9 @@ import pivm.engine.ExitCode;
 
 /** Has an order carried out, and lets the laws judge it. */
 final class Referee {
-  /** What follows from a start or a health check that the walk has made fail. */
+  /** What follows from a start or a health check that the walk has made fail. A way back that is taken at once has a plan and a safety copy of its own. */
   private static final String FAILURE =
-      "(?s)(a step failed: ✗ \\d+/(start|reboot|migrate|ha|health)|a plan that passed ended|resume ends as|the script fails at|\\d+"
+      "(?s)(a step failed: ✗ \\d+/(start|reboot|migrate|ha|health)|not in the plan's .*(snapshot\\.pre_automation|:backup/)|a plan that passed ended|resume ends as|the script fails at|\\d+"
           + Finished.LEFT_OFF
           + ").*";
 
@@ -124,7 +124,7 @@ final class Referee {
     if (manner.undoes() && run.changedAnything()) {
       boolean wasApplied = wasInSync && (done ? scene.inSync : run.plan().passes());
       Run undo = undo(run, manner, random);
-      if (wasApplied || !order.isApply()) {
+      if (wasApplied) {
         add(WayBack.manifests(run, undo, manifests, scene.manifestTexts()), undo.text());
       }
       checkSync(undo, wasApplied && undo.exit() == ExitCode.DONE);
@@ -156,10 +156,11 @@ final class Referee {
   }
 
   private Run undo(Run run, Manner manner, Random random) {
-    List<String> ids = Words.all("(?m)^Run (\\S+): ", run.text());
-    Run undo =
+    // A plain undo passes over a run that only concerns snapshots.
+boolean plain = manner.kills() && !run.command().getFirst().equals("snapshot");
+Run undo =
         judged(
-            Order.of(ids.isEmpty() || manner.kills() ? "undo" : "undo " + ids.getLast()),
+            Order.of(plain ? "undo" : "undo " + scene.lastRun),
             manner == Manner.UNDO_KILLED ? Manner.KILLED : Manner.PLAIN,
             random);
     add(WayBack.judge(run, undo), run.text() + undo.text());

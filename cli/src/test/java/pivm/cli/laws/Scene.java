@@ -51,7 +51,10 @@ final class Scene {
   /** True once a resume has left work, which each later resume would take up again. */
   boolean stuck;
 
-  /** How many commands were killed. */
+  /** The id of the latest run; empty before the first. */
+String lastRun = "";
+
+/** How many commands were killed. */
   int kills;
 
   Scene(Testbed testbed, Path folder) throws IOException {
@@ -384,7 +387,8 @@ final class Scene {
   }
 
   private Result noted(String prompt, List<String> words, Result result) {
-    note(prompt + "$ pivm " + Words.join(words));
+    Words.all("(?m)^Run (\\S+): ", result.err()).forEach(id -> lastRun = id);
+note(prompt + "$ pivm " + Words.join(words));
     transcript.add(
         (result.out() + result.err() + "exit " + result.exit()).indent(4).stripTrailing());
     return result;
