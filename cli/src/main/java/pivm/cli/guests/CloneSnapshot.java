@@ -22,7 +22,8 @@ record CloneSnapshot(CommandCall call, int source, int copy) {
             + ", clone that to "
             + copy
             + ", and delete it again");
-call.printProgress("note: a running container is cloned from a snapshot; the clone's own plan follows.");
+    call.printProgress(
+        "note: a running container is cloned from a snapshot; the clone's own plan follows.");
     try (ClusterManager manager = call.manager()) {
       return flow(
               manager,

@@ -168,7 +168,9 @@ final class Attempt {
 
   private Run kill(SimulatedTestbed simulated, Random random) {
     Result shown = scene.pivm(command);
-    int calls = random.nextInt(1 + 8 * plan.list("steps").size());
+    // A running container's clone goes on with two more plans.
+    int steps = plan.toString().contains("clone_to_") ? 12 : plan.list("steps").size();
+    int calls = random.nextInt(1 + 8 * steps);
     Result finished = killAt(calls, simulated.cluster());
     if (finished != null) {
       return ended(true, planOf(shown), finished);

@@ -13,7 +13,10 @@ import pivm.engine.ExitCode;
 
 /** Has an order carried out, and lets the laws judge it. */
 final class Referee {
-  /** What follows from a start or a health check that the walk has made fail. A way back that is taken at once has a plan and a safety copy of its own. */
+  /**
+   * What follows from a start or a health check that the walk has made fail. A way back that is
+   * taken at once has a plan and a safety copy of its own.
+   */
   private static final String FAILURE =
       "(?s)(a step failed: ✗ \\d+/(start|reboot|migrate|ha|health)|not in the plan's .*(snapshot\\.pre_automation|:backup/)|a plan that passed ended|resume ends as|the script fails at|\\d+"
           + Finished.LEFT_OFF
@@ -157,8 +160,8 @@ final class Referee {
 
   private Run undo(Run run, Manner manner, Random random) {
     // A plain undo passes over a run that only concerns snapshots.
-boolean plain = manner.kills() && !run.command().getFirst().equals("snapshot");
-Run undo =
+    boolean plain = manner.kills() && !run.command().getFirst().equals("snapshot");
+    Run undo =
         judged(
             Order.of(plain ? "undo" : "undo " + scene.lastRun),
             manner == Manner.UNDO_KILLED ? Manner.KILLED : Manner.PLAIN,

@@ -52,9 +52,9 @@ final class Scene {
   boolean stuck;
 
   /** The id of the latest run; empty before the first. */
-String lastRun = "";
+  String lastRun = "";
 
-/** How many commands were killed. */
+  /** How many commands were killed. */
   int kills;
 
   Scene(Testbed testbed, Path folder) throws IOException {
@@ -388,7 +388,7 @@ String lastRun = "";
 
   private Result noted(String prompt, List<String> words, Result result) {
     Words.all("(?m)^Run (\\S+): ", result.err()).forEach(id -> lastRun = id);
-note(prompt + "$ pivm " + Words.join(words));
+    note(prompt + "$ pivm " + Words.join(words));
     transcript.add(
         (result.out() + result.err() + "exit " + result.exit()).indent(4).stripTrailing());
     return result;

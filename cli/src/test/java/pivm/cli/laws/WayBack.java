@@ -208,10 +208,11 @@ final class WayBack {
             id,
             id.replaceFirst(".*/", ""),
             undo.before().name(id),
-            left.item().name().replaceFirst(".*[ /]", ""), "network of " + id.replaceFirst("/.*", ""));
+            left.item().name().replaceFirst(".*[ /]", ""),
+            "network of " + id.replaceFirst("/.*", ""));
     return (!lines.isEmpty() && (!left.item().isGuest() || namesField(lines, left)))
         || (left.field().matches("unused\\d+") && Words.has(listed, left.from()))
-// An image's line names it as its manifest does.
+        // An image's line names it as its manifest does.
         || (id.isEmpty() && Words.has(listed, "image"))
         // Another owner's volume is listed under the guest that uses it.
         || (left.field().equals("size")
