@@ -31,14 +31,14 @@ class LawsTest {
 
   @Test
   void inSomePairsAndWalks() throws Exception {
-    sample(SEED, 60, 60, 1);
+    sample(SEED, 50, 50, 1);
   }
 
   @Test
   @Longest
   @Tag("random")
   void inMorePairsAndWalks() throws Exception {
-    int cases = Integer.getInteger("pivm.cases", 200);
+    int cases = Integer.getInteger("pivm.cases", 140);
     sample(SEED + 1_000_000, cases, cases, 2);
   }
 

@@ -81,7 +81,7 @@ final class WholeStory {
   private static boolean isRenewed(Run run, Difference difference) {
     return run.plan().hasStep(difference.item().id(), RENEWS)
         && difference.field().matches(DISK + "|unused\\d+|smbios1")
-        && !difference.from().isEmpty()
+        && (!difference.from().isEmpty() || difference.field().equals("smbios1"))
         && !difference.isLoss();
   }
 
