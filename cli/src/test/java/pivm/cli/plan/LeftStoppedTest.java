@@ -335,4 +335,17 @@ class LeftStoppedTest {
     assertThat(scene.run(confirmed("guest reboot 203 --yes")))
         .contains("is off", "did not start again: ", "pivm undo 203");
   }
+
+  @Test
+  void theUndoOfAFailedStartKeepsARestoredGuest() throws IOException {
+    done("guest backup 201 --yes");
+    shell("pct stop 201");
+    shell("pct destroy 201");
+    assertThat(scene.killedAfter(confirmed("guest restore 201 --start --yes"), "/lxc", 201))
+        .isTrue();
+    guest(201).failsToStartIf(_ -> true);
+    assertThat(scene.run("guest start 201 --yes")).contains("failed while starting");
+
+    assertThat(scene.run("undo --dry-run")).contains("Undoing run").doesNotContain("destroy");
+  }
 }

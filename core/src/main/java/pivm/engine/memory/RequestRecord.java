@@ -61,6 +61,12 @@ public record RequestRecord(
         .toList();
   }
 
+  /** True if its undo may also revert what was changed before it. */
+  public boolean mayReachBack() {
+    return (runs.size() > 1 || !isComplete())
+        && !(asked.offSince().isEmpty() && asked.pending().isEmpty());
+  }
+
   public boolean isComplete() {
     JournalRecord.RunEnded end = runs.getLast().ended();
     return end != null
@@ -204,13 +210,21 @@ public record RequestRecord(
   private List<Run> leftOffBy(int vmid, IntFunction<Iterable<Run>> history) {
     String since = asked.offSince().get(Integer.toString(vmid));
     List<Run> between = new ArrayList<>();
+    boolean earlier = false;
     for (Run run : since == null ? List.<Run>of() : history.apply(vmid)) {
-      between.addFirst(run);
-      if (run.id().equals(since)) {
+      if (!earlier) {
+        earlier = run.id().equals(runs.getFirst().id());
+        continue;
+      }
+      GuestRunChanges done = RunChanges.of(run).guests().get(vmid);
+      // What came before a restore was about another guest.
+      boolean replaced = done != null && (done.made() || done.destroyed());
+      if (!replaced) {
+        between.addFirst(run);
+      }
+      if (replaced || run.id().equals(since)) {
         between.forEach(Run::requireIntact);
-        return between.stream()
-            .takeWhile(one -> !one.first().equals(runs.getFirst().id()))
-            .toList();
+        return between;
       }
     }
     return List.of();

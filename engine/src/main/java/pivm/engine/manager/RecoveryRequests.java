@@ -356,7 +356,14 @@ record RecoveryRequests(
             objectEdits,
             PlanRenewal.none());
     return TextUndo.addTo(
-        byFields, record.asked().manifests(), workspace, declared, this::compared);
+        byFields, // An assistant's limits cover the plan's steps, but not the edits that no step
+                  // got to.
+        (parts.context().actor() instanceof Actor.Assistant && !record.isComplete())
+            ? null
+            : record.asked().manifests(),
+        workspace,
+        declared,
+        this::compared);
   }
 
   private Plan compared(Workspace other, DeclaredResources entries, Request.Reconcile request)

@@ -19,7 +19,10 @@ import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.Task;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.record.RequestRecords;
 import pivm.engine.manager.request.ActionRequests;
+import pivm.engine.memory.RequestRecord;
+import pivm.engine.memory.Run;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.ChangeEffect;
@@ -305,10 +308,15 @@ public record ApprovalNeed(Needs needs, String why, Cause cause) {
             + "; an edit of the entry ends it.";
   }
 
-  /** True if an assistant has made a run without approval. */
+  /** True if an assistant has made all that an undo reverts, without approval. */
   private static boolean wasUnapproved(String run, PlanRecords records) {
-    return records.assistantPlans().stream()
-        .anyMatch(one -> !one.approved() && one.progress().runs().contains(run));
+    RequestRecord record = RequestRecords.in(records.store()).of(run);
+    List<String> own =
+        records.assistantPlans().stream()
+            .filter(one -> !one.approved())
+            .flatMap(one -> one.progress().runs().stream())
+            .toList();
+    return !record.mayReachBack() && record.forward().stream().map(Run::id).allMatch(own::contains);
   }
 
   /**

@@ -24,6 +24,8 @@ import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
+import pivm.engine.store.Store;
+import pivm.proxmox.TimeSource;
 
 /** Puts the records of requests together, from their journals and their open duties. */
 public final class RequestRecords {
@@ -33,6 +35,10 @@ public final class RequestRecords {
   public RequestRecords(OpenRequests open) {
     this.open = open;
     this.history = new History(open.store());
+  }
+
+  public static RequestRecords in(Store store) {
+    return new RequestRecords(new OpenRequests(store, TimeSource.system()));
   }
 
   /**

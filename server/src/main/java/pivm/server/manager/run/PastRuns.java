@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.query.Visibility;
+import pivm.engine.manager.record.RequestRecords;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
@@ -78,9 +81,20 @@ public final class PastRuns {
    * changes.
    */
   static boolean mayUndo(Run run, AccessRights rights) {
+    return run.ended() != null && RunChanges.of(run).canBeUndone() && mayRevert(run, rights);
+  }
+
+  private static boolean mayChange(Address object, AccessRights rights) {
+    ClusterCollection row = ClusterCollections.find(object.kind());
+    return object.isGuest()
+        ? ProposalApi.may(rights, object.vmid())
+        : row != null ? row.toChange(object.id()).holds(rights) : rights.has("/", "Sys.Modify");
+  }
+
+  /** An undo also takes back the edits that a run never got to. */
+  private static boolean mayRevert(Run run, AccessRights rights) {
     RunChanges changes = RunChanges.of(run);
-    return run.ended() != null
-        && changes.canBeUndone()
+    return run.notDone().stream().allMatch(step -> mayChange(step.address(), rights))
         && changes.objects().stream()
             .allMatch(one ->
                 one.row().toSee(one.id()).holds(rights)
@@ -96,6 +110,9 @@ public final class PastRuns {
     if (new History(store)
         .run(id)
         .filter(run -> run.id().equals(id) && mayUndo(run, rights))
+        .filter(_ ->
+            RequestRecords.in(store).of(id).forward().stream()
+                .allMatch(run -> mayRevert(run, rights)))
         .isEmpty()) {
       throw new AccessRefused(
           false,

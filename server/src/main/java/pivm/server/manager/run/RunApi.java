@@ -6,7 +6,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.query.Visibility;
-import pivm.engine.manager.record.OpenRequests;
 import pivm.engine.manager.record.RequestRecords;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
@@ -16,7 +15,6 @@ import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
-import pivm.proxmox.TimeSource;
 import pivm.server.manager.UserLookup;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.manager.cache.ClusterIndex;
@@ -150,7 +148,7 @@ public record RunApi(
     JournalRecord.RunStarted start = PastRuns.start(run);
     Actor actor = Actor.parse(start.actor());
     String commit = PastRuns.commit(start);
-    var records = new RequestRecords(new OpenRequests(view.store(), TimeSource.system()));
+    var records = RequestRecords.in(view.store());
     String undoneBy = records.undoneSince(start.at()).get(run.id());
     CommitLine line =
         commit == null
