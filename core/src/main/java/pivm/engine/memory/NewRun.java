@@ -1,5 +1,6 @@
 package pivm.engine.memory;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.StepId;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.request.Request;
@@ -48,6 +50,9 @@ public record NewRun(
     Inventory seen,
     DesiredState declared,
     List<Owed> earlier) {
+  /** Later, the same command is more likely about a new edit. */
+  private static final Duration REPEATED_WITHIN = Duration.ofHours(1);
+
   public OpenRequest open(OpenRequest.Folder folder, Instant now) {
     List<Duty> duties = new ArrayList<>();
     if (request
@@ -106,15 +111,15 @@ public record NewRun(
    * Returns the first run of the request that this one merely repeats, to finish it; null if there
    * is none.
    */
-  public @Nullable String repeated() {
+  public @Nullable String repeated(Instant now) {
     return earlier.reversed().stream()
-        .filter(one -> one.run().started() != null && repeats(one))
+        .filter(one -> one.run().started() != null && repeats(one, now))
         .map(one -> one.run().first())
         .findFirst()
         .orElse(null);
   }
 
-  private boolean repeats(Owed other) {
+  private boolean repeats(Owed other, Instant now) {
     OpenRequest theirs = other.open();
     if (theirs.has(Duty.Restore.class)) {
       return (request instanceof Request.Resume
@@ -124,7 +129,12 @@ public record NewRun(
     }
     if (!other.run().wasCutOff()
         || steps.isEmpty()
-        || !theirs.objects().containsAll(objects(steps))) {
+        || theirs.at().plus(REPEATED_WITHIN).isBefore(now)
+        || !other
+            .ownSteps()
+            .map(StepId::address)
+            .collect(Collectors.toSet())
+            .containsAll(objects(steps))) {
       return false;
     }
     return (limited() instanceof Request.Reconcile mine

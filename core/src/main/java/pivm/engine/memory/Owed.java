@@ -124,7 +124,7 @@ public record Owed(OpenRequest open, Run run) {
   }
 
   /** Returns the steps that are neither done, nor another request's by now. */
-  private Stream<StepId> ownSteps() {
+  Stream<StepId> ownSteps() {
     Set<Address> objects = open.objects();
     return run.notDone().stream().filter(step -> objects.contains(step.address()));
   }

@@ -113,7 +113,7 @@ record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable O
             ? resumed.run().first()
             : approved.request() instanceof Request.Undo undo
                 ? context.records().attemptAt(undo)
-                : run.repeated();
+                : run.repeated(open.at());
     return new Begun(open, run.requested(first, open.at()));
   }
 
