@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.memory.Duty;
@@ -15,6 +16,7 @@ import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Owed;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
@@ -25,6 +27,7 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.procedures.power.ClusterPower;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
+import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
@@ -36,6 +39,7 @@ import pivm.engine.run.progress.RunResult;
 import pivm.engine.workers.health.GuestHealthChecks;
 import pivm.engine.workers.health.HealthDiagnosis;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * Restores the previous configuration of guests whose health check fails after a change. Each guest
@@ -238,7 +242,7 @@ final class HealthRollback {
 
   /**
    * Approving a change also approves its revert, as its question says: the restart, and taking away
-   * what the change has added. Only a loss of data needs a person.
+   * what the change has added. Anything else needs a person.
    */
   private PreparedPlan approved(PreparedPlan back, boolean asRoot) {
     Instant now = back.planned().request().now();
@@ -259,10 +263,21 @@ final class HealthRollback {
             .filter(step -> question.steps().contains(step.id()))
             .allMatch(step -> {
               List<DestructiveAction> actions = DestructiveActions.of(step, before);
-              return actions.stream()
-                  .map(DestructiveAction::kind)
-                  .allMatch(kind -> kind.interruptsBriefly() || TAKING_BACK.contains(kind));
+              return (!actions.isEmpty() || reviewed.personal().root().contains(step.id()))
+                  && actions.stream()
+                      .map(DestructiveAction::kind)
+                      .allMatch(kind ->
+                          kind.interruptsBriefly()
+                              || (TAKING_BACK.contains(kind)
+                                  && !hasPendingRemoval(planned.inventory().guest(step.vmid()))));
             });
+  }
+
+  /** That may be somebody else's, and would take effect with the revert. */
+  private static boolean hasPendingRemoval(@Nullable ObservedGuest guest) {
+    GuestConfig config = guest == null ? null : guest.config();
+    return config != null
+        && PendingChange.of(config).stream().anyMatch(one -> one.losing() != null);
   }
 
   private void hold(List<Duty.Check> unhealthy, String run) {
