@@ -49,9 +49,14 @@ public final class EarlierTexts {
    * @param removed the parts that didn't exist before the request
    * @param replaced the entries whose text is another than their reverted fields would give, and
    *     has none of those
+   * @param dropsUnapplied true if an edit goes that has never taken effect
    */
   public record Result(
-      Map<String, String> texts, List<Part> restored, List<Part> removed, List<Part> replaced) {}
+      Map<String, String> texts,
+      List<Part> restored,
+      List<Part> removed,
+      List<Part> replaced,
+      boolean dropsUnapplied) {}
 
   /** The step from one version to the next, in which some fields have changed. */
   private record Edit(Map<String, String> from, ManifestVersion to, FieldSet fields) {}
@@ -88,6 +93,7 @@ public final class EarlierTexts {
   private FieldSet typed = FieldSet.NONE;
 
   private int attempts;
+  private boolean dropsUnapplied;
 
   private EarlierTexts(
       Map<String, String> now, Map<String, String> byFields, Predicate<Field> undone, Judge judge) {
@@ -330,8 +336,11 @@ public final class EarlierTexts {
     // The undo doesn't revert these, so they may only go if they have never taken effect.
     FieldSet unreached = changed.only(one -> requested.touches(one) && !reverted.touches(one));
     FieldSet unapplied = unreached.isEmpty() ? unreached : judge.unapplied(accepted, changed);
-    return !unreached.any(field -> !unapplied.touches(field))
-        && (changed.isEmpty() || judge.asksNoMore(texts, accepted, changed));
+    boolean acceptable =
+        !unreached.any(field -> !unapplied.touches(field))
+            && (changed.isEmpty() || judge.asksNoMore(texts, accepted, changed));
+    dropsUnapplied |= acceptable && !unreached.isEmpty();
+    return acceptable;
   }
 
   private boolean isOwn(Field field, Edit edit) {
@@ -358,6 +367,7 @@ public final class EarlierTexts {
         changed.stream().filter(part -> !parts.has(accepted, part)).toList(),
         rewritten.stream()
             .filter(part -> isIn(all, part) && parts.differs(part, accepted, byFields))
-            .toList());
+            .toList(),
+        dropsUnapplied);
   }
 }

@@ -182,11 +182,17 @@ public final class ManifestVersions {
   /** Deletes all versions, since they may hold a secret that the manifests no longer show. */
   public void forget() throws IOException {
     if (folder != null) {
-      Path place = place(folder);
-      for (String name : names(place)) {
-        Files.deleteIfExists(place.resolve(name));
+      for (Path place : List.of(place(folder), undone())) {
+        for (String name : names(place)) {
+          Files.deleteIfExists(place.resolve(name));
+        }
       }
     }
+  }
+
+  /** Returns the folder for the edits that an undo removed before they took effect. */
+  public Path undone() {
+    return StateFolder.of(workspace).resolve("undone");
   }
 
   /** A version's age counts from when the next one replaced it. */

@@ -29,7 +29,6 @@ import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.FolderTexts;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestVersions;
-import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -144,7 +143,7 @@ public record TextUndo(String request, Planner planner, List<Line> lines, FieldS
     for (String file : files) {
       if (!Objects.equals(texts.get(file), byFields.get(file))) {
         edited.texts().replace(folder.root().resolve(file), now.get(file), texts.get(file));
-        if (result == null || !earlier.removed().isEmpty()) {
+        if (result == null || earlier.dropsUnapplied()) {
           keepCopy(workspace, file, now);
         }
       }
@@ -155,13 +154,14 @@ public record TextUndo(String request, Planner planner, List<Line> lines, FieldS
    * No second undo brings back an edit that never took effect, and it may be long and written by
    * hand.
    */
-  private static void keepCopy(Workspace workspace, String file, Map<String, String> texts)
+  private void keepCopy(Workspace workspace, String file, Map<String, String> texts)
       throws IOException {
     String text = new HiddenPasswords().hide(texts).get(file);
     if (text != null) {
-      Path copy = StateFolder.of(workspace).resolve("undone").resolve(file.replace('/', '-'));
+      Path copy =
+          new ManifestVersions(workspace).undone().resolve(request + "-" + file.replace('/', '-'));
       OwnerOnly.replace(copy, text);
-      workspace.remark("The edit that never took effect is saved in " + copy);
+      workspace.remark("The undone edit is saved in " + copy);
     }
   }
 
