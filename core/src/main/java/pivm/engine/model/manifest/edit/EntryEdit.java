@@ -35,10 +35,16 @@ public record EntryEdit(int vmid, List<String> path, @Nullable Json value) {
         : value == null ? "no " + name : name + ": " + JsonText.write(value);
   }
 
-  /** An entry may declare its first disk among the options, and must not get it twice. */
+  /**
+   * An entry may declare its first disk or a cloud-init key among the options, and must not get it
+   * twice.
+   */
   private List<String> pathIn(String text) {
     DesiredGuest guest =
-        path.equals(List.of("storage")) ? ManifestReader.read("", text).value().guest(vmid) : null;
+        (path.equals(List.of("storage"))
+                || (path.size() == 2 && path.getFirst().equals("cloud_init")))
+            ? ManifestReader.read("", text).value().guest(vmid)
+            : null;
     List<String> option =
         guest == null ? null : List.of("options", DeclaredField.key(guest.type(), path));
     return option != null && FieldSource.of(text, vmid, option) != null ? option : path;

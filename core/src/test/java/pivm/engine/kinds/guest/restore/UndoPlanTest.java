@@ -29,6 +29,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfigFile;
+import pivm.proxmox.json.Json;
 
 /** An undo reverts only the changes of a run, and only if they were not changed again since. */
 class UndoPlanTest {
@@ -265,5 +266,18 @@ class UndoPlanTest {
         .singleElement()
         .asString()
         .startsWith("the changes made by 210/configure can't be undone");
+  }
+
+  @Test
+  void aCloudInitKeyIsRevertedWhereItsEntryDeclaresIt() {
+    String entry =
+        "[{\"type\": \"vm\", \"vmid\": 300, \"template\": \"EXISTING\", \"cloud_init\": {\"enable\": true}, \"options\": {\"cicustom\": \"vendor=local:snippets/new.yaml\"}}]";
+    var edit =
+        new EntryEdit(
+            300, List.of("cloud_init", "cicustom"), Json.of("vendor=local:snippets/old.yaml"));
+
+    assertThat(EntryEdit.apply(entry, List.of(edit)))
+        .isEqualTo(entry.replace("new.yaml", "old.yaml"));
+    assertThat(EntryEdit.apply(entry, List.of(edit.without()))).doesNotContain("cicustom");
   }
 }
