@@ -222,4 +222,31 @@ class BrokenGuestTest {
         .doesNotContain("Not everything");
     assertThat(value("args")).isEqualTo("unset");
   }
+
+  @Test
+  void aVmThatNoLongerShutsDownIsPoweredOffForItsRevert() throws IOException {
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.path().endsWith("/agent/ping") && value("agent").equals("0")) {
+            simulation
+                .cluster()
+                .change(
+                    cluster -> Objects.requireNonNull(cluster.findGuest(101)).cooperative(false));
+          }
+          return answer.apply(request);
+        });
+
+    InProcess.Result broken = apply("2s", "\"agent\": \"0\"");
+
+    assertThat(broken.out()).contains("power-off");
+    assertThat(broken.err()).doesNotContain("Not everything was reverted");
+    assertThat(value("agent")).isEqualTo("1");
+    assertThat(
+            simulation
+                .cluster()
+                .<Boolean>with(
+                    cluster -> Objects.requireNonNull(cluster.findGuest(101)).isRunning()))
+        .isTrue();
+  }
 }

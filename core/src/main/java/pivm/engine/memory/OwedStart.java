@@ -126,15 +126,19 @@ public record OwedStart(int vmid, JournalRecord.Intent stop, Due due) {
     return sent != null
         && step.mayHaveEffect()
         && mayStop(sent)
-        && !(step.hasFailed()
-            && run.records().stream()
-                .anyMatch(one ->
-                    one instanceof JournalRecord.Mark mark
-                        && mark.step().equals(step.step())
-                        && mark.text().equals(STILL_RUNNING)))
+        && !hasSpared(step, run)
         && (sent instanceof Operation.Call
             || run.calls().stream()
                 .anyMatch(call -> call.step().equals(step.step()) && mayStop(call.operation())));
+  }
+
+  static boolean hasSpared(Run.StepRecord step, Run run) {
+    return step.hasFailed()
+        && run.records().stream()
+            .anyMatch(one ->
+                one instanceof JournalRecord.Mark mark
+                    && mark.step().equals(step.step())
+                    && mark.text().equals(STILL_RUNNING));
   }
 
   /** True for a start that wasn't sent, because somebody else had taken the guest over. */

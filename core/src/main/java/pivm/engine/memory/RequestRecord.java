@@ -230,6 +230,32 @@ public record RequestRecord(
     return List.of();
   }
 
+  /**
+   * Returns the VMs that the request has restarted, and that then ignored the restart of an attempt
+   * to go back.
+   */
+  public Set<Integer> hung() {
+    List<Run> forward = forward();
+    Set<Integer> restarted =
+        forward.stream()
+            .flatMap(run -> run.steps().stream())
+            .filter(step ->
+                OwedStart.hasStarted(step) && !(step.operation() instanceof Operation.Migrate))
+            .map(Run.StepRecord::vmid)
+            .collect(Collectors.toSet());
+    return Stream.concat(
+            runs.stream().filter(run -> !forward.contains(run)), undoing.stream().map(Owed::run))
+        .flatMap(run ->
+            run.steps().stream()
+                .filter(step ->
+                    step.operation() instanceof Operation.Reboot reboot
+                        && reboot.type() == GuestType.QEMU
+                        && OwedStart.hasSpared(step, run)))
+        .map(Run.StepRecord::vmid)
+        .filter(restarted::contains)
+        .collect(Collectors.toSet());
+  }
+
   /** True if an unfinished undo has destroyed the guest. */
   public boolean isDestroyedByUndo(int vmid) {
     GuestRunChanges done =

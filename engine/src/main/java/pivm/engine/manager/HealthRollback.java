@@ -51,6 +51,7 @@ final class HealthRollback {
 
   private static final Set<DestructiveAction.Kind> TAKING_BACK =
       Set.of(
+          DestructiveAction.Kind.STOP,
           DestructiveAction.Kind.DETACH,
           DestructiveAction.Kind.AS_ROOT,
           DestructiveAction.Kind.REPLACE_ROOT,
@@ -219,8 +220,12 @@ final class HealthRollback {
       }
     }
     if (steps > 0) {
+      Set<Integer> hung = context.records().of(run).hung();
       RunResult result =
           runner.run(approved, new RequestRecorder(context, workspace, owed).beginRevert(approved));
+      if (!result.interrupted() && !hung.containsAll(context.records().of(run).hung())) {
+        return back(owed, unhealthy, runner, asRoot);
+      }
       complete &= result.succeeded();
       if (result.interrupted()) {
         result.steps().stream().filter(one -> !one.done()).forEach(one -> open.add(one.step()));

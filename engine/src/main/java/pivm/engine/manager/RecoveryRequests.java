@@ -20,6 +20,7 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.guest.restore.BackupPlanner;
 import pivm.engine.kinds.guest.restore.CopyPlanner;
+import pivm.engine.kinds.guest.restore.ForcedRestart;
 import pivm.engine.kinds.guest.restore.FormerTies;
 import pivm.engine.kinds.guest.restore.RebuildPlanner;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
@@ -301,7 +302,7 @@ record RecoveryRequests(
                                     parts.context().proxmox(), parts.context().shell())));
                         return new RunOptionSteps(
                                 new RunOptions(changes.wentOneByOne(), false), all, then)
-                            .in(undone.get().plan());
+                            .in(ForcedRestart.in(undone.get().plan(), record.hung()));
                       };
                   var reading =
                       new CollectionReading(parts.context().proxmox(), inventory)
@@ -357,7 +358,7 @@ record RecoveryRequests(
             PlanRenewal.none());
     return TextUndo.addTo(
         byFields, // An assistant's limits cover the plan's steps, but not the edits that no step
-                  // got to.
+        // got to.
         (parts.context().actor() instanceof Actor.Assistant && !record.isComplete())
             ? null
             : record.asked().manifests(),

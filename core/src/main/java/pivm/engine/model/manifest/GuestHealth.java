@@ -22,8 +22,11 @@ public record GuestHealth(
     Duration within) {
 
   /** Returns the plan's note about the guest's automatic rollback. */
-  public String promise() {
-    return "it is reverted if it breaks the health check (" + words() + ")";
+  public String promise(boolean restartsVm) {
+    return "it is reverted if it breaks the health check ("
+        + words()
+        + ")"
+        + (restartsVm ? ", with a power-off if it no longer shuts down" : "");
   }
 
   /** {@code port 80 answers}. */

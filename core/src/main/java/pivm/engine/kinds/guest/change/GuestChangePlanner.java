@@ -31,6 +31,8 @@ import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.model.plan.Step;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -433,7 +435,14 @@ public final class GuestChangePlanner {
         && observed.running()
         && desired.power() != Power.STOPPED
         && !stopsBeforeHa) {
-      note(MarkedNote.of(health.promise(), MarkedNote.Mark.PROMINENT));
+      note(
+          MarkedNote.of(
+              health.promise(
+                  observed.type() == GuestType.QEMU
+                      && chain.steps().stream()
+                          .map(Step::operation)
+                          .anyMatch(one -> one instanceof Operation.Reboot || one.stopsGuest())),
+              MarkedNote.Mark.PROMINENT));
     }
   }
 
