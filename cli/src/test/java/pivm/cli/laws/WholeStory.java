@@ -74,7 +74,14 @@ final class WholeStory {
                 difference.from().isEmpty()
                     ? "snapshots? (\\w+ ){0,2}first"
                     : "(deletes|replaces) the \\w+ pre_automation_backup");
-    return !says(data, words) ? "JSON" : counted || says(lines, words + "|\\d+ more") ? "" : "text";
+    // The step of a guest that HA takes off its node can't name a target.
+    boolean byHa =
+        difference.field().equals("node")
+            && !run.before().guest(vmid, "ha").isEmpty()
+            && run.plan().hasStep(vmid, "leave");
+    return !byHa && !says(data, words)
+        ? "JSON"
+        : counted || says(lines, words + "|\\d+ more") ? "" : "text";
   }
 
   /** A guest that is made anew gets other volumes and ids, and a move renames its volumes. */
@@ -126,7 +133,8 @@ final class WholeStory {
     return switch (field) {
       case "power" -> difference.to().equals("running") ? STARTS : STOPS;
       case "node" ->
-          Pattern.quote(difference.to()) + "|(?-i:HA) (may |will |then )?(move|bring|choose)";
+          Pattern.quote(difference.to())
+              + "|(?-i:HA) (may |will |then )?(move|bring|choose)|by (?-i:HA) (to|and restarted)";
       // Proxmox drops a device from the boot order together with the device.
       case "boot" -> "boot|net\\d|scsi\\d|ide\\d";
       case "name", "hostname" -> "(host|re)?name";
