@@ -357,7 +357,9 @@ public final class RunResumer {
                         new JournalRecord.TaskKnown(recorder.now(), intent.step(), found.text()));
                   });
       SentCall found = upid[0] == null ? flight : flight.withTask(upid[0]);
-      CallSettlement settlement = acted(asked, found);
+      CallSettlement settlement =
+          new RunningAgain(parts.guests(), parts.tasks(), parts.waits(), limits)
+              .settled(acted(asked, found), found);
       recorder.settled(intent.step(), settlement);
       List<String> remarks = leftovers(asked, found);
       String backup = created.remark();

@@ -4,15 +4,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.OwedStart;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.run.follow.CurrentGuestReader;
 import pivm.engine.run.follow.RunWaits;
+import pivm.engine.run.follow.SentCall;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.follow.TaskFollower;
 import pivm.engine.run.follow.WaitLimits;
+import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.progress.StepResult;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
@@ -25,6 +28,8 @@ import pivm.proxmox.Upid;
  */
 record RunningAgain(
     CurrentGuestReader guests, TaskFollower tasks, RunWaits waits, WaitLimits limits) {
+  private static final List<String> STOPS =
+      List.of("qmstop", "qmshutdown", "vzstop", "vzshutdown", "hastop");
 
   /**
    * @param before the guest as it was when the call was sent
@@ -74,6 +79,38 @@ record RunningAgain(
       return StepAttempt.failed(
           done + ", but PIVM can't tell whether it runs: " + unread.getMessage(), end.log());
     }
+  }
+
+  /**
+   * Corrects the result of a killed run's call, if its guest is off and nobody has stopped it
+   * since.
+   *
+   * @param found the result of the call's task
+   */
+  CallSettlement settled(CallSettlement found, SentCall sent) {
+    Operation.Call call = sent.operation();
+    if (!(found instanceof CallSettlement.Done)
+        || !OwedStart.bringsUp(call)
+        || call.startsGuest()) {
+      return found;
+    }
+    try {
+      ObservedGuest guest = guests.find(call.vmid());
+      if (guest == null
+          || guest.power() != PowerState.STOPPED
+          || !tasks
+              .begun(guest.node(), Integer.toString(guest.vmid()), STOPS, sent.sent())
+              .isEmpty()
+          || comesUp(guest)) {
+        return found;
+      }
+    } catch (ProxmoxException.Forbidden hidden) {
+      return found;
+    } catch (ProxmoxException unread) {
+      return new CallSettlement.OutOfReach(String.valueOf(unread.getMessage()));
+    }
+    String why = "it was stopped" + StepResult.NOT_RUNNING + "again";
+    return new CallSettlement.Failed(why, why, List.of());
   }
 
   /**

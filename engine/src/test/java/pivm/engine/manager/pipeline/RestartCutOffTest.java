@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.memory.OwedStart;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
@@ -109,13 +110,18 @@ class RestartCutOffTest {
   }
 
   private RunResult restarts(Manager manager, StopSignal stop) throws InterruptedException {
-    var named = new TreeSet<>(List.of(209));
+    return restarts(manager, stop, 209);
+  }
+
+  private RunResult restarts(Manager manager, StopSignal stop, int vmid)
+      throws InterruptedException {
+    var named = new TreeSet<>(List.of(vmid));
     var action = new GuestActionPlanner.Reboot(60);
     PlanningResult planned =
         manager.pipeline.planDirectly(
             Manager.read("[]"),
             named,
-            (inventory, _) -> action.plan(Objects.requireNonNull(inventory.guest(209)), inventory),
+            (inventory, _) -> action.plan(Objects.requireNonNull(inventory.guest(vmid)), inventory),
             Pipeline.ReviewInput.forGuests(named));
     List<Answer> given =
         planned.reviewed().openConfirmations().stream()
@@ -299,5 +305,20 @@ class RestartCutOffTest {
 
     assertThat(isRunning(manager)).isTrue();
     isSettled(manager);
+  }
+
+  @Test
+  void aVmThatIsOffAfterItsKilledRestartIsOwedAStart() throws Exception {
+    cluster.addGuest(Kind.QEMU, 210, "pve-01", "memory: 512\n", true);
+    cluster.change(all -> Objects.requireNonNull(all.findGuest(210)).failsToStartIf(_ -> true));
+    Manager manager = on("pve-01");
+    after = at("reboot", RestartCutOffTest::die);
+    assertThatThrownBy(() -> restarts(manager, new StopSignal(), 210)).hasMessage("killed");
+    unwatched();
+
+    settle(manager);
+
+    assertThat(OwedStart.of(new History(manager.context.store()).runs().getFirst()))
+        .containsOnlyKeys(210);
   }
 }
