@@ -333,7 +333,7 @@ final class FormerConfig {
    * quoting.
    */
   private String set(String name, String value) {
-    boolean plain = value.matches("[\\w.,:;=/@+-]+") && !CLOUD_INIT.matcher(name).matches();
+    boolean plain = value.matches("[\\w.,:=/@+-]+") && !CLOUD_INIT.matcher(name).matches();
     String field = FIELD.matcher(name).matches() ? name : "options." + name;
     return plain
         ? "pivm guest set " + vmid + " " + field + "=" + value + (declared ? "" : " --direct")

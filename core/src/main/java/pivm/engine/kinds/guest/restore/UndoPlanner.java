@@ -204,7 +204,9 @@ public final class UndoPlanner {
       if (done.made()) {
         remains.add(
             new UndoRemainder(
-                now.subject(), "it was re-created and is left unchanged", restore(done)));
+                now.subject(),
+                "it was restored or re-created and is left unchanged",
+                restore(done)));
       } else {
         remains.add(
             new UndoRemainder(
@@ -405,7 +407,15 @@ public final class UndoPlanner {
     FormerGuest was =
         FormerGuest.of(
             now, config, done, entry != null, volume -> isGone(volume, now), () -> restore(done));
-    remains.addAll(was.remains());
+    ObservedGuest keeper = DiskKeeper.of(now.vmid(), inventory);
+    remains.addAll(
+        keeper == null || keeper.config() == null || DataDisks.all(keeper).isEmpty()
+            ? was.remains()
+            : List.of(
+                new UndoRemainder(
+                    now.subject(),
+                    "its data disks are parked in " + keeper.subject(),
+                    "pivm resume")));
     if (was.guest().running() && !now.running() && now.ha() != null && now.ha().keepsRunning()) {
       offUnderHa.add(was.guest());
     }
