@@ -240,7 +240,9 @@ class BrokenGuestTest {
     InProcess.Result broken = apply("2s", "\"agent\": \"0\"");
 
     assertThat(broken.out()).contains("power-off");
-    assertThat(broken.err()).doesNotContain("Not everything was reverted");
+    assertThat(broken.err()).doesNotContain("Not everything was reverted").contains("is on hold");
+    assertThat(pivm.run("undo", "--yes").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(pivm.run("guest", "release", "101").out()).doesNotContain("is released");
     assertThat(value("agent")).isEqualTo("1");
     assertThat(
             simulation

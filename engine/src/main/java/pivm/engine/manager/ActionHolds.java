@@ -115,6 +115,21 @@ public record ActionHolds(ClusterBooks books) {
                 && review.inventory().wouldShow(vmid)));
   }
 
+  /**
+   * Also ends the holds after failed health checks, if a person has {@code reverted} their entries.
+   */
+  void releaseUndone(Set<Integer> guests, PreparedPlan undo, boolean reverted) {
+    Set<Integer> edited = undo.edits().stream().map(EntryEdit::vmid).collect(Collectors.toSet());
+    if (!guests.isEmpty()) {
+      books.releaseIf(hold ->
+          isOwn(hold, guests)
+              || (reverted
+                  && hold.cause() == Hold.Cause.UNHEALTHY
+                  && !hold.isForAnyEntry()
+                  && edited.contains(hold.vmid())));
+    }
+  }
+
   public void release(Set<Integer> guests) {
     if (!guests.isEmpty()) {
       books.releaseIf(hold -> isOwn(hold, guests));

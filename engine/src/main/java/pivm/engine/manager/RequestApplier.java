@@ -171,7 +171,11 @@ record RequestApplier(
 
   private void closeUndo(PreparedPlan approved) {
     if (approved.request() instanceof Request.Undo undo) {
-      new ActionHolds(parts.context().books()).release(recorder.undone(undo, approved.planned()));
+      new ActionHolds(parts.context().books())
+          .releaseUndone(
+              recorder.undone(undo, approved.planned()),
+              approved,
+              holds(undo) && parts.context().actor() instanceof Actor.Human);
     }
   }
 
