@@ -35,8 +35,20 @@ final class NeedlessRefusal {
             && Finished.leftOff(forced).isEmpty()
             && Dangling.judge(forced, Map.of()).isEmpty()
             && forced.before().tasksUntil(forced.after()).values().stream().allMatch("OK"::equals)
+            && restart(scene, forced)
         ? List.of(
             Law.FINISHED.broken("a needless refusal: " + plan.blocks().getFirst().text("message")))
         : List.of();
+  }
+
+  /** Returns false if a guest that the steps have changed only runs until its next stop. */
+  private static boolean restart(Scene scene, Run forced) {
+    return forced.after().processes().keySet().stream()
+        .filter(vmid -> !forced.plan().steps(vmid).isEmpty())
+        .allMatch(vmid -> {
+          String tool = forced.after().guest(vmid, "type").equals("lxc") ? "pct" : "qm";
+          return (scene.type(tool + " stop " + vmid) + scene.type(tool + " start " + vmid))
+              .isEmpty();
+        });
   }
 }

@@ -207,6 +207,11 @@ public final class Power {
           if (mtu == 1 && guest.isRunning() && former != null) {
             mtu = bridgeMtu(cluster, cluster.node(guest.node()), bridge);
           }
+          if (mtu != 1 && mtu < 576 && entry.getValue().contains("virtio")) {
+            throw ApiError.die(
+                "netdev %s: MTU '%d' is smaller than the IP minimum MTU '576'"
+                    .formatted(entry.getKey(), mtu));
+          }
           if (mtu > most && entry.getValue().contains("virtio")) {
             throw ApiError.die(
                 "netdev %s: MTU '%d' is bigger than the bridge MTU '%d'"

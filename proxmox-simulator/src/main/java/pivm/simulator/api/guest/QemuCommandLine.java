@@ -23,6 +23,7 @@ public final class QemuCommandLine {
   static void check(GuestConfig config) {
     config.values().forEach((key, value) -> checkDevice(config, key, value));
     checkMemory(config);
+    checkMachine(config.get("machine", ""));
     checkClipboard(config.get("vga", ""));
     if (config.number("vcpus", 0) > config.number("sockets", 1) * config.number("cores", 1)
         || ("0".equals(config.get("kvm"))
@@ -57,6 +58,14 @@ public final class QemuCommandLine {
       if (!options.getOrDefault("cache", "none").matches("none|directsync")) {
         throw exited();
       }
+    }
+  }
+
+  private static void checkMachine(String machine) {
+    Matcher type = Pattern.compile("pc-(?:q35|i440fx)-(\\d{1,4})\\.\\d+").matcher(machine);
+    if (type.find() && Integer.parseInt(type.group(1)) > 10) {
+      throw ApiError.die(
+          "Installed QEMU version '10.0' is too old to run machine type '" + type.group() + "'");
     }
   }
 
