@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.FirewallOperation;
@@ -178,8 +179,8 @@ final class TrackedObject {
             && results.stream()
                 .filter(result -> result.status() == StepStatus.FAILED)
                 .anyMatch(result ->
-                    (steps.get(result.step()) instanceof Step step
-                            && step.operation() instanceof Operation.Start)
+                    Stream.ofNullable(steps.get(result.step()))
+                            .anyMatch(step -> step.operation() instanceof Operation.Start)
                         || result.message().contains(StepResult.NOT_RUNNING));
     return off ? item.name() : null;
   }

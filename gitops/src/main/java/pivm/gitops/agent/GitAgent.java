@@ -7,7 +7,6 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.books.GitSource;
