@@ -134,7 +134,7 @@ final class WholeStory {
       case "power" -> difference.to().equals("running") ? STARTS : STOPS;
       case "node" ->
           Pattern.quote(difference.to())
-              + "|(?-i:HA) (may |will |then )?(move|bring|choose)|by (?-i:HA) (to|and restarted)";
+              + "|(?-i:HA) (may |will |then )?(move|bring|choose)|by (?-i:HA) (to|and restarted)|(to|on) another node";
       // Proxmox drops a device from the boot order together with the device.
       case "boot" -> "boot|net\\d|scsi\\d|ide\\d";
       case "name", "hostname" -> "(host|re)?name";
