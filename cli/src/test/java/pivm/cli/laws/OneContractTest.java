@@ -139,6 +139,7 @@ class OneContractTest {
     var name = new ObjectName(sample.name().kind(), scene.fill(sample.name().id()));
     sample.first().forEach(scene::prepare);
     imported(name.kind());
+    declareUnset(sample);
     Dump before = scene.dump();
     Runnable byHand =
         SystemRows.ALL.stream().anyMatch(row -> row.word().equals(sample.toString()))
@@ -198,6 +199,24 @@ class OneContractTest {
         .forEach(kind ->
             assertThat(scene.pivm(Words.split(command + " " + kind.command())).err())
                 .contains("only exist in their manifest"));
+  }
+
+  /**
+   * An undo leaves a field undeclared if it was before, and setting that by hand is then no drift.
+   */
+  private void declareUnset(Sample sample) throws IOException {
+    String manifest = Files.readString(scene.manifests.resolve(sample.name().kind().path()));
+    String set = sample.second().getFirst();
+    List<String> fields = Words.all(" ['\"]?([\\w-]+)=", set);
+    if (!fields.isEmpty()
+        && fields.stream().noneMatch(field -> manifest.contains("\"" + field + "\""))) {
+      scene.prepare(
+          set.replaceFirst(" ['\"]?[\\w-]+=.*", "")
+              + " "
+              + String.join("=null ", fields)
+              + "=null");
+      inSync();
+    }
   }
 
   private void imported(ResourceKind<?> kind) throws IOException {
