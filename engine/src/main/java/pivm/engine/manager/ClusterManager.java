@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ import pivm.engine.manager.rebuild.RebuildRecord;
 import pivm.engine.memory.Owed;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.EarlierObservation;
@@ -214,31 +216,31 @@ public final class ClusterManager implements AutoCloseable {
   private PreparedPlan plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
       throws InterruptedException {
-    PreparedPlan prepared = readAndPlan(request, answers, earlier);
-    if (request instanceof Request.Reconcile compared) {
-      new PlannedFields(declared).recordComparison(workspace, compared, prepared.planned().plan());
+    if (!(request instanceof Request.Reconcile reconcile)) {
+      return planner().plan(request, answers.get());
     }
-    return prepared;
-  }
-
-  private PreparedPlan readAndPlan(
-      Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
-      throws InterruptedException {
-    if (request instanceof Request.Reconcile reconcile && !reconcile.isSingleKind()) {
-      // Reads the manifests and the cluster in parallel, since both take about as long.
-      try (BackgroundObservation observation =
-          BackgroundObservation.begin(
-              connection.observer(),
-              ObservationRequest.of(wanted(reconcile)).since(earlier),
-              this::identify)) {
-        declared.guests();
-        observation.awaitPreparation();
-        PreparedPlan prepared = planner().reconcile(reconcile, answers.get(), observation);
-        identityCheck().note(declared.guests(), prepared.planned().request().inventory());
-        return prepared;
-      }
+    var fields = new PlannedFields(declared);
+    if (reconcile.isSingleKind()) {
+      Consumer<Plan> comparison = fields.beginComparison(workspace, reconcile);
+      PreparedPlan prepared = planner().plan(request, answers.get());
+      comparison.accept(prepared.planned().plan());
+      return prepared;
     }
-    return planner().plan(request, answers.get());
+    // Work that doesn't need the inventory belongs before reconcile, while the cluster is being
+    // read.
+    try (BackgroundObservation observation =
+        BackgroundObservation.begin(
+            connection.observer(),
+            ObservationRequest.of(wanted(reconcile)).since(earlier),
+            this::identify)) {
+      declared.guests();
+      Consumer<Plan> comparison = fields.beginComparison(workspace, reconcile);
+      observation.awaitPreparation();
+      PreparedPlan prepared = planner().reconcile(reconcile, answers.get(), observation);
+      identityCheck().note(declared.guests(), prepared.planned().request().inventory());
+      comparison.accept(prepared.planned().plan());
+      return prepared;
+    }
   }
 
   private List<String> remarks(Request request) {

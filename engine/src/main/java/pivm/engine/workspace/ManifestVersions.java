@@ -1,25 +1,22 @@
 package pivm.engine.workspace;
 
+import static pivm.engine.workspace.VersionFolder.textsOf;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.memory.FieldSet;
 import pivm.engine.memory.HiddenPasswords;
 import pivm.engine.memory.ManifestVersion;
 import pivm.engine.memory.ManifestVersion.Cause;
@@ -32,17 +29,9 @@ import pivm.proxmox.json.JsonText;
  * The recent versions of a manifest folder, from which an undo takes the entries' earlier text.
  * They stay on this machine, where only their owner can read them. Without them, an undo still
  * reverts fields, so no command fails because they can't be written.
- *
- * <p>A version is a file {@code NUMBER-CAUSE-TEXTS-EVENT}, where the last two are checksums. Its
- * texts are in the file {@code TEXTS.texts}. The names alone tell whether anything is new.
  */
 public final class ManifestVersions {
   private static final String FOLDER = "manifest-versions";
-  private static final String TEXTS = ".texts";
-  private static final Pattern ID = Pattern.compile("\\d{10}-\\w+-\\w+-\\w+");
-  private static final int MOST = 500;
-  private static final long MOST_BYTES = 16 << 20;
-  private static final Duration LONGEST = Duration.ofDays(30);
 
   private record StoredTexts(String checksum, SortedMap<String, String> files) {}
 
@@ -66,45 +55,101 @@ public final class ManifestVersions {
 
   /** Records the present texts, and returns the version's id; empty if that isn't possible. */
   public String add(Event event) {
-    try {
-      Map<String, String> texts = folder == null ? null : folder.readIfCurrent();
-      return folder == null || texts == null || texts.isEmpty()
-          ? ""
-          : add(place(folder), event, texts);
-    } catch (IOException | UncheckedIOException | PivmException unusable) {
-      return "";
-    }
+    return begin(event).end(event.differing());
   }
 
-  private static String add(Path place, Event event, Map<String, String> texts) throws IOException {
-    String sum = checksum(texts);
-    String form = JsonText.write(RecordCodec.COMMON.write(event));
-    String end = String.join("-", "", event.cause().name(), sum, checksum(Map.of("", form)));
-    List<String> ids = ids(place);
-    // Timers compare, and fail to apply, the same texts again and again.
-    for (String id : ids.reversed()) {
-      if (!textsOf(id).equals(sum)) {
-        break;
+  /** A version whose texts have been read, but that isn't recorded yet. */
+  public interface Pending {
+    /** Returns the version's id; empty if it can't be recorded. */
+    String end(FieldSet differing);
+  }
+
+  /** Does most of the work of {@link #add} before it is known which fields differ. */
+  public Pending begin(Event event) {
+    try {
+      Path parent = parent();
+      VersionFolder place = folder == null ? null : place(parent, folder);
+      if (place != null) {
+        place.markUsed();
       }
-      if (event.cause() == Cause.FOUND || (id.endsWith(end) && event.cause() != Cause.ACTION)) {
-        return id;
+      VersionFolder.expireAllIfDue(parent);
+      if (folder != null && place != null) {
+        List<String> before = place.ids();
+        Map<String, String> texts = folder.readIfCurrent();
+        if (texts != null && !texts.isEmpty()) {
+          return new ReadVersion(parent, place, before, texts, checksum(texts), event, form(event));
+        }
       }
-      if (event.cause() != Cause.COMPARISON) {
-        break;
+    } catch (IOException | UncheckedIOException | PivmException unusable) {
+      // An undo then only reverts fields.
+    }
+    return _ -> "";
+  }
+
+  private static String form(Event event) {
+    return JsonText.write(RecordCodec.COMMON.write(event));
+  }
+
+  /**
+   * @param before the versions that were there when the texts were read
+   */
+  private record ReadVersion(
+      Path parent,
+      VersionFolder place,
+      List<String> before,
+      Map<String, String> texts,
+      String sum,
+      Event event,
+      String eventForm)
+      implements Pending {
+    @Override
+    public String end(FieldSet differing) {
+      try {
+        return add(
+            differing.fields().equals(event.differing().fields())
+                ? eventForm
+                : form(new Event(event.cause(), event.fields(), differing, event.undone())));
+      } catch (IOException | UncheckedIOException | PivmException unusable) {
+        return "";
       }
     }
-    if (!Files.exists(place.resolve(sum + TEXTS))) {
-      SortedMap<String, String> hidden = new HiddenPasswords().hide(texts);
-      OwnerOnly.replace(
-          place.resolve(sum + TEXTS),
-          JsonText.write(RecordCodec.COMMON.write(new StoredTexts(checksum(hidden), hidden))));
+
+    /** After another command's edit, the older texts would look as if somebody had reverted it. */
+    private boolean isOutdated(List<String> ids) {
+      return !ids.equals(before) && (ids.isEmpty() || !textsOf(ids.getLast()).equals(sum));
     }
-    // All numbers have the same length, so the names sort by age.
-    String id =
-        (ids.isEmpty() ? 1_000_000_000L : Long.parseLong(ids.getLast(), 0, 10, 10) + 1) + end;
-    OwnerOnly.replace(place.resolve(id), form);
-    expire(place);
-    return id;
+
+    private String add(String form) throws IOException {
+      String end = String.join("-", "", event.cause().name(), sum, checksum(Map.of("", form)));
+      List<String> ids = place.ids();
+      if (event.cause() == Cause.COMPARISON && isOutdated(ids)) {
+        return "";
+      }
+      // Timers compare, and fail to apply, the same texts again and again.
+      for (String id : ids.reversed()) {
+        if (!textsOf(id).equals(sum)) {
+          break;
+        }
+        if (event.cause() == Cause.FOUND || (id.endsWith(end) && event.cause() != Cause.ACTION)) {
+          return id;
+        }
+        if (event.cause() != Cause.COMPARISON) {
+          break;
+        }
+      }
+      // All numbers have the same length, so the names sort by age.
+      String id =
+          (ids.isEmpty() ? 1_000_000_000L : Long.parseLong(ids.getLast(), 0, 10, 10) + 1) + end;
+      if (!Files.exists(place.texts(id))) {
+        SortedMap<String, String> hidden = new HiddenPasswords().hide(texts);
+        OwnerOnly.replace(
+            place.texts(id),
+            JsonText.write(RecordCodec.COMMON.write(new StoredTexts(checksum(hidden), hidden))));
+      }
+      OwnerOnly.replace(place.event(id), form);
+      VersionFolder.expireAll(parent);
+      return id;
+    }
   }
 
   /**
@@ -113,7 +158,7 @@ public final class ManifestVersions {
   public boolean endsWithDraft() {
     try {
       return folder != null
-          && ids(place(folder)).reversed().stream()
+          && place(parent(), folder).ids().reversed().stream()
               .filter(id -> !id.contains("-" + Cause.COMPARISON + "-"))
               .limit(1)
               .anyMatch(id -> id.contains("-" + Cause.DRAFT + "-"));
@@ -127,24 +172,24 @@ public final class ManifestVersions {
    * given one is among them. A damaged version is named, and ends the list of older ones.
    */
   public List<ManifestVersion> including(String wanted) throws IOException {
-    if (folder == null || !ids(place(folder)).contains(wanted)) {
+    if (folder == null || !place(parent(), folder).ids().contains(wanted)) {
       return List.of();
     }
-    Path place = place(folder);
+    VersionFolder place = place(parent(), folder);
     List<ManifestVersion> versions = new ArrayList<>();
     versions.add(new ManifestVersion("", Event.of(Cause.FOUND), folder.read()));
     Map<String, Map<String, String>> known = new HashMap<>();
     var passwords = new HiddenPasswords();
     passwords.hide(versions.getFirst().texts());
     boolean found = false;
-    for (String id : ids(place).reversed()) {
+    for (String id : place.ids().reversed()) {
       try {
         versions.add(read(place, id, known, passwords));
         found |= id.equals(wanted);
       } catch (IOException | JsonText.Malformed | IllegalArgumentException damaged) {
         workspace.remark(
             "warning: "
-                + place.resolve(id)
+                + place.event(id)
                 + " or its text is damaged, so entries may only get their"
                 + " fields back, not their earlier text. That folder can be deleted.");
         break;
@@ -154,15 +199,17 @@ public final class ManifestVersions {
   }
 
   private static ManifestVersion read(
-      Path place, String id, Map<String, Map<String, String>> known, HiddenPasswords passwords)
+      VersionFolder place,
+      String id,
+      Map<String, Map<String, String>> known,
+      HiddenPasswords passwords)
       throws IOException {
-    String form = Files.readString(place.resolve(id));
+    String form = Files.readString(place.event(id));
     Map<String, String> texts = known.get(textsOf(id));
     if (texts == null) {
       StoredTexts stored =
           RecordCodec.COMMON.read(
-              StoredTexts.class,
-              JsonText.read(Files.readString(place.resolve(textsOf(id) + TEXTS))).asObject());
+              StoredTexts.class, JsonText.read(Files.readString(place.texts(id))).asObject());
       requireChecksum(stored.checksum(), stored.files());
       texts = passwords.reveal(stored.files());
       known.put(textsOf(id), texts);
@@ -182,11 +229,8 @@ public final class ManifestVersions {
   /** Deletes all versions, since they may hold a secret that the manifests no longer show. */
   public void forget() throws IOException {
     if (folder != null) {
-      for (Path place : List.of(place(folder), undone())) {
-        for (String name : names(place)) {
-          Files.deleteIfExists(place.resolve(name));
-        }
-      }
+      VersionFolder.empty(place(parent(), folder).path());
+      VersionFolder.empty(undone());
     }
   }
 
@@ -195,53 +239,12 @@ public final class ManifestVersions {
     return StateFolder.of(workspace).resolve("undone");
   }
 
-  /** A version's age counts from when the next one replaced it. */
-  private static void expire(Path place) throws IOException {
-    Instant oldest = Instant.now().minus(LONGEST);
-    Set<String> kept = new HashSet<>();
-    List<String> ids = ids(place).reversed();
-    long bytes = 0;
-    boolean full = false;
-    for (int i = 0; i < ids.size(); i++) {
-      Path version = place.resolve(ids.get(i));
-      Path texts = place.resolve(textsOf(ids.get(i)) + TEXTS);
-      if (full) {
-        if (!kept.contains(textsOf(ids.get(i)))) {
-          Files.deleteIfExists(texts);
-        }
-        Files.deleteIfExists(version);
-      } else {
-        bytes +=
-            Files.size(version) + (kept.add(textsOf(ids.get(i))) ? texts.toFile().length() : 0);
-        full =
-            i + 1 == MOST
-                || bytes > MOST_BYTES
-                || Files.getLastModifiedTime(version).toInstant().isBefore(oldest);
-      }
-    }
+  private Path parent() {
+    return StateFolder.of(workspace).resolve(FOLDER);
   }
 
-  private Path place(FolderTexts texts) {
-    return StateFolder.of(workspace)
-        .resolve(FOLDER)
-        .resolve(checksum(Map.of("", texts.root().toString())));
-  }
-
-  private static List<String> ids(Path place) throws IOException {
-    return names(place).stream().filter(ID.asMatchPredicate()).toList();
-  }
-
-  private static List<String> names(Path place) throws IOException {
-    if (!Files.isDirectory(place)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(place)) {
-      return files.map(file -> String.valueOf(file.getFileName())).sorted().toList();
-    }
-  }
-
-  private static String textsOf(String id) {
-    return id.split("-", -1)[2];
+  private static VersionFolder place(Path parent, FolderTexts texts) {
+    return new VersionFolder(parent.resolve(checksum(Map.of("", texts.root().toString()))));
   }
 
   /** A cryptographic hash takes much longer in a process that has just started. */

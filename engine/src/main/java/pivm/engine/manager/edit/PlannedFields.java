@@ -3,6 +3,7 @@ package pivm.engine.manager.edit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -54,8 +55,11 @@ public record PlannedFields(DeclaredResources declared) {
             asked.isEmpty() ? begun : begun.only(asked::covers).and(asked.only(begun::covers))));
   }
 
-  /** Records where the manifests agree with the cluster, so that no undo takes back older edits. */
-  public void recordComparison(Workspace workspace, Request.Reconcile request, Plan plan) {
+  /**
+   * Reads the manifests' texts. Given the plan, the result records where they agree with the
+   * cluster, so that no undo takes back older edits.
+   */
+  public Consumer<Plan> beginComparison(Workspace workspace, Request.Reconcile request) {
     FieldSet compared =
         request.fields() != null
             ? FieldSet.of(request.requested())
@@ -65,8 +69,9 @@ public record PlannedFields(DeclaredResources declared) {
                     request.resources().stream()
                         .map(kind -> new Field(kind.word(), FieldSet.ANY, FieldSet.ANY))
                         .toList());
-    new ManifestVersions(workspace)
-        .add(new Event(Cause.COMPARISON, compared, unapplied(plan).and(undecided(plan)), ""));
+    ManifestVersions.Pending version =
+        new ManifestVersions(workspace).begin(Event.of(Cause.COMPARISON, compared));
+    return plan -> version.end(unapplied(plan).and(undecided(plan)));
   }
 
   /** Returns the fields that a plan would change. */

@@ -1,0 +1,143 @@
+package pivm.engine.workspace;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The files with the versions of one manifest folder, and their expiry.
+ *
+ * <p>A version is a file {@code NUMBER-CAUSE-TEXTS-EVENT}, where the last two are checksums. Its
+ * texts are in the file {@code TEXTS.texts}. The names alone tell whether anything is new. The
+ * folder's modification time is that of its last use.
+ */
+record VersionFolder(Path path) {
+  private static final Pattern ID = Pattern.compile("\\d{10}-\\w+-\\w+-\\w+");
+  private static final int MOST = 500;
+  private static final long MOST_BYTES = 16 << 20;
+  private static final Duration LONGEST = Duration.ofDays(30);
+  private static final Duration EXPIRY_INTERVAL = Duration.ofHours(1);
+
+  /** Returns the versions' ids, oldest first. */
+  List<String> ids() throws IOException {
+    return names(path).stream().filter(ID.asMatchPredicate()).toList();
+  }
+
+  Path event(String id) {
+    return path.resolve(id);
+  }
+
+  Path texts(String id) {
+    return path.resolve(textsOf(id) + ".texts");
+  }
+
+  /** Returns the checksum of a version's texts. */
+  static String textsOf(String id) {
+    return id.split("-", -1)[2];
+  }
+
+  void markUsed() {
+    touch(path);
+  }
+
+  /** Like {@link #expireAll}, unless that has run recently. */
+  static void expireAllIfDue(Path parent) {
+    if (isOlder(parent, EXPIRY_INTERVAL)) {
+      expireAll(parent);
+    }
+  }
+
+  /** Deletes the old versions of all manifest folders, since some may never be used again. */
+  static void expireAll(Path parent) {
+    try {
+      for (String name : names(parent)) {
+        if (Files.isDirectory(parent.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+          new VersionFolder(parent.resolve(name)).expire();
+        }
+      }
+      touch(parent);
+    } catch (IOException | UncheckedIOException unreadable) {
+      // The next command tries again.
+    }
+  }
+
+  private void expire() {
+    try {
+      if (isOlder(path, LONGEST)) {
+        empty(path);
+        Files.delete(path);
+      } else {
+        FileTime used = Files.getLastModifiedTime(path);
+        deleteOldVersions();
+        Files.setLastModifiedTime(path, used);
+      }
+    } catch (IOException | UncheckedIOException failed) {
+      // Another process may be doing the same. The other folders still get their turn.
+    }
+  }
+
+  /** A version's age counts from when the next one replaced it. */
+  private void deleteOldVersions() throws IOException {
+    Set<Path> kept = new HashSet<>();
+    int count = 0;
+    long bytes = 0;
+    boolean full = false;
+    for (String id : ids().reversed()) {
+      if (full) {
+        if (!kept.contains(texts(id))) {
+          Files.deleteIfExists(texts(id));
+        }
+        Files.deleteIfExists(event(id));
+      } else {
+        count++;
+        kept.add(event(id));
+        bytes += Files.size(event(id)) + (kept.add(texts(id)) ? texts(id).toFile().length() : 0);
+        full = count == MOST || bytes > MOST_BYTES || isOlder(event(id), LONGEST);
+      }
+    }
+    // A killed process may have left texts without a version.
+    for (String name : names(path)) {
+      if (!kept.contains(path.resolve(name)) && isOlder(path.resolve(name), LONGEST)) {
+        Files.deleteIfExists(path.resolve(name));
+      }
+    }
+  }
+
+  static void empty(Path folder) throws IOException {
+    for (String name : names(folder)) {
+      Files.deleteIfExists(folder.resolve(name));
+    }
+  }
+
+  private static boolean isOlder(Path file, Duration age) {
+    try {
+      return Files.getLastModifiedTime(file).toInstant().isBefore(Instant.now().minus(age));
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
+  /** Does nothing if the folder is missing or read-only. */
+  private static void touch(Path folder) {
+    var _ = folder.toFile().setLastModified(Instant.now().toEpochMilli());
+  }
+
+  private static List<String> names(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.map(file -> String.valueOf(file.getFileName())).sorted().toList();
+    }
+  }
+}
