@@ -300,6 +300,14 @@ class CommandsOnAClusterTest {
     check(here("PIVM_TOKEN", "canary-0815"), ExitCode.WRONG_USAGE, "USER@REALM!NAME=SECRET");
   }
 
+  @Test
+  void aFailedConnectionCountsBeforeAKeyThatTheClusterMayKnow() throws IOException {
+    declare(container(210, 512).replace("\"cores\": 1", "\"options\": {\"newer-key\": 1}"));
+    assertThat(here().run("plan").exit()).isEqualTo(ExitCode.BAD_MANIFEST);
+    assertThat(here("PIVM_FINGERPRINT", "AA".repeat(32)).run("plan").exit())
+        .isEqualTo(ExitCode.UNREACHABLE);
+  }
+
   private static void check(InProcess here, ExitCode exit, String word) {
     for (String[] line :
         List.of(new String[] {"plan"}, new String[] {"guest", "list", "--debug"})) {

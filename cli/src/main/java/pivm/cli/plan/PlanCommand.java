@@ -11,6 +11,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.books.GitSource;
@@ -93,8 +94,8 @@ public final class PlanCommand implements Command {
     try (ClusterManager manager = followed.manager(call)) {
       Request.Reconcile request = SelectedResources.toPlan(call, manager);
       guests = request.guests();
+      prepared = plan(manager, request);
       isNew = !manager.identityCheck().problem().isEmpty();
-      prepared = manager.plan(request);
       planned = prepared.planned();
       keep(call, manager, prepared);
       diff = withDiff ? new FileDiffs(manager, planned).lines() : List.of();
@@ -149,6 +150,22 @@ public final class PlanCommand implements Command {
     return tried == ExitCode.DONE && call.parsed().has("--detailed-exitcode")
         ? PlanPrinter.found(planned)
         : tried;
+  }
+
+  /**
+   * The manifests are parsed while the connection opens. If both fail, the connection's error
+   * counts, since a manifest may use keys that only the cluster knows.
+   */
+  private static PreparedPlan plan(ClusterManager manager, Request.Reconcile request)
+      throws InterruptedException {
+    try {
+      return manager.plan(request);
+    } catch (PivmException failed) {
+      if (failed.exit() == ExitCode.BAD_MANIFEST) {
+        var _ = manager.identityCheck();
+      }
+      throw failed;
+    }
   }
 
   /** On a cluster that follows git, a manual apply would be refused. */

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,9 +31,14 @@ public final class JournalLines {
    */
   public static Comparator<String> newestFirst(UnaryOperator<String> text) {
     var starts = new HashMap<String, Instant>();
-    return Comparator.comparing(JournalLines::second)
-        .thenComparing(name -> starts.computeIfAbsent(name, _ -> began(text.apply(name))))
-        .reversed();
+    Function<String, Instant> start = name -> began(text.apply(name));
+    // The start-up cache can't hold the lambdas of Comparator's own methods.
+    return (one, other) -> {
+      int order = second(other).compareTo(second(one));
+      return order != 0
+          ? order
+          : starts.computeIfAbsent(other, start).compareTo(starts.computeIfAbsent(one, start));
+    };
   }
 
   private static String second(String name) {

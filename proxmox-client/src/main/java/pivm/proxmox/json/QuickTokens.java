@@ -8,7 +8,8 @@ import tools.jackson.core.JsonToken;
 final class QuickTokens extends JsonTokens {
   // These are below Jackson's limits, so that it still enforces them.
   private static final int DEEPEST = 64;
-  private static final int LONGEST_STRING = 10_000;
+  private static final int LONGEST_NAME = 10_000;
+  private static final int LONGEST_STRING = 1_000_000;
   private static final int MOST_DIGITS = 100;
 
   /** Thrown for a text that is left to Jackson. */
@@ -83,6 +84,7 @@ final class QuickTokens extends JsonTokens {
     }
     require(next == '"');
     text = string();
+    require(at - start <= LONGEST_NAME);
     return JsonToken.PROPERTY_NAME;
   }
 

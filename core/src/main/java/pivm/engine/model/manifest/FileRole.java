@@ -62,7 +62,7 @@ public enum FileRole {
 
   /** Returns the volume for this role in a value of its {@link #key}; null if there is none. */
   public @Nullable String volumeIn(@Nullable String value) {
-    return this == HOOK
+    return this == HOOK || value == null
         ? value
         : parts(value)
             .filter(this::isPart)

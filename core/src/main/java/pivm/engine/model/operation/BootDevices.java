@@ -1,7 +1,7 @@
 package pivm.engine.model.operation;
 
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,11 +24,16 @@ public final class BootDevices {
 
   /** The devices in a boot order; empty for the older format. */
   public static List<String> of(@Nullable String boot) {
-    return boot == null || !boot.startsWith(ORDER)
-        ? List.of()
-        : Arrays.stream(boot.substring(ORDER.length()).replace(',', ';').split(";"))
-            .filter(device -> !device.isEmpty())
-            .toList();
+    if (boot == null || !boot.startsWith(ORDER)) {
+      return List.of();
+    }
+    List<String> devices = new ArrayList<>();
+    for (String device : boot.substring(ORDER.length()).replace(',', ';').split(";", -1)) {
+      if (!device.isEmpty()) {
+        devices.add(device);
+      }
+    }
+    return Collections.unmodifiableList(devices);
   }
 
   public static String order(List<String> devices) {

@@ -58,7 +58,7 @@ record StoredHolds(Documents documents) {
   SortedMap<Integer, Copy> read() {
     SortedMap<Integer, Copy> all = holds(documents.read(HOLDS));
     Copy stop = stop(documents.read(POLICY));
-    if (!stop.equals(Copy.NONE)) {
+    if (stop.hold() != null || stop.agreed() != null) {
       all.put(HoldForm.ASSISTANTS, stop);
     }
     return all;

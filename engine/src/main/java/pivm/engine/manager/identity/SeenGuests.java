@@ -2,6 +2,7 @@ package pivm.engine.manager.identity;
 
 import java.io.UncheckedIOException;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,7 +52,7 @@ record SeenGuests(Store installation, String address) {
             document(),
             before -> {
               var all = new TreeMap<>(RecordCodec.COMMON.map(String.class, before));
-              Set<String> guests = words(before.asObject(), cluster);
+              Set<String> guests = new TreeSet<>(words(before.asObject(), cluster));
               guests.addAll(added);
               all.put(cluster, String.join(" ", guests));
               return RecordCodec.COMMON.json(all);
@@ -63,7 +64,7 @@ record SeenGuests(Store installation, String address) {
   }
 
   private static Set<String> words(Json.Obj known, String cluster) {
-    return new TreeSet<>(WordList.split(known.text(cluster, "")));
+    return new HashSet<>(WordList.split(known.text(cluster, "")));
   }
 
   private Json.Obj read() {

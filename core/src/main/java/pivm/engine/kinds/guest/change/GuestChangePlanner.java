@@ -172,8 +172,9 @@ public final class GuestChangePlanner {
   private List<KeyDifference> differences() {
     // A hibernated VM resumes with the values that it had.
     boolean keepsValues = (running && !stops()) || observed.power() == PowerState.SUSPENDED;
-    return new GuestDiff(desired, config, inventory, options.before(), keepsValues)
-        .differences().stream().map(steps::checked).toList();
+    List<KeyDifference> found =
+        new GuestDiff(desired, config, inventory, options.before(), keepsValues).differences();
+    return found.isEmpty() ? List.of() : found.stream().map(steps::checked).toList();
   }
 
   private boolean isStoppedByHa() {
