@@ -57,7 +57,8 @@ final class ApiObserver implements Observer {
 
   @Override
   public Inventory observe(ObservationRequest request, Consumer<ClusterOutline> outline) {
-    ClusterAnswers answers = ClusterAnswers.from(proxmox);
+    ClusterAnswers answers =
+        ClusterAnswers.from(proxmox, request.earlier() == null ? request.managed().size() : 0);
     var reading = new ClusterReading(answers);
     var resources = new ResourceReading(answers.rows(ClusterQuestion.RESOURCES));
     SortedMap<String, Node> nodes = resources.nodes(reading.online());

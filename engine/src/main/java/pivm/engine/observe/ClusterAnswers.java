@@ -23,9 +23,13 @@ import pivm.proxmox.json.Json;
  * @param unknown the refused calls
  */
 record ClusterAnswers(Map<ClusterQuestion, Reading<Json>> readings, List<UnreadPart> unknown) {
-  static ClusterAnswers from(Proxmox proxmox) {
+  /**
+   * @param following the number of guests that are expected to be read next
+   */
+  static ClusterAnswers from(Proxmox proxmox, int following) {
     var answers = new ClusterAnswers(new EnumMap<>(ClusterQuestion.class), new ArrayList<>());
-    ParallelReads.map(
+    ParallelReads.mapBefore(
+            following,
             List.of(ClusterQuestion.values()),
             question -> Map.entry(question, ask(proxmox, question)))
         .forEach(one -> answers.readings.put(one.getKey(), one.getValue()));

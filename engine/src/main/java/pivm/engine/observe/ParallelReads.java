@@ -34,7 +34,13 @@ public final class ParallelReads {
    * no further items are started and the exception is rethrown.
    */
   public static <T, R> List<R> map(List<T> items, Function<T, R> function) {
-    return map(items, Math.min(QUICK, 1 + items.size() / WORTH_A_CONNECTION), function);
+    return mapBefore(0, items, function);
+  }
+
+  /** Variant that already uses the connections which a number of following reads will need. */
+  static <T, R> List<R> mapBefore(int following, List<T> items, Function<T, R> function) {
+    int reads = Math.max(items.size(), following);
+    return map(items, Math.min(QUICK, 1 + reads / WORTH_A_CONNECTION), function);
   }
 
   /** Variant for reads that may each take a long time. */
