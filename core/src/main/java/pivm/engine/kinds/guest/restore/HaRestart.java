@@ -57,7 +57,8 @@ public final class HaRestart {
       steps.addFirst(reset);
     }
     List<Step> own = steps.stream().filter(step -> step.vmid() == vmid).toList();
-    if (own.stream().noneMatch(step -> step.operation().startsGuest())) {
+    // A change of HA's state is only a request, while a start waits for the result.
+    if (own.stream().noneMatch(step -> step.operation() instanceof Operation.Start)) {
       steps.add(
           step("start", new Operation.Start(now.type(), vmid), former.node(), now.maxMemory())
               .requiring(own.stream().map(Step::id).toList()));

@@ -69,7 +69,7 @@ public final class UndoPlanner {
   private final Map<Integer, SortedMap<String, String>> furtherHa = new TreeMap<>();
   private final SortedMap<Integer, SortedSet<String>> addedParts = new TreeMap<>();
 
-  /** The guests that ran before, and that HA hasn't managed to start. */
+  /** The guests that ran before, are off, and have to be started by HA. */
   private final List<ObservedGuest> offUnderHa = new ArrayList<>();
 
   private final List<Plan> plans = new ArrayList<>();
@@ -305,6 +305,10 @@ public final class UndoPlanner {
         && !ImageMark.settings(Setting.values(entry.settings())).containsKey(setting);
   }
 
+  private static boolean isRunByHa(ObservedGuest guest) {
+    return guest.ha() != null && guest.ha().keepsRunning();
+  }
+
   private void obstacle(Subject subject, String why) {
     obstacles.add(new Obstacle(subject, why));
   }
@@ -416,7 +420,7 @@ public final class UndoPlanner {
                     now.subject(),
                     "its data disks are parked in " + keeper.subject(),
                     "pivm resume")));
-    if (was.guest().running() && !now.running() && now.ha() != null && now.ha().keepsRunning()) {
+    if (was.guest().running() && !now.running() && (isRunByHa(now) || isRunByHa(was.guest()))) {
       offUnderHa.add(was.guest());
     }
     furtherHa.put(now.vmid(), FormerGuest.furtherHa(done));
