@@ -40,6 +40,7 @@ import pivm.engine.model.operation.SystemChange;
 import pivm.engine.model.operation.VolumeDeletion;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.StepId;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.report.plan.PlanReport.StepLine;
 import pivm.proxmox.GuestType;
 
@@ -162,6 +163,9 @@ final class ScriptCommands {
       case ContainerImageOperation.MarkImage mark -> "record the image of guest " + mark.vmid();
       case ContainerImageOperation.ReplaceRoot root ->
           "replace the root disk of guest " + root.vmid();
+      case Operation.TakeSnapshot snapshot
+          when OwnSnapshot.isForClone(snapshot.name(), snapshot.description()) ->
+          "clone guest " + snapshot.vmid() + " from this snapshot, and delete the snapshot again";
       case Operation.SetDiskOptions options ->
           "find the new volume of " + options.disk() + " in guest " + options.vmid();
       case Operation.Configure change when SecretVariables.areIn(change.set()) ->
