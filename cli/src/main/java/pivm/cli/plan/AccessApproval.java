@@ -19,8 +19,12 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.review.PersonalSteps;
 
-/** A person's approval of a plan whose changes to access can't wait for the next apply. */
-record AccessApproval(PlanningResult shown, OwnLogin login) {
+/**
+ * A person's approval of a plan whose changes to access can't wait for the next apply.
+ *
+ * @param typed the answers for which the person has typed a name
+ */
+record AccessApproval(PlanningResult shown, List<Answer> typed, OwnLogin login) {
 
   /**
    * Selects the changes to access and what they depend on. If they would have another effect
@@ -48,7 +52,7 @@ record AccessApproval(PlanningResult shown, OwnLogin login) {
       others.clear();
     }
     PlanningResult chosen = now.without(others);
-    List<Answer> answers = questions(chosen).stream().map(Answer::now).toList();
+    List<Answer> answers = questions(chosen).stream().map(this::answer).toList();
     if (chosen.answering(answers).reviewed().runnable().isEmpty()) {
       throw new PivmException(
           ExitCode.BLOCKED,
@@ -56,6 +60,14 @@ record AccessApproval(PlanningResult shown, OwnLogin login) {
     }
     others.addAll(unseen);
     return new PlanDecision.Run(answers, others);
+  }
+
+  /** A typed answer is bound to the loss that was shown, and may ask for a backup. */
+  private Answer answer(Question question) {
+    return typed.stream()
+        .filter(one -> one.question().sameQuestion(question))
+        .findFirst()
+        .orElseGet(() -> Answer.typed(question, Answer.When.NOW, null));
   }
 
   private boolean wereShown(List<Question> questions) {

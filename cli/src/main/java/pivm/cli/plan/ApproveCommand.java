@@ -1,5 +1,6 @@
 package pivm.cli.plan;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -17,6 +18,7 @@ import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.ManagerCaller;
@@ -66,7 +68,7 @@ public final class ApproveCommand implements Command {
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws InterruptedException {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     String withdrawn = call.parsed().text("--withdraw");
     if (withdrawn != null) {
       call.stopIfDryRun("withdraw the answer " + withdrawn);
@@ -162,9 +164,9 @@ public final class ApproveCommand implements Command {
         || (source != null && source.pauseAt(manager.context().time().now()) == null);
   }
 
-  private static ExitCode answer(
+  private ExitCode answer(
       CommandCall call, ClusterManager manager, PlanRecord storedPlan, PreparedPlan prepared)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     if (!prepared.planned().plan().id().equals(storedPlan.id())) {
       call.printProgress("Plan " + storedPlan.id() + " is out of date. This is the current plan:");
     }
@@ -322,8 +324,8 @@ public final class ApproveCommand implements Command {
     return plan;
   }
 
-  private static ExitCode approve(CommandCall call, ClusterManager manager, PreparedPlan prepared)
-      throws InterruptedException {
+  private ExitCode approve(CommandCall call, ClusterManager manager, PreparedPlan prepared)
+      throws IOException, InterruptedException {
     PlanPrinter.show(call, prepared.planned());
     if (prepared.planned().plan().steps().isEmpty()) {
       return ExitCode.DONE;
@@ -359,17 +361,27 @@ public final class ApproveCommand implements Command {
       own.approvals().approve(prepared, answers);
     }
     return need.sendsChanges()
-        ? applyAccess(call, manager, prepared, login)
+        ? applyAccess(call, manager, prepared, answers, login)
         : approvedForLater(call);
   }
 
-  private static ExitCode applyAccess(
-      CommandCall call, ClusterManager manager, PreparedPlan shown, OwnLogin login)
-      throws InterruptedException {
+  private ExitCode applyAccess(
+      CommandCall call,
+      ClusterManager manager,
+      PreparedPlan shown,
+      List<Answer> typed,
+      OwnLogin login)
+      throws IOException, InterruptedException {
     ApplyFlow flow =
         new ApplyFlow(call, manager, shown.request())
-            .after(new AccessApproval(shown.planned(), login));
+            .after(new AccessApproval(shown.planned(), typed, login));
     ExitCode exit = flow.apply();
+    var change = new ManualGuestChange(call, manager);
+    if (shown.request() instanceof Request.Act act) {
+      change.declare(followed, ActionFollowUp.of(manager, act, flow.outcome()));
+    } else if (shown.request() instanceof Request.Restore restore) {
+      change.declare(followed, ActionFollowUp.of(manager, restore, flow.outcome()));
+    }
     if (exit == ExitCode.DONE) {
       boolean rest =
           flow.outcome().prepared().planned().plan().steps().size()
