@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +24,8 @@ class LawsTest {
   private static final int REQUESTS = 24;
 
   /** A walk also waits for git and for its own threads. */
-  private static final int THREADS = 2 * Runtime.getRuntime().availableProcessors();
+  private static final int THREADS =
+      Integer.getInteger("pivm.laws.threads", 2 * Runtime.getRuntime().availableProcessors());
 
   @TempDir Path folder;
 
@@ -91,11 +91,13 @@ class LawsTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "pivm.laws.walk", matches = ".+")
+  @EnabledIfSystemProperty(named = "pivm.laws.walk", matches = "(?s).+")
   void inOneWalk() throws Exception {
     var search = new Search(Search.SIMULATED, folder);
     search.take(
-        List.of(Tables.ALL.parse(System.getProperty("pivm.laws.walk"))).iterator(), 1, () -> false);
+        System.getProperty("pivm.laws.walk").lines().map(Tables.ALL::parse).iterator(),
+        1,
+        () -> false);
     holds(search, SEED);
   }
 

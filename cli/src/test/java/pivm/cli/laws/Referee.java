@@ -84,7 +84,10 @@ final class Referee {
       Order order, Manner manner, Random random, boolean wasInSync, Map<String, String> unedited) {
     String edited = scene.lastOutput();
     List<String> expectations = order.all("expect").stream().map(scene::fill).toList();
-    Map<String, String> manifests = order.isApply() ? unedited : scene.manifestTexts();
+    Map<String, String> manifests =
+        order.isApply() || order.command().startsWith("network apply")
+            ? unedited
+            : scene.manifestTexts();
     planted = scene.testbed.plantedFailures();
     Run run = judged(order, manner, random);
     boolean broken = hasMetPlantedFailure();
