@@ -31,6 +31,8 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
+import pivm.simulator.fault.Fault;
+import pivm.simulator.fault.Faults;
 import pivm.simulator.shape.Shape;
 import pivm.simulator.state.SimulatedTime;
 
@@ -97,6 +99,23 @@ class LoginTest {
     done("logout", "simulated\n");
     assertThat(tokens()).isEmpty();
     assertThat(token).doesNotExist();
+  }
+
+  @Test
+  void logoutHasProxmoxDropTheTokensPermissionsAndSucceedsIfThatFails() {
+    logIn();
+    Faults faults =
+        Faults.in(simulation.cluster())
+            .once(
+                call -> call.isWrite() && tokens().isEmpty(),
+                new Fault.ErrorResponse(403, "refused"));
+
+    done("logout", "simulated\n");
+
+    assertThat(faults.history())
+        .singleElement()
+        .asString()
+        .startsWith("PUT /access/users/pivm@pve:");
   }
 
   @Test

@@ -117,6 +117,19 @@ public final class ProxmoxAccess {
   public void removeToken(String id) {
     if (hasToken(id)) {
       remove(AccessRows.TOKENS, id);
+      dropStalePermissions(AccessHolder.account(id).user());
+    }
+  }
+
+  /**
+   * Proxmox leaves a removed token's permissions in {@code user.cfg}, and its commands warn of them
+   * until that file is written again. An update without fields writes it.
+   */
+  private void dropStalePermissions(String user) {
+    try {
+      proxmox.call(AccessRows.USERS.call(ApiCall.Method.PUT, user));
+    } catch (ProxmoxException _) {
+      // The token is gone, and Proxmox ignores its permissions.
     }
   }
 
