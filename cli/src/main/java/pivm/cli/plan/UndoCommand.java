@@ -13,6 +13,7 @@ import pivm.engine.manager.order.Resumption;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Hold;
+import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
 import pivm.gitops.proposal.GitProposals;
 
@@ -39,14 +40,12 @@ public final class UndoCommand implements Command {
     GitProposals git = followed.proposals(call);
     try (ClusterManager manager = followed.acting(call)) {
       Request.Undo request = manager.undo(call.parsed().parameters());
-      if (call.parsed().parameters().isEmpty()) {
-        manager
-            .context()
-            .records()
-            .passedOver()
-            .ifPresent(
-                run -> call.printProgress("The latest run, " + run + ", left nothing to undo."));
-      }
+      manager
+          .context()
+          .records()
+          .passedOver(call.parsed().parameters(), request)
+          .map(PrintableText::line)
+          .ifPresent(call::printReason);
       call.printProgress("Undoing run " + request.run() + ".");
       var flow = new ApplyFlow(call, manager, request);
 

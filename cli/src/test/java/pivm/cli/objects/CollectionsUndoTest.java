@@ -227,4 +227,20 @@ class CollectionsUndoTest {
     assertThat(job()).isEqualTo(before);
     isInSync();
   }
+
+  @Test
+  void anEntryLosesTheUndoneValueAlthoughItsObjectHasAnotherByNow() throws IOException {
+    done("apply");
+    declare("backup-jobs", JOB.replace("02:00", "03:00"));
+    done("apply");
+    simulation
+        .cluster()
+        .change(all ->
+            Objects.requireNonNull(all.backupJobs().get("nightly")).put("schedule", "04:00"));
+    done("undo");
+    assertThat(job()).containsEntry("schedule", "04:00");
+    assertThat(folder.resolve(ClusterCollections.get("backup-jobs").manifest()))
+        .content()
+        .contains("02:00");
+  }
 }

@@ -170,8 +170,8 @@ class UndoTest extends UndoFixture {
     change(100, guest -> guest.config().put("memory", "896"));
 
     InProcess.Result undone = done("undo");
-    assertThat(undone.out())
-        .contains("memory stays 896: it has been changed", "pivm guest set 100 memory=640");
+    assertThat(undone.out()).contains("memory stays 896: it has been changed", "pivm import 100");
+    assertThat(manifest()).hasContent(BEFORE);
     assertThat(value(100, "memory")).isEqualTo("896");
     assertThat(value(100, "cores")).isNotEqualTo("3");
     assertThat(value(102, "memory")).isEqualTo("640");
@@ -377,5 +377,16 @@ class UndoTest extends UndoFixture {
     InProcess.Result undone = other.run("undo", "--yes");
     assertThat(undone.exit()).as(undone.toString()).isEqualTo(ExitCode.DONE);
     assertThat(runs(100)).isFalse();
+  }
+
+  @Test
+  void aSnapshotThatAnUndoPassesOverIsNamed() {
+    done("snapshot", "100", "mine", "--yes");
+    String said = "left nothing to undo";
+    assertThat(pivm.run("undo", "--dry-run").err()).as("plain").contains(said);
+    assertThat(pivm.run("undo", "102", "--dry-run").err()).doesNotContain(said);
+    assertThat(pivm.run("undo", "100", "--dry-run").err()).as("named").contains(said);
+    assertThat(done("undo", "--yes", "--quiet").err()).contains(said, "snapshot");
+    assertThat(value(100, "memory")).isEqualTo("512");
   }
 }

@@ -185,6 +185,25 @@ class UndoTextsTest extends CollectionsFixture {
   }
 
   @Test
+  void aChangeInProxmoxDoesNotKeepTheUndoneValueDeclared() throws IOException {
+    done("guest set 101 memory=600 --apply");
+    simulation
+        .cluster()
+        .change(all -> Objects.requireNonNull(all.findGuest(101)).config().put("memory", "700"));
+    assertThat(done("undo")).contains("memory stays 700", "pivm import 101");
+    assertThat(manifest()).hasContent(GUESTS);
+  }
+
+  @Test
+  void aProfileGoesBackAlthoughOnlyOneGuestGotItsEdit() throws IOException {
+    write(GUESTS.replace("\"0.5G\"", "\"1G\", \"cores\": 3"));
+    done("apply 102");
+    String said = done("undo");
+    assertThat(manifest()).as(said).hasContent(GUESTS);
+    assertThat(said).contains("101: the same edit", "is saved in");
+  }
+
+  @Test
   void aGrownDiskKeepsItsSize() throws IOException {
     write(GUESTS.replace("lvm:4", "lvm:5").replace("0.5G", "1G"));
     done("apply");

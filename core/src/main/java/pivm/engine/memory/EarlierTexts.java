@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.FieldSet.Field;
@@ -50,13 +52,16 @@ public final class EarlierTexts {
    * @param replaced the entries whose text is another than their reverted fields would give, and
    *     has none of those
    * @param dropsUnapplied true if an edit goes that has never taken effect
+   * @param bystanders the guests outside the request whose entries lose an edit that they share
+   *     with its guests
    */
   public record Result(
       Map<String, String> texts,
       List<Part> restored,
       List<Part> removed,
       List<Part> replaced,
-      boolean dropsUnapplied) {}
+      boolean dropsUnapplied,
+      SortedSet<Integer> bystanders) {}
 
   /** The step from one version to the next, in which some fields have changed. */
   private record Edit(Map<String, String> from, ManifestVersion to, FieldSet fields) {}
@@ -92,8 +97,15 @@ public final class EarlierTexts {
   /** The fields that commands have set in the request's edits. */
   private FieldSet typed = FieldSet.NONE;
 
+  /**
+   * The fields that other guests get from the same words as the requested ones, as in a profile.
+   */
+  private FieldSet shared = FieldSet.NONE;
+
+  /** The fields whose edits go without ever having taken effect. */
+  private FieldSet dropped = FieldSet.NONE;
+
   private int attempts;
-  private boolean dropsUnapplied;
 
   private EarlierTexts(
       Map<String, String> now, Map<String, String> byFields, Predicate<Field> undone, Judge judge) {
@@ -215,10 +227,44 @@ public final class EarlierTexts {
       typed = typed.and(edit.fields().only(one -> whole || requested.touches(one.whole())));
     }
     List<Part> own = own(parts.changed(edit.from(), edit.to().texts()), edit, whole);
+    shared = shared.and(shared(own, edit));
     attempt(own, edit);
     keep(edit, own);
     FieldSet left = judge.between(edit.from(), accepted);
     settled = settled.and(concerned.only(one -> left != null && !left.touches(one)));
+  }
+
+  /** One edit is undone as a whole, even if it was only applied to some of its guests. */
+  private FieldSet shared(List<Part> own, Edit edit) {
+    return alike(edit.fields()).isEmpty()
+        ? FieldSet.NONE
+        : own.stream()
+            .filter(part -> part.vmids().size() != 1)
+            .flatMap(part -> smallest(part, edit))
+            .limit(MOST_ATTEMPTS)
+            .flatMap(part -> Stream.ofNullable(effect(part, edit)))
+            .map(this::alike)
+            .reduce(FieldSet.NONE, FieldSet::and);
+  }
+
+  /** Returns those of some fields that the request only concerns in other guests. */
+  private FieldSet alike(FieldSet fields) {
+    Set<String> paths =
+        fields.fields().stream()
+            .filter(one -> !one.isWhole() && concerns(one))
+            .map(Field::path)
+            .collect(Collectors.toSet());
+    return fields.only(one ->
+        one.vmid() != 0
+            && paths.contains(one.path())
+            && undone.test(one)
+            && !requested.touches(one)
+            && !concerns(one));
+  }
+
+  private Stream<Part> smallest(Part part, Edit edit) {
+    List<Part> inner = parts.split(part, edit.from(), edit.to().texts());
+    return inner.isEmpty() ? Stream.of(part) : inner.stream().flatMap(one -> smallest(one, edit));
   }
 
   /** A plan may name a field differently than its entry, such as the cloud-init drive. */
@@ -334,17 +380,19 @@ public final class EarlierTexts {
       return false;
     }
     // The undo doesn't revert these, so they may only go if they have never taken effect.
-    FieldSet unreached = changed.only(one -> requested.touches(one) && !reverted.touches(one));
+    FieldSet unreached =
+        changed.only(
+            one -> (requested.touches(one) || shared.covers(one)) && !reverted.touches(one));
     FieldSet unapplied = unreached.isEmpty() ? unreached : judge.unapplied(accepted, changed);
     boolean acceptable =
         !unreached.any(field -> !unapplied.touches(field))
             && (changed.isEmpty() || judge.asksNoMore(texts, accepted, changed));
-    dropsUnapplied |= acceptable && !unreached.isEmpty();
+    dropped = acceptable ? dropped.and(unreached) : dropped;
     return acceptable;
   }
 
   private boolean isOwn(Field field, Edit edit) {
-    if (typed.covers(field)) {
+    if (typed.covers(field) || shared.covers(field)) {
       return true;
     }
     // An entry that somebody has added for an existing object says more than the request changed.
@@ -368,6 +416,7 @@ public final class EarlierTexts {
         rewritten.stream()
             .filter(part -> isIn(all, part) && parts.differs(part, accepted, byFields))
             .toList(),
-        dropsUnapplied);
+        !dropped.isEmpty(),
+        dropped.only(shared::covers).guests());
   }
 }

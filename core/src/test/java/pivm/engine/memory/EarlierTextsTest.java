@@ -48,6 +48,7 @@ class EarlierTextsTest {
           edit("other", "// the pair", "// both"),
           edit("pair", "'profile'", "'cores': 2, 'profile'"),
           edit("profile", "'swap': '1G'", "'swap': '2G'"),
+          edit("default", "'lxc',", "'lxc', 'cores': 2,"),
           edit("grow", "102-103", "102-104"),
           edit("new", "\n  // end", ",\n  // end\n  // new\n  {'vmid': 105}"),
           edit("break", "]}", "]]"),
@@ -71,6 +72,11 @@ class EarlierTextsTest {
           created since      | FOUND new; APPLY 105.* | - | new | new
           a grown range      | FOUND grow; APPLY 104.* | - | - | -
           a profile          | FOUND profile; APPLY 102.swap 103.swap | 102.swap.1024 | - | -
+          half of a profile  | FOUND profile; APPLY 102.swap | 102.swap.1024 | - | -
+          half of a range    | FOUND pair; APPLY 102.cores | - | - | -
+          a default for one  | FOUND default; APPLY 102.cores | - | - | -
+          in effect for one  | FOUND default; APPLY 102.cores | - | cores | default
+          the same by chance | FOUND pair cores; APPLY 102.cores | - | - | cores
           an action          | FOUND note; ACTION 101.memory; FOLLOW_UP 2G | 101.memory.1024 | - | note
           after an error     | FOUND 2G break; EDIT mend; APPLY 101.memory | 101.memory.1024 | - | -
           an older edit      | EDIT cores; DRAFT 2G restart; APPLY_DRAFT 101.memory | 101.memory.1024 | - | cores

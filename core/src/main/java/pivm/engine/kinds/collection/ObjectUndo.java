@@ -207,9 +207,14 @@ public final class ObjectUndo {
 
     for (FieldChange one : done.values()) {
       String name = one.path();
-      if (!has(now, name, one.to()) && !has(now, name, one.from()) && !isHalfWay(one, now)) {
+      boolean stays =
+          !has(now, name, one.to()) && !has(now, name, one.from()) && !isHalfWay(one, now);
+      if (stays) {
         remain(name + " has been changed since the run", "");
-        continue;
+        // Its entry goes back nevertheless, or the next apply would set the undone value again.
+        if (!declares(one) || members.covers(name)) {
+          continue;
+        }
       }
       if (secrets.holdsBack(name)) {
         continue;
@@ -235,17 +240,18 @@ public final class ObjectUndo {
         remain(name + " is not reverted, because its previous value " + problem, "");
         continue;
       }
-      planned = true;
-      settings.put(name, setting(one.from()));
-      resendSecrets(name);
+      if (!stays) {
+        planned = true;
+        settings.put(name, setting(one.from()));
+        resendSecrets(name);
+      }
       Setting declared = entry == null ? null : entry.settings().get(name);
       if (members.covers(name)) {
         added(one).forEach(member -> members.leave(done.id(), Membership.vmid(member)));
       }
       if (members.covers(name) && one.from() != null && one.to() != null) {
         moved = one;
-      } else if (declared != null
-          && ObjectDifference.isMet(row.field(name), declared, value(name, one.to()))) {
+      } else if (declares(one)) {
         edits.add(name + "=" + Objects.requireNonNullElse(one.from(), ""));
       } else if (row.field(name).listsGuests()
           && !members.covers(name)
@@ -315,6 +321,14 @@ public final class ObjectUndo {
     Set<String> to = CollectionField.words(change.to());
     return present.stream().allMatch(one -> from.contains(one) || to.contains(one))
         && from.stream().filter(to::contains).allMatch(present::contains);
+  }
+
+  /** True if the entry has the value that the run set. */
+  private boolean declares(FieldChange change) {
+    String name = change.path();
+    Setting declared = entry == null ? null : entry.settings().get(name);
+    return declared != null
+        && ObjectDifference.isMet(row.field(name), declared, value(name, change.to()));
   }
 
   private static Set<String> added(FieldChange members) {

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -23,6 +24,8 @@ import pivm.engine.memory.HiddenPasswords;
 import pivm.engine.memory.ManifestParts.Part;
 import pivm.engine.memory.ManifestVersion;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.ReviewRequest;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.OwnerOnly;
@@ -38,8 +41,10 @@ import pivm.engine.workspace.Workspace;
  * @param request the version of the manifests at which the undone request began
  * @param lines what is predicted, beyond the reverted fields
  * @param replaced the objects whose reverted fields aren't written, because of the lines
+ * @param bystanders see {@link EarlierTexts.Result}
  */
-public record TextUndo(String request, Planner planner, List<Line> lines, FieldSet replaced) {
+public record TextUndo(
+    String request, Planner planner, List<Line> lines, FieldSet replaced, Set<Integer> bystanders) {
   /** Compares other manifests with the cluster. */
   public interface Planner {
     Plan plan(Workspace workspace, DeclaredResources declared, Request.Reconcile request)
@@ -62,7 +67,7 @@ public record TextUndo(String request, Planner planner, List<Line> lines, FieldS
     if (folder == null || request == null) {
       return undo;
     }
-    var texts = new TextUndo(request, planner, List.of(), FieldSet.NONE);
+    var texts = new TextUndo(request, planner, List.of(), FieldSet.NONE, Set.of());
     try {
       // The plan that verifies an undo still has the entries from before it.
       return new DeclaredResources(folder.supposing(Map.of(), Map.of())).isSameAs(declared)
@@ -90,11 +95,20 @@ public record TextUndo(String request, Planner planner, List<Line> lines, FieldS
     List<Line> all = new ArrayList<>();
     result.restored().forEach(part -> all.add(line(part, "its earlier text")));
     result.removed().forEach(part -> all.add(line(part, "removed")));
+    if (!result.bystanders().isEmpty()) {
+      List<Integer> guests = List.copyOf(result.bystanders());
+      all.add(
+          new Line(
+              guests,
+              String.join(", ", guests.stream().map(String::valueOf).toList())
+                  + ": the same edit goes, which never took effect there"));
+    }
     return new TextUndo(
         request,
         planner,
         all,
-        new FieldSet(result.replaced().stream().flatMap(TextUndo::objects).toList()));
+        new FieldSet(result.replaced().stream().flatMap(TextUndo::objects).toList()),
+        result.bystanders());
   }
 
   private static Stream<Field> objects(Part entry) {
@@ -195,12 +209,20 @@ public record TextUndo(String request, Planner planner, List<Line> lines, FieldS
                     plan.steps().stream()
                         .filter(step -> open.contains(step.id()))
                         .map(step -> step.operation().address())));
+    // An assistant's limits have only been checked for the guests that its undo names.
+    ReviewRequest review = undo.planned().request();
+    Predicate<Field> permitted =
+        field ->
+            !(review.actor() instanceof Actor.Assistant)
+                || field.vmid() == 0
+                || review.named().contains(field.vmid());
     return EarlierTexts.of(
         versions,
         request,
         byFields,
         fields.unapplied(plan),
-        field -> (guests.isEmpty() || guests.contains(field.vmid())) && !left.touches(field),
+        permitted.and(
+            field -> (guests.isEmpty() || guests.contains(field.vmid())) && !left.touches(field)),
         judge);
   }
 }

@@ -156,13 +156,31 @@ public final class RequestRecords {
   }
 
   /**
-   * Returns the id of the latest run if a plain undo passes over its request, because that changed
-   * nothing.
+   * Names the latest run on an undo's guests if the undo passes over it, because it changed
+   * nothing. People also take a snapshot in order to undo safely.
+   *
+   * @param words those from which the undo was made
    */
-  public Optional<String> passedOver() {
-    return history.names(1).stream()
+  public Optional<String> passedOver(List<String> words, Request.Undo undo) {
+    if (!words.isEmpty() && named(words.getFirst()) != null) {
+      return Optional.empty();
+    }
+    Set<Integer> vmids = words.isEmpty() ? Set.of() : undo.guests();
+    return history
+        .before(null)
+        .filter(run ->
+            vmids.isEmpty() || run.steps().stream().anyMatch(step -> vmids.contains(step.vmid())))
         .findFirst()
-        .filter(name -> of(name).runs().stream().noneMatch(run -> isToUndo(run, Set.of(), true)));
+        .filter(latest -> of(latest).runs().stream().noneMatch(run -> isToUndo(run, vmids, true)))
+        .map(latest ->
+            "The latest run, "
+                + latest.id()
+                + ", left nothing to undo"
+                + latest.changes().stream()
+                    .findFirst()
+                    .map(one -> " (" + one.shown().sentence() + ")")
+                    .orElse("")
+                + ", so this undoes an earlier one.");
   }
 
   /**

@@ -109,6 +109,7 @@ public final class PlanApi implements PlanService {
     }
     check(request, rights);
     ClusterCache.View view = cache.plan(PageRequests.request(request));
+    PastRuns.checkEdits(view.prepared(), rights);
     if (!PageRequests.against(request, view.planned().desired()).isEmpty()) {
       PageRequests.until(request.detail(), time.now());
     }
@@ -129,6 +130,7 @@ public final class PlanApi implements PlanService {
     }
     check(request, rights);
     ClusterCache.View view = cache.planToAnswer(PageRequests.request(request));
+    PastRuns.checkEdits(view.prepared(), rights);
     var userPlan = new UserPlan(visitor, request, view, rights);
     // If the request is about a single object, the user only selects questions; all other changes
     // are always included.

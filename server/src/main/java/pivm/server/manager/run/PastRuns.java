@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.edit.TextUndo;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.manager.record.RequestRecords;
 import pivm.engine.memory.JournalRecord;
@@ -117,6 +119,20 @@ public final class PastRuns {
       throw new AccessRefused(
           false,
           "There is no such run to undo, or you don't have permission to undo it: this requires VM.Config.* on all guests in the run.");
+    }
+  }
+
+  /**
+   * @throws AccessRefused if an undo takes back an edit, such as a profile's, that is also about
+   *     other people's guests
+   */
+  public static void checkEdits(PreparedPlan plan, AccessRights rights) {
+    TextUndo texts = plan.texts();
+    if (texts != null
+        && !texts.bystanders().stream().allMatch(vmid -> ProposalApi.may(rights, vmid))) {
+      throw new AccessRefused(
+          false,
+          "You don't have permission to undo this run: its edit is also about other guests, and requires VM.Config.* on them.");
     }
   }
 

@@ -17,6 +17,7 @@ import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.MachineVersion;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.BootDevices;
@@ -50,6 +51,7 @@ final class FormerConfig {
   private final String subject;
   private final int vmid;
   private final boolean declared;
+  private final @Nullable DesiredGuest entry;
   private final Predicate<String> isGone;
   private final Supplier<String> restore;
   private final SortedMap<String, String> values;
@@ -62,6 +64,7 @@ final class FormerConfig {
 
   /**
    * @param declared true if a manifest declares the guest
+   * @param entry see {@link FormerGuest#of}
    * @param isGone tells whether a volume that the config doesn't name is missing
    * @param restore says how to get lost data back
    */
@@ -69,8 +72,10 @@ final class FormerConfig {
       ObservedGuest now,
       GuestConfig config,
       boolean declared,
+      @Nullable DesiredGuest entry,
       Predicate<String> isGone,
       Supplier<String> restore) {
+    this.entry = entry;
     this.isGone = isGone;
     this.restore = restore;
     this.type = now.type();
@@ -302,13 +307,13 @@ final class FormerConfig {
               "it keeps the " + name + " " + present + ", because an entry can't remove one",
               type.command() + " set " + vmid + " --delete " + name));
     } else if (before == null) {
-      if (present != null && same(key, name, after, present)) {
+      if (present != null && isAsSet(key, name, after, present)) {
         values.remove(name);
       } else if (present != null) {
         changedSince(name, present, set(name, "null"));
       }
     } else if (after == null) {
-      if (present == null) {
+      if (present == null || declares(key, name, null)) {
         removed(key, name, before);
       } else if (!same(key, name, before, present)) {
         changedSince(name, present, "");
@@ -321,7 +326,7 @@ final class FormerConfig {
       }
     } else if (present != null && composite(key)) {
       parts(Objects.requireNonNull(key), name, before, after, present);
-    } else if (same(key, name, after, present)) {
+    } else if (isAsSet(key, name, after, present)) {
       values.put(name, before);
     } else if (!same(key, name, before, present)) {
       changedSince(name, present, set(name, before));
@@ -432,13 +437,38 @@ final class FormerConfig {
                 subject,
                 name + " keeps " + part + "=" + is + ", because an entry can't remove it",
                 ""));
-      } else if (Objects.equals(to, is)) {
+      } else if (Objects.equals(to, is) || declaresPart(key, name, part, to)) {
         now = now.with(part, from);
       } else {
         changedSince(name + "." + part, is, "");
       }
     }
     values.put(name, now.print());
+  }
+
+  private boolean isAsSet(
+      @Nullable GuestKey key, String name, @Nullable String after, @Nullable String present) {
+    return same(key, name, after, present) || declares(key, name, after);
+  }
+
+  /** An entry never gains or loses a disk that somebody else has attached or detached. */
+  private boolean declares(@Nullable GuestKey key, String name, @Nullable String value) {
+    if (entry == null || (key != null && key.holdsVolume())) {
+      return false;
+    }
+    if (name.equals(GuestDiff.nameKey(type))) {
+      return value != null && value.equals(entry.hostname());
+    }
+    Setting setting = entry.settings().get(name);
+    return setting instanceof Setting.Value(String text)
+        ? same(key, name, value, text)
+        : setting instanceof Setting.Unset && value == null;
+  }
+
+  private boolean declaresPart(GuestKey key, String name, String part, @Nullable String value) {
+    return entry != null
+        && entry.settings().get(name) instanceof Setting.Value(String text)
+        && Objects.equals(value, PropertyString.parseLeniently(key, text).get(part));
   }
 
   private void changedSince(String path, @Nullable String present, String remedy) {

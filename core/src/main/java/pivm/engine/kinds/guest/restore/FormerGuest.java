@@ -14,9 +14,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.plan.FieldChange;
@@ -42,6 +44,8 @@ record FormerGuest(
 
   /**
    * @param declared true if a manifest declares the guest
+   * @param entry null for the state that the guest gets. For the state that its entry gets, a value
+   *     of the run also goes back if only the entry still has it
    * @param isGone tells whether a volume that the config doesn't name is missing
    * @param restore says how to get lost data back
    */
@@ -50,10 +54,11 @@ record FormerGuest(
       GuestConfig config,
       GuestRunChanges done,
       boolean declared,
+      @Nullable DesiredGuest entry,
       Predicate<String> isGone,
       Supplier<String> restore) {
-    var former = new FormerConfig(now, config, declared, isGone, restore);
-    var place = new Place(now, restore);
+    var former = new FormerConfig(now, config, declared, entry, isGone, restore);
+    var place = new Place(now, entry, restore);
     former.keepBootOrder(done.fields().keySet());
 
     for (FieldChange field : done.fields().values()) {
@@ -119,6 +124,17 @@ record FormerGuest(
     return added;
   }
 
+  /** A value that stays while its entry goes back is a manual change like any other. */
+  List<UndoRemainder> remainsBeside(FormerGuest inEntry) {
+    String keep = "its entry goes back; to keep this value instead: pivm import " + guest.vmid();
+    return remains.stream()
+        .map(one ->
+            inEntry.remains.contains(one)
+                ? one
+                : new UndoRemainder(one.subject(), one.what(), keep))
+        .toList();
+  }
+
   GuestConfig config() {
     return Objects.requireNonNull(guest.config(), "restored with its config");
   }
@@ -128,12 +144,14 @@ record FormerGuest(
     private final ObservedGuest now;
     private final List<UndoRemainder> remains = new ArrayList<>();
     private final Supplier<String> restore;
+    private final Map<String, String> declared;
     private String node;
     private PowerState power;
     private @Nullable String pool;
     private @Nullable HaResource ha;
 
-    Place(ObservedGuest now, Supplier<String> restore) {
+    Place(ObservedGuest now, @Nullable DesiredGuest entry, Supplier<String> restore) {
+      this.declared = entry == null ? Map.of() : GuestValues.declared(entry);
       this.restore = restore;
       this.now = now;
       this.node = now.node();
@@ -244,7 +262,9 @@ record FormerGuest(
      * run.
      */
     private boolean isRestorable(FieldChange field, @Nullable String is) {
-      if (Objects.equals(is, field.from()) || Objects.equals(is, field.to())) {
+      if (Objects.equals(is, field.from())
+          || Objects.equals(is, field.to())
+          || Objects.toString(field.to(), "").equals(declared.get(field.path()))) {
         return !Objects.equals(is, field.from());
       }
       stays(

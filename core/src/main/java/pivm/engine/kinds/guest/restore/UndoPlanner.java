@@ -410,11 +410,23 @@ public final class UndoPlanner {
     DesiredGuest entry = declared.guest(now.vmid());
     FormerGuest was =
         FormerGuest.of(
-            now, config, done, entry != null, volume -> isGone(volume, now), () -> restore(done));
+            now,
+            config,
+            done,
+            entry != null,
+            null,
+            volume -> isGone(volume, now),
+            () -> restore(done));
+    // Otherwise, the next apply would replace a later manual change by the undone value.
+    FormerGuest inEntry =
+        entry == null || was.remains().isEmpty()
+            ? was
+            : FormerGuest.of(
+                now, config, done, true, entry, volume -> isGone(volume, now), () -> restore(done));
     ObservedGuest keeper = DiskKeeper.of(now.vmid(), inventory);
     remains.addAll(
         keeper == null || keeper.config() == null || DataDisks.all(keeper).isEmpty()
-            ? was.remains()
+            ? was.remainsBeside(inEntry)
             : List.of(
                 new UndoRemainder(
                     now.subject(),
@@ -427,9 +439,21 @@ public final class UndoPlanner {
     var former = FullEntry.of(was.guest(), inventory);
     if (entry != null && entry.power() != DesiredGuest.Power.ABSENT) {
       var left =
-          FormerGuest.of(was.guest(), was.config(), done.reversed(), true, _ -> false, () -> "")
+          FormerGuest.of(
+                  inEntry.guest(),
+                  inEntry.config(),
+                  done.reversed(),
+                  true,
+                  null,
+                  _ -> false,
+                  () -> "")
               .guest();
-      edits.addAll(FormerEntry.edits(entry, FullEntry.of(left, inventory), former, was.attached()));
+      edits.addAll(
+          FormerEntry.edits(
+              entry,
+              FullEntry.of(left, inventory),
+              FullEntry.of(inEntry.guest(), inventory),
+              was.attached()));
     }
     FullEntry present = FullEntry.of(now.withConfig(beforeRemovals(config, done)), inventory);
     // An interrupted undo has set the former values, but not restarted the guest.

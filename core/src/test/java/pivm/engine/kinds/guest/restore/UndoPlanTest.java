@@ -207,6 +207,39 @@ class UndoPlanTest {
         .containsExactlyInAnyOrder("\"memory\": 1024", "\"net0\": \"name=eth0,bridge=vmbr0\"");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          memory   | 1024     | 1536      | 'memory': '1.5G'  | 'memory': 1024
+          memory   | 1024     | 1536      | 'memory': 2048    |
+          memory   | 1024     | 1536      | 'memory': 4096    |
+          memory   | 1024     | 1536      | 'cores': 4        |
+          cores    | 1        |           | 'cores': null     | 'cores': 1
+          cores    |          | 2         | 'cores': 2        | no 'cores'
+          hostname | old      | new       | 'hostname': 'new' | 'hostname': 'old'
+          pool     | db       | web       | 'pool': 'web'     | 'pool': 'db'
+          node     | pve-03   | pve-02    | 'node': 'pve-02', 'node_policy': 'pin' | 'node': 'pve-03'
+          net0     | name=eth0,tag=20 | name=eth0,tag=30 | 'net0': 'name=eth0,bridge=vmbr0,tag=30' | 'net0': 'name=eth0,bridge=vmbr0,tag=20'
+          """)
+  void anEntryLosesTheUndoneValueAlthoughItsGuestHasAnotherByNow(
+      String path,
+      @Nullable String from,
+      @Nullable String to,
+      String field,
+      @Nullable String edit) {
+    manifest =
+        ("[{'type': 'lxc', 'vmid': 210, 'template': 'EXISTING', " + field + "}]")
+            .replace('\'', '"');
+    UndoPlanner.Result back = changed(path, from, to).back();
+
+    assertThat(back.plan().steps()).isEmpty();
+    assertThat(remains(back)).singleElement().asString().contains("changed since");
+    assertThat(edits(back)).isEqualTo(edit == null ? List.of() : List.of(edit.replace('\'', '"')));
+  }
+
   @Test
   void aGuestThatTheRunMadeIsDestroyedAndAnotherOneIsNot() {
     manifest = ENTRY;
