@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.manager.assistant.AssistantPolicy.Mode;
 
 class UndoneEditTest {
   @TempDir Path folder;
@@ -27,6 +28,47 @@ class UndoneEditTest {
       place.apply(undo);
 
       assertThat(place.manifest()).content().isEqualTo(before);
+    }
+  }
+
+  private static ToolAnswer task(Place place, String task, String target) throws Exception {
+    return place.call("plan_task", "{'task': '%s', 'targets': ['%s']}".formatted(task, target));
+  }
+
+  private static String change(Place place, String fields) throws Exception {
+    return Place.plan(
+        place.call(
+            "plan_change",
+            "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '100', 'set': ["
+                + fields
+                + "]}]}"));
+  }
+
+  @Test
+  void onlyAnUndoThatRevertsNothingButAnAssistantsOwnWorkNeedsNoApproval() throws Exception {
+    try (var place = new Place(folder, false)) {
+      place.declare("[{\"type\": \"lxc\", \"vmid\": 100, \"template\": \"EXISTING\"}]");
+      place.allow(Mode.OPERATE);
+      String own = change(place, "'memory=1000'");
+      place.apply(own);
+      assertThat(task(place, "undo", own).text()).contains("needs: nothing");
+
+      place
+          .simulation
+          .cluster()
+          .change(all -> all.guests().forEach(guest -> guest.failsToStartIf(_ -> true)));
+      String approved = change(place, "'tty=3', 'restart=allowed'");
+      place.approve(approved);
+      place.apply(approved);
+      assertThat(place.runs(100)).isFalse();
+      String start = Place.plan(task(place, "start", "100"));
+      assertThat(place.apply(start).text()).contains("failed");
+
+      // The undo of a failed start reaches back to what left the guest off.
+      ToolAnswer undo = task(place, "undo", start);
+      assertThat(undo.text()).contains("tty", "needs: person", "a person made or approved");
+      place.apply(Place.plan(undo));
+      assertThat(place.value(100, "tty")).isEqualTo("3");
     }
   }
 }

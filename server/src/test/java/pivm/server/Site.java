@@ -387,10 +387,10 @@ final class Site implements AutoCloseable {
   }
 
   /** Applies the changes that need no approval, as the git agent does. */
-  void applyUnattended(Actor by) throws InterruptedException {
+  void applyUnattended(Actor by, Integer... only) throws InterruptedException {
     try (ClusterManager manager = managers.open(by)) {
       manager.apply(
-          Request.Reconcile.usual(),
+          Request.Reconcile.usual().on(new TreeSet<>(List.of(only))),
           List.of(),
           new ApplyClient() {
             @Override

@@ -1,0 +1,66 @@
+package pivm.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.rails.Actor;
+import pivm.simulator.state.Access;
+
+/** An undo on the page takes the right to change every guest whose entry it edits. */
+class UndoRightsTest {
+  private static final String ENTRY =
+      "{\"type\": \"lxc\", \"vmid\": %s, \"template\": \"EXISTING\", \"memory\": %d}";
+
+  @TempDir Path folder;
+
+  @Test
+  void alsoOneThatTheRunNeverGotTo() throws Exception {
+    try (var site = new Site(folder, ENTRY.formatted(100, 640) + "," + ENTRY.formatted(102, 640))) {
+      site.simulation
+          .cluster()
+          .change(all -> Objects.requireNonNull(all.findGuest(102)).config().put("lock", "backup"));
+      site.applyUnattended(new Actor.Human("root"));
+      isOnlyUndoneWithRightsOnBoth(site);
+    }
+  }
+
+  @Test
+  void alsoOneThatOnlySharesTheEdit() throws Exception {
+    String manifest =
+        "{'defaults': {'type': 'lxc', 'template': 'EXISTING', 'memory': 512}, 'guests': [{'vmid': 100}, {'vmid': 102}]}"
+            .replace('\'', '"');
+    try (var site = new Site(folder, ENTRY.formatted(100, 512))) {
+      site.write(ResourceKinds.GUESTS.path(), manifest);
+      site.applyUnattended(new Actor.Human("root"));
+      site.write(ResourceKinds.GUESTS.path(), manifest.replace("512", "640"));
+      site.applyUnattended(new Actor.Human("root"), 100);
+      isOnlyUndoneWithRightsOnBoth(site);
+    }
+  }
+
+  private static void isOnlyUndoneWithRightsOnBoth(Site site) throws Exception {
+    assertThat(site.value(100, "memory")).isEqualTo("640");
+    assertThat(site.value(102, "memory")).isEqualTo("512");
+    site.lookAnew();
+    Visitor both = site.user("jonas", "/", "PVEAdmin");
+    String undo =
+        "/plan?do=undo&of="
+            + both.get("/history").body().replaceFirst("(?s).*?/run/([\\w-]+).*", "$1");
+    assertThat(both.get(undo).body()).contains("memory 640 → 512 MiB");
+
+    site.simulation
+        .cluster()
+        .change(all ->
+            all.access()
+                .grant(new Access.Entry("/vms/102", "user", "mara@pve", "PVEAuditor", true)));
+    Visitor one = site.user("mara", "/", "PVEAdmin");
+    assertThat(one.get(undo).statusCode()).isEqualTo(403);
+    String form = both.answers(undo).replaceFirst("token=[^&]*", one.form("/"));
+    assertThat(one.post("/apply", form).statusCode()).isEqualTo(403);
+    assertThat(site.value(100, "memory")).isEqualTo("640");
+  }
+}
