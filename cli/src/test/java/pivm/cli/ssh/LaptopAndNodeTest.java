@@ -22,6 +22,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 import pivm.simulator.LocalSshd;
 import pivm.simulator.Simulation;
+import pivm.simulator.config.Kind;
 
 /** A laptop and a node, each with its own manifests, give the same answer. */
 class LaptopAndNodeTest {
@@ -133,6 +134,39 @@ class LaptopAndNodeTest {
     assertThat(timerChangesTheGuest()).isTrue();
     assertThat(done(laptop, "rollback 100 --yes")).contains("until it is released");
     assertThat(timerChangesTheGuest()).isFalse();
+  }
+
+  private void deleteGuest() {
+    simulation.cluster().change(all -> all.removeGuest(Objects.requireNonNull(all.findGuest(100))));
+  }
+
+  @Test
+  void anyMachineReleasesAHoldOnceGuestAndEntryAreGone() {
+    done(laptop, "guest hold 100");
+    deleteGuest();
+    run(as("timer:pivm-guests", node), "apply --yes");
+    assertThat(nodesFile("consents.json")).content().contains("HELD");
+    done(node, "guest forget 100");
+    done(as("timer:pivm-guests", node), "apply --yes");
+    assertThat(done(laptop, "guest release 100")).contains("has no hold");
+  }
+
+  @Test
+  void aHoldDoesNotBindTheNextGuestWithItsVmid() {
+    done(laptop, "guest hold 100 101");
+    done(laptop, "guest release 101");
+    done(node, "guest forget 100");
+    deleteGuest();
+    simulation
+        .cluster()
+        .addGuest(
+            Kind.LXC,
+            100,
+            "pve-1",
+            "hostname: next\nnet0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:00:99\nrootfs: local-lvm:vm-100-disk-7,size=1G",
+            false);
+    done(node, "import 100");
+    assertThat(timerChangesTheGuest()).isTrue();
   }
 
   @Test

@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
 
@@ -16,9 +18,16 @@ import pivm.engine.model.manifest.DesiredGuest;
  * @param entry hash of the guest's entry at that time, see {@link #entry}; a hold without an end is
  *     valid until the entry changes
  * @param until the end; null if a user has to release it
+ * @param guest null if it didn't exist or couldn't be read, or an earlier release has set the hold
  */
 public record Hold(
-    int vmid, Instant since, Cause cause, String reason, String entry, @Nullable Instant until) {
+    int vmid,
+    Instant since,
+    Cause cause,
+    String reason,
+    String entry,
+    @Nullable Instant until,
+    @Nullable HeldGuest guest) {
 
   /** The entry of a hold that no edit ends, because it was set with another machine's manifests. */
   public static final String ANY_ENTRY = "*";
@@ -70,9 +79,33 @@ public record Hold(
     this(vmid, since, cause, reason, entry, null);
   }
 
+  public Hold(
+      int vmid, Instant since, Cause cause, String reason, String entry, @Nullable Instant until) {
+    this(vmid, since, cause, reason, entry, until, null);
+  }
+
+  public Hold on(@Nullable HeldGuest seen) {
+    return new Hold(vmid, since, cause, reason, entry, until, seen);
+  }
+
+  /**
+   * True if the held guest neither exists nor is declared. No edit would end such a hold, which
+   * would go on to bind the next guest with its VMID.
+   */
+  public boolean hasLostItsGuest(@Nullable DesiredGuest declared, Inventory seen) {
+    ObservedGuest present = seen.guest(vmid);
+    boolean gone = present == null ? seen.wouldShow(vmid) : guest != null && !guest.mayBe(present);
+    // Another machine may hold a guest that it has yet to create or restore.
+    return gone
+        && (guest == null
+            ? declared == null && !isForAnyEntry()
+            : declared == null
+                || !(guest.mayBeNamed(declared.hostname()) || entry.equals(entry(declared))));
+  }
+
   /** Returns the hold as it binds other machines. */
   public Hold forAnyEntry() {
-    return new Hold(vmid, since, cause, reason, ANY_ENTRY, until);
+    return new Hold(vmid, since, cause, reason, ANY_ENTRY, until, guest);
   }
 
   public boolean isForAnyEntry() {

@@ -398,7 +398,7 @@ public record ReviewRequest(
   public @Nullable Hold activeHold(int vmid) {
     Hold hold = holds().get(vmid);
     DesiredGuest entry = entry(vmid);
-    if (hold == null) {
+    if (hold == null || hold.hasLostItsGuest(entry, inventory())) {
       return null;
     }
     boolean active =

@@ -98,21 +98,16 @@ public record ActionHolds(ClusterBooks books) {
     books.share(review, ended);
   }
 
-  /**
-   * No edit ends a hold without an entry, which would go on to bind the next guest with its VMID.
-   */
+  /** Only an apply that has read the guests' entries can tell. */
   private static boolean isOrphan(Hold hold, PreparedPlan approved) {
     ReviewRequest review = approved.planned().request();
-    int vmid = hold.vmid();
+    DesiredGuest entry = review.entry(hold.vmid());
     return approved.request() instanceof Request.Reconcile apply
         && !apply.isSingleKind()
         && !(review.actor() instanceof Actor.Assistant)
-        && hold.equals(review.holds().get(vmid))
-        && review.entry(vmid) == null
-        && (hold.hasExpired(review.now())
-            || (!hold.isForAnyEntry()
-                && review.inventory().guest(vmid) == null
-                && review.inventory().wouldShow(vmid)));
+        && hold.equals(review.holds().get(hold.vmid()))
+        && (hold.hasLostItsGuest(entry, review.inventory())
+            || (entry == null && hold.hasExpired(review.now())));
   }
 
   /**

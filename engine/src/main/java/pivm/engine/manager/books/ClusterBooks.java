@@ -20,7 +20,11 @@ import pivm.engine.manager.books.StoredHolds.Copy;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.SshNodes;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.HeldGuest;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.store.Documents;
@@ -38,6 +42,7 @@ import pivm.proxmox.TimeSource;
 public final class ClusterBooks {
   private final Store store;
   private final @Nullable Pools pools;
+  private final @Nullable Observer observer;
   private final @Nullable SshNodes ssh;
   private final boolean tokenOnly;
   private final Consumer<String> remarks;
@@ -47,11 +52,13 @@ public final class ClusterBooks {
   private ClusterBooks(
       Store store,
       @Nullable Pools pools,
+      @Nullable Observer observer,
       @Nullable SshNodes ssh,
       boolean tokenOnly,
       Consumer<String> remarks) {
     this.store = store;
     this.pools = pools;
+    this.observer = observer;
     this.ssh = ssh;
     this.tokenOnly = tokenOnly;
     this.remarks = remarks;
@@ -69,6 +76,7 @@ public final class ClusterBooks {
             ? new Pools(
                 connection.proxmox(), connection::pools, "root@pam".equals(connection.user()))
             : null,
+        connection.hasApi() ? connection.observer() : null,
         onNode ? null : connection.ssh(),
         !onNode && !connection.hasRoot(),
         remarks);
@@ -76,7 +84,7 @@ public final class ClusterBooks {
 
   /** Returns this machine's copy, for work that can't wait for the cluster. */
   public static ClusterBooks offline(Store store) {
-    return new ClusterBooks(store, null, null, true, _ -> {});
+    return new ClusterBooks(store, null, null, null, true, _ -> {});
   }
 
   /** Returns the holds, including those that have expired or whose entries have changed. */
@@ -116,7 +124,8 @@ public final class ClusterBooks {
   public Reach hold(Collection<Hold> holds) {
     BooksVisit visit = visit(true);
     var byGuest = new TreeMap<Integer, Hold>();
-    holds.forEach(hold -> byGuest.put(hold.vmid(), hold));
+    Map<Integer, ObservedGuest> guests = guests(holds);
+    holds.forEach(hold -> byGuest.put(hold.vmid(), hold.on(HeldGuest.of(guests.get(hold.vmid())))));
     if (!holds.isEmpty()) {
       visit.write(byGuest.keySet(), byGuest, _ -> true);
     }
@@ -125,6 +134,26 @@ public final class ClusterBooks {
       warn(reach.warning("the hold"));
     }
     return reach;
+  }
+
+  /** Leaves out the guests of unfinished actions, whose holds must outlast a destruction. */
+  private Map<Integer, ObservedGuest> guests(Collection<Hold> holds) {
+    SortedSet<Integer> vmids =
+        holds.stream()
+            .filter(hold -> hold.cause() != Hold.Cause.UNFINISHED)
+            .map(Hold::vmid)
+            .collect(Collectors.toCollection(TreeSet::new));
+    if (observer == null || vmids.isEmpty()) {
+      return Map.of();
+    }
+    try {
+      var guests = new TreeMap<>(observer.observe(ObservationRequest.of(vmids)).guests());
+      guests.keySet().retainAll(vmids);
+      return guests;
+    } catch (ProxmoxException away) {
+      // The holds then bind whichever guests have their VMIDs.
+      return Map.of();
+    }
   }
 
   /**

@@ -2,6 +2,8 @@ package pivm.engine.manager.books;
 
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.List;
+import pivm.engine.rails.HeldGuest;
 import pivm.engine.rails.Hold;
 import pivm.proxmox.json.Json;
 
@@ -12,6 +14,9 @@ import pivm.proxmox.json.Json;
 final class HoldForm {
   /** No guest has this number. */
   static final int ASSISTANTS = 0;
+
+  /** The member with each VMID's {@link HeldGuest}. */
+  static final String GUESTS = "guests";
 
   static final Hold STOP =
       new Hold(ASSISTANTS, Instant.EPOCH, Hold.Cause.HELD, "emergency stop", Hold.ANY_ENTRY);
@@ -31,9 +36,22 @@ final class HoldForm {
         .build();
   }
 
+  /** The form of one guest's hold, for any entry. */
+  static Json.Obj single(Hold hold) {
+    Json.Obj form = inPool(hold).with("vmid", Json.of(hold.vmid()));
+    return hold.guest() == null ? form : form.with(GUESTS, guests(List.of(hold)));
+  }
+
+  static Json.Obj guests(List<Hold> holds) {
+    Json.Builder all = Json.object();
+    holds.forEach(hold ->
+        all.putIfPresent(
+            Integer.toString(hold.vmid()), hold.guest() == null ? null : hold.guest().text()));
+    return all.build();
+  }
+
   static Json.Obj inStore(Hold hold) {
-    Json.Obj form =
-        inPool(hold).with("vmid", Json.of(hold.vmid())).with("entry", Json.of(hold.entry()));
+    Json.Obj form = single(hold).with("entry", Json.of(hold.entry()));
     return hold.isForAnyEntry() && hold.until() == null
         ? form.with("until", Json.of(NO_END.toString()))
         : form;
@@ -59,7 +77,8 @@ final class HoldForm {
               Hold.Cause.stored(form.text("cause"), reason),
               reason.replaceAll("\\p{Cc}", " "),
               endless ? Hold.ANY_ENTRY : form.text("entry", Hold.ANY_ENTRY),
-              endless ? null : until);
+              endless ? null : until,
+              HeldGuest.parse(form.get(GUESTS).asObject().text(Integer.toString(guest), "")));
     } catch (DateTimeParseException wrong) {
       throw new IllegalArgumentException(
           "the hold on guest " + guest + " has an invalid time", wrong);

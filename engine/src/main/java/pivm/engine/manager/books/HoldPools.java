@@ -119,6 +119,7 @@ final class HoldPools {
     boolean stop = alike.contains(HoldForm.STOP);
     if (!stop) {
       HoldForm.inPool(alike.getFirst()).members().forEach(form::put);
+      form.put(HoldForm.GUESTS, HoldForm.guests(alike));
     }
     pools.create(
         name,

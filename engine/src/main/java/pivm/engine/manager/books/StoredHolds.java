@@ -161,10 +161,7 @@ record StoredHolds(Documents documents) {
         entries.add(entry(HOLD, copy.lapsed() ? form.with("lapsed", Json.of(true)) : form));
       }
       if (copy.agreed() != null) {
-        entries.add(
-            entry(
-                AGREED,
-                HoldForm.inPool(copy.agreed()).with("vmid", Json.of(copy.agreed().vmid()))));
+        entries.add(entry(AGREED, HoldForm.single(copy.agreed())));
       }
     }
     return Json.array(entries);
