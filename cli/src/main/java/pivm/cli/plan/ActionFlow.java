@@ -3,8 +3,8 @@ package pivm.cli.plan;
 import java.io.IOException;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
-import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.WaitingEdits;
@@ -32,8 +32,9 @@ public record ActionFlow(CommandCall call, ClusterManager manager, FollowedClust
       return new ScheduleFlow(call, manager, followed.proposals(call) != null).run(asked, at);
     }
     Request request =
-        asked instanceof Request.Act act && act.action() instanceof GuestActionPlanner.Reboot
-            ? new WaitingEdits(manager).with(act)
+        asked instanceof Request.Act act
+            ? new WaitingEdits(manager)
+                .with(act, new Prompt(call).present() && !call.parsed().has("--yes"))
             : asked;
     var flow = new ApplyFlow(call, manager, request);
 

@@ -3,6 +3,7 @@ package pivm.cli.guests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,6 +62,35 @@ class RawLinesTest extends GuestFilesScene {
     simulation.cluster().addRawLine(210, DROP);
     assertThat(done("guest", "reboot", "210", "--yes")).contains("stay as they are");
     assertThat(lines(210)).containsExactly(MOUNT, DROP);
+  }
+
+  @Test
+  void aStartAppliesWhatWaitsOrSaysThatItStays() throws IOException {
+    container("'lxc': []");
+    done("apply", "--yes");
+    done("guest", "set", "210", "lxc=" + MOUNT, "tty=3", "cpuunits=70");
+    String waits = "pivm apply 210 --ask-restarts";
+    assertThat(said("guest", "migrate", "210", "pve-2", "--dry-run")).contains(waits);
+    write("compute/guest/proxmox_lxc_autoupdate.json", "{\"reboot\": \"if-required\"}");
+    assertThat(said("update", "containers", "210", "--dry-run")).contains(waits);
+    assertThat(said("node", "reboot", "pve-1", "--dry-run")).contains(waits);
+    assertThat(done("guest", "stop", "210", "--yes")).doesNotContain(waits);
+    var asRoot = new HashMap<>(environment);
+    withTokenOnly();
+    assertThat(said("guest", "start", "210", "--yes")).contains(waits);
+    assertThat(guest(210, Guest::isRunning)).isTrue();
+
+    environment = asRoot;
+    done("guest", "stop", "210", "--yes");
+    assertThat(done("guest", "start", "210", "--yes")).doesNotContain(waits, "manual change");
+    assertThat(lines(210)).containsExactly(MOUNT);
+    assertThat(List.of(value("tty"), value("cpuunits"))).containsExactly("3", "");
+    assertThat(guest(210, Guest::isRunning)).isTrue();
+    assertThat(manifest()).content().contains("running");
+
+    done("undo", "--yes");
+    assertThat(lines(210)).isEmpty();
+    assertThat(guest(210, Guest::isRunning)).isFalse();
   }
 
   @Test

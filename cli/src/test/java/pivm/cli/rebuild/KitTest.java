@@ -123,7 +123,7 @@ class KitTest extends CollectionsFixture {
       }
     }
     Kit kit = written();
-    assertThat(kit.holds()).containsExactly(hold);
+    assertThat(kit.holds()).map(one -> one.on(null)).containsExactly(hold);
     assertThat(kit.config(kit.guests().getLast())).containsEntry("hostname", "db-102");
     assertThat(kit.files().below(""))
         .contains("nodes/pve-2/etc/network/interfaces", "manifests/cluster/identity.json")

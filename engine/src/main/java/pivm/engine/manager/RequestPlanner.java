@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.EditsAtStart;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.kinds.guest.restore.HaRestart;
@@ -32,6 +34,7 @@ import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.KindObserver;
@@ -233,6 +236,21 @@ final class RequestPlanner {
   }
 
   private Plan plan(GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {
+    if (action instanceof GuestActionPlanner.Start(RequestedFields edits)
+        && edits != null
+        && edits.guests().contains(guest.vmid())) {
+      DesiredState entry = declared.guests().only(new TreeSet<>(List.of(guest.vmid())));
+      return EditsAtStart.joined(
+          new Planner(List.of(new GuestPlanner()))
+              .plan(
+                  entry,
+                  inventory,
+                  pipeline
+                      .options()
+                      .with(edits)
+                      .with(pipeline.files(inventory).of(entry.guests()))),
+          action.plan(guest, inventory));
+    }
     if (action instanceof GuestActionPlanner.Destroy) {
       Plan plan = action.plan(guest, inventory);
       String replicas =

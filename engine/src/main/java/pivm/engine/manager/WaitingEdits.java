@@ -2,31 +2,34 @@ package pivm.engine.manager;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.guest.compare.RawLineComparison;
+import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.query.NamedGuest;
+import pivm.engine.manager.pipeline.WaitingLines;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.plan.Step;
-import pivm.engine.observe.ConfigReading;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
@@ -34,78 +37,92 @@ import pivm.engine.run.history.SyncedValues;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Lets a restart apply the edits that Proxmox can't keep pending: raw lines, and the values that
- * wait with them. Such a restart is an apply of those fields, with its snapshot and its way back.
+ * The edits that Proxmox can't keep pending: raw lines, and the values that wait with them. A start
+ * or reboot applies them, with their snapshot and their way back. Any plan that starts a container
+ * without them {@linkplain WaitingLines says so}.
  */
 public record WaitingEdits(ClusterManager manager) {
 
   /**
-   * Returns the request that carries out a restart: itself, unless it can apply waiting edits. It
-   * is never refused because of them; a remark says what is left out.
+   * Returns the request that carries out an action: itself, unless it can apply waiting edits. It
+   * is never refused because of them.
+   *
+   * @param attended true if somebody can answer a question that the action alone wouldn't raise
    */
-  public Request with(Request.Act restart) throws InterruptedException {
-    var declaring = new TreeSet<>(restart.vmids());
-    declaring.removeIf(vmid -> declared(vmid) == null);
+  public Request with(Request.Act act, boolean attended) throws InterruptedException {
+    boolean starts = act.action() instanceof GuestActionPlanner.Start;
+    if (!starts && !(act.action() instanceof GuestActionPlanner.Reboot)) {
+      return act;
+    }
+    var declaring = new TreeSet<>(act.vmids());
+    declaring.removeIf(vmid -> WaitingLines.declared(manager.declared().guests(), vmid) == null);
     if (declaring.isEmpty()
         || manager.source() != null
         || !(manager.context().actor() instanceof Actor.Human)) {
-      return restart;
+      return act;
     }
-    Request.Reconcile all =
-        Request.Reconcile.of(ResourceKinds.GUESTS).on(declaring).askingRestarts();
-    PlanningResult compared = manager.plan(all).planned();
-    var fields = new TreeMap<String, FieldSelection>();
-    for (Change change : compared.plan().changes()) {
-      FieldSelection waiting = waiting(change, compared.inventory());
-      if (waiting.has(GuestConfig.RAW)) {
-        fields.put(change.about().address().id(), waiting);
-      }
+    PlanningResult plain = manager.plan(act).planned();
+    RequestedFields edits = edits(plain);
+    if (edits.isEmpty() || !(starts || edits.guests().equals(act.vmids()))) {
+      return act;
     }
-    if (fields.size() == restart.vmids().size()) {
-      Request apply =
-          all.only(RequestedFields.of(ObjectKind.GUESTS, fields))
-              .in(Objects.requireNonNullElse(restart.manner(), RunOptions.USUAL));
-      PlanningResult planned = manager.plan(apply).planned();
-      if (!planned.reviewed().blocked()
-          && declaring.stream().allMatch(vmid -> writesEdit(vmid, planned))) {
-        return apply;
-      }
-    }
-    for (String vmid : fields.keySet()) {
-      manager
-          .workspace()
-          .remark(
-              "note: the raw lines of guest %s differ from its entry, and stay as they are. See: pivm apply %<s --ask-restarts --dry-run"
-                  .formatted(vmid));
-    }
-    return restart;
+    // Only an apply checks that a running container still works afterwards.
+    Request both =
+        starts
+            ? new Request.Act(act.vmids(), new GuestActionPlanner.Start(edits), act.manner())
+            : Request.Reconcile.of(ResourceKinds.GUESTS)
+                .on(declaring)
+                .askingRestarts()
+                .only(edits)
+                .in(Objects.requireNonNullElse(act.manner(), RunOptions.USUAL));
+    PlanningResult planned = manager.plan(both).planned();
+    return !planned.reviewed().blocked()
+            && (attended || asks(plain) || !asks(planned))
+            && edits.guests().stream()
+                .allMatch(vmid ->
+                    lines(vmid, planned.plan().steps().stream().map(Step::operation)) != null)
+        ? both
+        : act;
   }
 
-  private @Nullable List<String> declared(int vmid) {
-    DesiredGuest entry = manager.declared().guests().guest(vmid);
-    return entry == null ? null : RawLines.declared(entry);
+  private static boolean asks(PlanningResult planned) {
+    return !planned.reviewed().openConfirmations().isEmpty();
   }
 
-  private FieldSelection waiting(Change change, Inventory seen) {
+  /**
+   * Returns the edits that an action's plan leaves waiting, without what was changed in Proxmox.
+   */
+  private RequestedFields edits(PlanningResult plain) {
+    SortedMap<Integer, GuestConfig> differing =
+        new WaitingLines(plain.desired(), plain.inventory(), manager.context().proxmox())
+            .leftBy(plain.plan());
     SyncedValues synced = SyncedValues.of(manager.context().store());
-    return GuestValues.selecting(
-        change.fields().stream()
-            .filter(
-                one -> one.effect() == ChangeEffect.RESTART || one.effect() == ChangeEffect.PENDING)
-            .filter(one -> !one.path().equals("node") && !one.path().equals(Origin.Image.FIELD))
-            .filter(one -> synced.side(change, one, seen) != SyncedValues.Side.PROXMOX)
-            .toList());
-  }
-
-  private boolean writesEdit(int vmid, PlanningResult planned) {
-    List<String> lines = lines(vmid, planned.plan().steps().stream().map(Step::operation));
-    if (lines == null) {
-      return false;
+    DeclaredBefore before = new Pipeline(manager.context()).options().before();
+    Inventory seen = plain.inventory();
+    var fields = new TreeMap<String, FieldSelection>();
+    for (Change change : plain.plan().changes()) {
+      int vmid = change.about().address().vmid();
+      GuestConfig config = differing.get(vmid);
+      DesiredGuest entry = plain.desired().guest(vmid);
+      if (config != null
+          && entry != null
+          && RawLineComparison.isEdit(
+              Objects.requireNonNull(RawLines.declared(entry)),
+              RawLines.own(config),
+              lastWritten(vmid))) {
+        // Even a stopped container is compared as if it ran, which tells what needs a restart.
+        fields.put(
+            Integer.toString(vmid),
+            GuestValues.selecting(
+                new GuestDiff(entry.compared(), config, seen, before, true)
+                    .differences().stream()
+                        .flatMap(one -> one.fields().stream())
+                        .filter(one -> one.effect() == ChangeEffect.PENDING)
+                        .filter(one -> synced.side(change, one, seen) != SyncedValues.Side.PROXMOX)
+                        .toList()));
+      }
     }
-    String node = NamedGuest.in(planned.inventory(), vmid).node();
-    List<String> present =
-        RawLines.own(ConfigReading.ofContainer(manager.context().proxmox(), node, vmid));
-    return RawLineComparison.isEdit(lines, present, lastWritten(vmid));
+    return RequestedFields.of(ObjectKind.GUESTS, fields);
   }
 
   private @Nullable List<String> lastWritten(int vmid) {

@@ -34,6 +34,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.backup.SafetyCopies;
 import pivm.engine.rails.backup.SafetyCopy;
@@ -49,7 +50,21 @@ public sealed interface GuestActionPlanner {
   /** The default time that a guest is given to shut down. */
   int SHUTDOWN_SECONDS = 180;
 
-  record Start() implements GuestActionPlanner {}
+  /**
+   * @param edits the fields of entries that have waited for a restart, and are {@linkplain
+   *     EditsAtStart applied first}; null for none
+   */
+  record Start(@Nullable RequestedFields edits) implements GuestActionPlanner {
+    public Start() {
+      this(null);
+    }
+
+    /** A plan's id includes this text, and stored plans keep their ids. */
+    @Override
+    public String toString() {
+      return "Start[]";
+    }
+  }
 
   /**
    * @param timeoutSeconds the step fails after this time
@@ -132,7 +147,7 @@ public sealed interface GuestActionPlanner {
   default @Nullable String settled(ObservedGuest guest) {
     boolean still = guest.power() == PowerState.STOPPED && !isWantedByHa(guest);
     return switch (this) {
-      case Start() when guest.running() -> guest.subject() + " is already running";
+      case Start _ when guest.running() -> guest.subject() + " is already running";
 
       case Unlock() when guest.lock() == null -> guest.subject() + " isn't locked";
       case Shutdown _, Stop _ when still -> guest.subject() + " is already stopped";
@@ -252,7 +267,7 @@ public sealed interface GuestActionPlanner {
     int vmid = guest.vmid();
     long memory = guest.maxMemory();
     return switch (this) {
-      case Start() -> {
+      case Start _ -> {
         start(guest, chain);
         fields.add(power("stopped", "running"));
         yield ChangeAction.START;

@@ -423,7 +423,8 @@ public final class Pipeline {
                 ? StartOrder.of(desired)
                 : Dependencies.of(detailed).order(StartOrder.of(desired)));
     Draft whole = addition.to(new Draft(orderedPlan, detailed));
-    orderedPlan = whole.plan();
+    orderedPlan =
+        new WaitingLines(desired, whole.inventory(), context.proxmox()).notedIn(whole.plan());
     detailed =
         VolumeSizeReading.forSteps(context.proxmox(), whole.inventory(), orderedPlan.steps());
     List<UnreadPart> unread = detailed.unknown();
