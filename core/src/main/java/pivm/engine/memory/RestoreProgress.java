@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.KeptMacAddresses;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
@@ -214,17 +215,17 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
         || open.rest().stream().anyMatch(ReattachOperation.class::isInstance);
   }
 
-  /** True if the run may have destroyed the old guest, or taken a disk from it. */
-  private boolean isTouched() {
+  /** Returns the begun steps that destroy the old guest, or take a disk from it. */
+  private Stream<Run.StepRecord> touching() {
     return steps().stream()
-        .anyMatch(step ->
+        .filter(step ->
             operation(step).destroysGuest() || operation(step) instanceof Operation.HandOver);
   }
 
   /** True if it can be given up, because the old guest is as it was. */
   public boolean isHarmless() {
     UnfinishedRestore left = left();
-    return !left.made() && !left.unused() && !isTouched();
+    return !left.made() && !left.unused() && touching().noneMatch(Run.StepRecord::mayHaveEffect);
   }
 
   /** True if somebody has put another guest in the place of the one that was to be replaced. */
@@ -246,7 +247,9 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
       return true;
     }
     if (!left.made()) {
-      return left.unused() || (hasTies(left) && (seen.guest(left.vmid()) == null || isTouched()));
+      return left.unused()
+          || (hasTies(left)
+              && (seen.guest(left.vmid()) == null || touching().findAny().isPresent()));
     }
     DesiredGuest entry = declared.guest(left.vmid());
     boolean applyStarts =

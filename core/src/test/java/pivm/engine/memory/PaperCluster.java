@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,7 +20,11 @@ import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.PlanningWorld;
 import pivm.engine.kinds.guest.adopt.FullEntry;
 import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.kinds.guest.restore.FormerTies;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
+import pivm.engine.kinds.guest.restore.RestorePlanner;
 import pivm.engine.kinds.guest.restore.UndoPlanner;
+import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -27,16 +32,20 @@ import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.operation.CallFields;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.prediction.PredictedState;
 import pivm.engine.request.Request;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * Runs plans on paper: steps change a predicted inventory, and leave journals and duties as real
@@ -51,9 +60,16 @@ final class PaperCluster {
     KILLED_AFTER
   }
 
+  private static final RestorePlanner.BackupConfigReader BACKUPS =
+      (_, type, _) ->
+          GuestConfig.of(
+              type,
+              new TreeMap<>(Map.of("hostname", "c101", "rootfs", "ceph:vm-101-disk-0,size=8G")));
+
   private final List<Run> runs = new ArrayList<>();
   private final List<Owed> open = new ArrayList<>();
   private final List<ManifestVersion> versions = new ArrayList<>();
+  private final List<String> rewritten = new ArrayList<>();
   private Inventory seen;
   private String text = "";
   private Instant now = Instant.EPOCH;
@@ -88,6 +104,42 @@ final class PaperCluster {
     return values.toString().replaceAll("-disk-\\w+", "");
   }
 
+  /** Returns the guests whose data was replaced or updated, once for each time. */
+  List<String> rewritten() {
+    return rewritten.stream().sorted().toList();
+  }
+
+  List<Integer> running() {
+    return seen.guests().keySet().stream().filter(vmid -> guest(vmid).running()).toList();
+  }
+
+  /** Returns null unless a restore is unfinished. */
+  @Nullable RestoreProgress restore() {
+    return open.stream()
+        .flatMap(owed ->
+            owed.open().duties(Duty.Restore.class).stream()
+                .map(duty -> new RestoreProgress(owed, duty.restore(), runs.reversed())))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private @Nullable UnfinishedRestore restoreLeft() {
+    RestoreProgress restore = restore();
+    return restore == null ? null : restore.left();
+  }
+
+  private void endRestore(Predicate<RestoreProgress> ends) {
+    RestoreProgress restore = restore();
+    if (restore != null && ends.test(restore)) {
+      change(
+          one -> one.isSame(restore.owed().open()) ? one.without(restore.ending()::contains) : one);
+    }
+  }
+
+  private boolean owesStart(int vmid) {
+    return open.stream().anyMatch(one -> one.starts().contains(vmid));
+  }
+
   boolean owesNothing() {
     return open.stream().allMatch(one -> one.rest() == null && one.starts().isEmpty());
   }
@@ -103,9 +155,53 @@ final class PaperCluster {
                       PlanOptions.defaults().with(apply.requested()));
           case Request.Act act ->
               Planner.together(
-                  act.vmids().stream().map(vmid -> act.action().plan(guest(vmid), seen)).toList());
+                  act.vmids().stream()
+                      .map(vmid ->
+                          act.action() instanceof GuestActionPlanner.Rollback back
+                              ? back.plan(guest(vmid), seen, List.of(), owesStart(vmid))
+                              : act.action().plan(guest(vmid), seen))
+                      .toList());
+          case Request.Restore(int vmid, var options) -> restoring(vmid, options);
+          case Request.Resume(int vmid) -> {
+            UnfinishedRestore left = Objects.requireNonNull(restoreLeft());
+            yield left.made()
+                ? left.finish(guest(vmid), PlanningWorld.read(text).guest(vmid), seen)
+                : restoring(vmid, Objects.requireNonNull(left.options()));
+          }
+          case Request.UpdateContainers(var vmids) ->
+              Planner.assemble(
+                  List.of(),
+                  vmids.stream().map(this::upgrade).toList(),
+                  List.of(),
+                  List.of(),
+                  new TreeMap<>(),
+                  List.of());
           default -> throw new IllegalArgumentException(request.toString());
         });
+  }
+
+  private Plan restoring(int vmid, RestoreOptions options) {
+    FormerTies none = FormerTies.NONE;
+    var ties =
+        new FormerTies(
+            none.reader(), restoreLeft(), owesStart(vmid), none.rawLines(), null, none.servers());
+    return new RestorePlanner(vmid, options, ties, Set.of(), 999)
+        .plan(PlanningWorld.read(text), seen, PlanOptions.defaults(), BACKUPS);
+  }
+
+  /** The real plan of an update asks its guests. */
+  private Step upgrade(int vmid) {
+    var work =
+        new PatchOperation.Upgrade(
+            vmid, "apt", false, new PatchOperation.Terms(null, false, true, 0, 1));
+    return new Step(
+        vmid + "/upgrade",
+        new TreeSet<>(),
+        work,
+        guest(vmid).node(),
+        ChangeEffect.LIVE,
+        0,
+        new TreeSet<>());
   }
 
   private static Plan withRestarts(Plan plan) {
@@ -150,7 +246,11 @@ final class PaperCluster {
 
   void resume() {
     Owed owed = open.getLast();
-    Request rest = owed.isResumable(runs.getLast().id()) ? owed.rest() : null;
+    UnfinishedRestore left = restoreLeft();
+    Request rest =
+        left != null
+            ? new Request.Resume(left.vmid())
+            : owed.isResumable(runs.getLast().id()) ? owed.rest() : null;
     if (rest != null) {
       run(rest, plan(rest), owed.run().first(), Fault.NONE, -1);
     }
@@ -162,26 +262,25 @@ final class PaperCluster {
             new GuestActionPlanner.Start());
     run(start, plan(start), owed.run().first(), Fault.NONE, -1);
     change(one -> one.without(Duty.Changes.class::isInstance));
+    endRestore(_ -> true);
   }
 
-  void undo() {
+  /** Returns what it says can't be undone. */
+  List<UndoRemainder> undo() {
     String first = runs.getLast().first();
     List<Run> own = runs.stream().filter(run -> run.first().equals(first)).toList();
     var record = RequestRecord.of(Objects.requireNonNull(own.getFirst().requested()), own, open);
     Request.Undo undo = record.undo(new TreeSet<>());
+    RunChanges changes =
+        record.changes(Set.of(), vmid -> !guest(vmid).running(), _ -> runs.reversed());
     UndoPlanner.Result back =
         UndoPlanner.plan(
-            record
-                .changes(Set.of(), vmid -> !guest(vmid).running(), _ -> runs.reversed())
-                .guests()
-                .values(),
+            changes.guests().values(),
             seen,
             PlanningWorld.read(text),
             PlanOptions.defaults(),
             KnownKeys.builtIn(),
-            (_, _, _) -> {
-              throw new AssertionError("no backup is needed");
-            });
+            BACKUPS);
     run(undo, withRestarts(back.plan()), null, Fault.NONE, -1);
     var judge =
         new GuestTextJudge(vmid ->
@@ -206,6 +305,10 @@ final class PaperCluster {
         .open()
         .forEach(owed ->
             change(one -> one.isSame(owed.open()) ? one.without(owed.undoneBy(undo)) : one));
+    endRestore(RestoreProgress::isHarmless);
+    return Stream.concat(
+            back.remains().stream(), UndoRemainders.of(record, undo, changes, seen).stream())
+        .toList();
   }
 
   private void change(UnaryOperator<OpenRequest> change) {
@@ -221,6 +324,11 @@ final class PaperCluster {
     String id = "run-" + runs.size();
     var begun =
         new NewRun(request, plan, plan.steps(), seen, PlanningWorld.read(text), List.copyOf(open));
+    Inventory before = seen;
+    OpenRequest duties =
+        begun
+            .open(OpenRequest.Folder.ANY, now)
+            .with(RestoreProgress.duties(request, plan, seen, _ -> restoreLeft(), now));
     List<JournalRecord> journal =
         new ArrayList<>(
             List.of(
@@ -247,19 +355,25 @@ final class PaperCluster {
       }
     }
     for (OwedStart owed : OwedStart.dueNow(new Run(id, journal, 0))) {
-      send(PlanningWorld.step(plan, owed.step()), Fault.NONE, journal);
+      send(
+          owed.step().equals(RestartSteps.startAgainId(owed.vmid()))
+              ? RestartSteps.startAgain(PlanningWorld.step(plan, owed.stop().step()))
+              : PlanningWorld.step(plan, owed.step()),
+          Fault.NONE,
+          journal);
     }
     journal.add(
         new JournalRecord.RunEnded(
             now, fault == Fault.NONE ? "done" : fault == Fault.FAILS ? "failed" : "settled", ""));
     runs.add(new Run(id, journal, 0));
-    change(begun::leftOf);
+    change(one -> begun.leftOf(one).replacedBy(duties));
     open.add(
         new Owed(
-            begun
-                .open(OpenRequest.Folder.ANY, now)
-                .without(duty -> fault == Fault.NONE && duty instanceof Duty.Changes),
+            duties.without(duty -> fault == Fault.NONE && duty instanceof Duty.Changes),
             runs.getLast()));
+    endRestore(one ->
+        duties.has(Duty.Restore.class)
+            && (fault == Fault.NONE || !one.isLeftToResume(before, PlanningWorld.read(text))));
     change(one ->
         one.without(duty ->
             duty instanceof Duty.Start(int vmid, _)
@@ -268,16 +382,26 @@ final class PaperCluster {
 
   /** A restart or move that fails does its worst: it takes effect, and leaves the guest off. */
   private void send(Step step, Fault fault, List<JournalRecord> journal) {
-    var call = (Operation.Call) step.operation();
-    if (!call.makesGuest()) {
+    Operation sent = step.operation();
+    if (sent instanceof Operation.Call call && !call.makesGuest()) {
       journal.add(
           new JournalRecord.Changing(
               now, step.id(), CallFields.of(call, guest(call.vmid()), Map.of())));
     }
-    journal.add(new JournalRecord.Intent(now, step.id(), 1, call, step.node(), null, ""));
+    journal.add(new JournalRecord.Intent(now, step.id(), 1, sent, step.node(), null, ""));
     if (fault == Fault.NONE || fault == Fault.KILLED_AFTER) {
       seen = PredictedState.after(seen, List.of(step), now);
+      if (step.restores()) {
+        // A prediction doesn't know what a backup holds.
+        var all = new TreeMap<>(seen.guests());
+        all.put(step.vmid(), guest(step.vmid()).withConfig(BACKUPS.in("", GuestType.LXC, "")));
+        seen = seen.withGuests(all);
+      }
+      if (step.restores() || sent instanceof Operation.Rollback || sent instanceof PatchOperation) {
+        rewritten.add(Integer.toString(step.vmid()));
+      }
     } else if (fault == Fault.FAILS
+        && sent instanceof Operation.Call call
         && (call instanceof Operation.Reboot || call instanceof Operation.Migrate)) {
       seen =
           PredictedState.after(

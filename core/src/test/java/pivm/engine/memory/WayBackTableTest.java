@@ -2,8 +2,11 @@ package pivm.engine.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DynamicTest;
@@ -11,7 +14,10 @@ import org.junit.jupiter.api.TestFactory;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.PlanningWorld;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
+import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.request.Request;
 
 /** Each request, with each fault at each of its steps, and each way on or back. */
@@ -39,6 +45,20 @@ class WayBackTableTest {
                   200, "name: db\ncores: 2\nmemory: 1024\nscsi0: ceph:vm-200-disk-0,size=8G");
       IntStream.of(101, 102, 103)
           .forEach(vmid -> world.runningContainer(vmid, container.formatted(vmid)));
+      var old =
+          new TreeMap<>(
+              Map.of("hostname", "c102", "cores", "2", "rootfs", "ceph:vm-102-disk-0,size=8G"));
+      world
+          .with(
+              102,
+              guest ->
+                  guest.withSnapshots(
+                      List.of(new Snapshot("old", Instant.EPOCH, "", null, false, null, old))))
+          .free("local", 1L << 40)
+          .holds(
+              "pve-01",
+              PlanningWorld.backup(
+                  "local:backup/vzdump-lxc-101-2026_01_01-00_00_00.tar.zst", 101, 1));
       return new PaperCluster(world.inventory(), MANIFEST);
     }
 
@@ -73,6 +93,20 @@ class WayBackTableTest {
           action("shutdowns", new GuestActionPlanner.Shutdown(60), 101, 102),
           action("moves", new GuestActionPlanner.Migrate("pve-02"), 101, 104, 200));
 
+  private static final List<Row> ON_DATA =
+      List.of(
+          action("a rollback", new GuestActionPlanner.Rollback("old"), 102),
+          new Row(
+              "a restore",
+              MANIFEST,
+              new Request.Restore(101, RestoreOptions.LATEST.startingAgain())),
+          new Row(
+              "updates", MANIFEST, new Request.UpdateContainers(new TreeSet<>(List.of(101, 102)))));
+
+  private interface Check {
+    void of(Row row, PaperCluster.Fault fault, int step);
+  }
+
   private static Row edit(String name, String from, String to) {
     return new Row(
         name,
@@ -86,9 +120,19 @@ class WayBackTableTest {
 
   @TestFactory
   List<DynamicTest> anUndoGivesTheStateBeforeAndAResumeThatOfASuccess() {
+    return cells(ROWS, WayBackTableTest::check);
+  }
+
+  @TestFactory
+  List<DynamicTest> dataIsRewrittenOnceAndAnUndoSaysThatItStays() {
+    return cells(ON_DATA, WayBackTableTest::checkData);
+  }
+
+  private static List<DynamicTest> cells(List<Row> rows, Check check) {
     List<DynamicTest> cells = new ArrayList<>();
-    for (Row row : ROWS) {
+    for (Row row : rows) {
       List<Step> steps = row.edited().plan(row.request).steps();
+      assertThat(row.edited().plan(row.request).obstacles()).as(row.name).isEmpty();
       assertThat(steps).as(row.name).isNotEmpty();
       for (PaperCluster.Fault fault : PaperCluster.Fault.values()) {
         IntStream.range(0, fault == PaperCluster.Fault.NONE ? 1 : steps.size())
@@ -96,7 +140,7 @@ class WayBackTableTest {
                 cells.add(
                     DynamicTest.dynamicTest(
                         row.name + ", " + fault + " " + steps.get(step).id(),
-                        () -> check(row, fault, step))));
+                        () -> check.of(row, fault, step))));
       }
     }
     return cells;
@@ -116,5 +160,37 @@ class WayBackTableTest {
         .isEqualTo(row.after(PaperCluster.Fault.NONE, 0).state());
     resumed.undo();
     assertThat(resumed.state()).as("resume and undo").isEqualTo(before);
+  }
+
+  private static void checkData(Row row, PaperCluster.Fault fault, int step) {
+    checkUndoOfData(row, row.after(fault, step));
+
+    PaperCluster resumed = row.after(fault, step);
+    // A restore that fails before it touches its guest is given up.
+    boolean givenUp =
+        fault == PaperCluster.Fault.FAILS
+            && row.request instanceof Request.Restore
+            && resumed.restore() == null;
+    PaperCluster expected = givenUp ? row.cluster() : row.after(PaperCluster.Fault.NONE, 0);
+    resumed.resume();
+    assertThat(resumed.state()).as("resume").isEqualTo(expected.state());
+    assertThat(resumed.rewritten()).as("data after the resume").isEqualTo(expected.rewritten());
+    checkUndoOfData(row, resumed);
+  }
+
+  private static void checkUndoOfData(Row row, PaperCluster cluster) {
+    List<String> rewritten = cluster.rewritten();
+    List<UndoRemainder> remains = cluster.undo();
+    assertThat(cluster.rewritten()).as("data after the undo").isEqualTo(rewritten);
+    rewritten.forEach(vmid -> assertThat(remains).anyMatch(one -> one.subject().contains(vmid)));
+    if (cluster.restore() != null) {
+      // A guest that is overwritten has no way back, only the way on.
+      assertThat(remains).isNotEmpty();
+      cluster.resume();
+    } else if (rewritten.isEmpty()) {
+      assertThat(cluster.state()).as("undo").isEqualTo(row.cluster().state());
+    }
+    assertThat(cluster.running()).as("power after the undo").isEqualTo(row.cluster().running());
+    assertThat(cluster.state()).endsWith(MANIFEST);
   }
 }
