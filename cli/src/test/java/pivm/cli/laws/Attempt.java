@@ -258,7 +258,10 @@ final class Attempt {
         ExitCode.DONE,
         shown.out(),
         String.join(
-            "", Words.all("(?m)^((?:warning:|note:|Left out:|Only root@pam) .*\\n)", shown.err())));
+            "",
+            Words.all(
+                "(?m)^((?:warning:|note:|Left out:|Next: pivm network|Only root@pam) .*\\n)",
+                shown.err())));
   }
 
   private Run ended(boolean approved, Result... results) {
