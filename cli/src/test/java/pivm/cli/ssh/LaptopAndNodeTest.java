@@ -119,6 +119,29 @@ class LaptopAndNodeTest {
   }
 
   @Test
+  void aHoldFromATimeWithoutQuorumIsSentByAnApplyThatItBlocks() {
+    done(laptop, "guest set 100 cores=2");
+    simulation.cluster().change(all -> all.loseQuorum(true));
+    assertThat(done(laptop, "guest hold 100")).contains("doesn't reach other machines");
+    simulation.cluster().change(all -> all.loseQuorum(false));
+
+    assertThat(run(laptop, "apply --yes")).contains("on hold", "Nothing was changed");
+
+    assertThat(timerChangesTheGuest()).isFalse();
+  }
+
+  @Test
+  void anUnwritableClusterFileSystemIsNotBlamedOnTheStateFolder() throws IOException {
+    Path locks = Files.createDirectories(folder.resolve("pve/priv/lock"));
+    Files.delete(locks);
+    Files.createFile(locks);
+
+    assertThat(run(node, "guest hold 100"))
+        .contains("exit=FAILED", "to the cluster file system")
+        .doesNotContain("STATE_DIR");
+  }
+
+  @Test
   void aRollbackBindsTheTimerUntilItsOwnEntryIsCorrected() {
     done(laptop, "guest set 100 cores=2 --apply --yes");
     done(laptop, "rollback 100 --yes");

@@ -87,6 +87,15 @@ record RequestApplier(
     }
   }
 
+  /** False if a person has declined the steps, since nothing may be written then. */
+  private boolean sharesHoldsWithoutRun(ReviewedPlan reviewed) {
+    Actor actor = parts.context().actor();
+    boolean nothingToDecide =
+        reviewed.runnable().isEmpty() && reviewed.openConfirmations().isEmpty();
+    return !reviewed.isReadOnly()
+        && (actor instanceof Actor.Timer || (actor instanceof Actor.Human && nothingToDecide));
+  }
+
   private ApplyOutcome inOrder(Request request, List<String> ids, ApplyClient client, Turn turn)
       throws InterruptedException {
     var answers =
@@ -94,8 +103,7 @@ record RequestApplier(
     Decided decided = decided(request, client, turn, answers);
     PreparedPlan prepared = decided.plan();
     if (!(decided.decision() instanceof PlanDecision.Run decision)) {
-      if (parts.context().actor() instanceof Actor.Timer
-          && !prepared.planned().reviewed().isReadOnly()) {
+      if (sharesHoldsWithoutRun(prepared.planned().reviewed())) {
         // A hold that only this machine knows may be the very reason why nothing runs.
         parts.context().books().share(prepared.planned().request(), Set.of());
       }

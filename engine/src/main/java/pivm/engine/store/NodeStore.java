@@ -170,9 +170,10 @@ public final class NodeStore implements Store {
             + name
             + " to the cluster file system: "
             + (why instanceof AccessDeniedException
-                ? "it can't be written without quorum"
+                ? "it can't be written without quorum; to check, run pvecm status"
                 : why.getMessage()),
-        why);
+        // A FileSystemException as the cause would be reported as a fault of the state folder.
+        new IOException(why));
   }
 
   /**
