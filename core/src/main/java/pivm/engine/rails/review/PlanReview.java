@@ -421,10 +421,14 @@ final class PlanReview {
                   "won't be stopped, because "
                       + start.id()
                       + ", which would start it again, is blocked"));
-          // The next pass doesn't reach the start, so its reasons would be lost.
+          // The next pass doesn't reach the steps after the stop, so their reasons would be lost.
           verdicts.stream()
-              .filter(
-                  one -> one.isBlocked() && start.id().equals(one.step()) && !forced.contains(one))
+              .filter(one ->
+                  one.isBlocked()
+                      && one.step() != null
+                      && before.contains(one.step())
+                      && StepOrder.withAncestors(plan.steps(), one.step()).contains(stop.id())
+                      && !forced.contains(one))
               .forEach(forced::add);
           found = true;
         }

@@ -76,6 +76,22 @@ class PlanReviewTest {
   }
 
   @Test
+  void aStepBetweenAStopAndItsStartKeepsItsReason() {
+    World world = world().entry(210, DesiredGuest.Restart.ALLOWED, false).preflight(210);
+    world.step("shutdown", new Operation.Shutdown(LXC, 210, 60));
+    world.step(
+        "configure",
+        new Operation.Configure(
+            LXC, 210, World.settings("mp0=missing:vm-210-disk-7,mp=/data"), World.set()),
+        "shutdown");
+    world.step("start", new Operation.Start(LXC, 210), "configure");
+    assertThat(world.review().verdicts())
+        .filteredOn(Verdict::isBlocked)
+        .extracting(Verdict::step)
+        .containsOnlyOnce("210/shutdown", "210/configure");
+  }
+
+  @Test
   void aGuestThatIsStoppedForTwoStartsIsNamedOnce() {
     World world = world().entry(210, DesiredGuest.Restart.ALLOWED, false).preflight(210);
     world.step("shutdown", new Operation.Shutdown(LXC, 210, 60));
