@@ -412,6 +412,9 @@ final class FormerConfig {
     if (key.holdsVolume()) {
       DiskSetting former = read(name, before);
       parts.removeAll(Set.of("file", "volume", "size"));
+      if (hasOutdatedSize(read(name, present), former)) {
+        now = now.with("size", was.get("size"));
+      }
       if (former instanceof DiskSetting.CdRom
           && read(name, after) instanceof DiskSetting.CdRom inserted
           && !former.volume().equals(inserted.volume())
@@ -444,6 +447,20 @@ final class FormerConfig {
       }
     }
     values.put(name, now.print());
+  }
+
+  /** A pending value brings back the size that its disk had then, but the volume doesn't shrink. */
+  private static boolean hasOutdatedSize(
+      @Nullable DiskSetting present, @Nullable DiskSetting former) {
+    if (!(present instanceof DiskSetting.Attach) || former == null) {
+      return false;
+    }
+    Long now = present.bytes();
+    Long before = former.bytes();
+    return present.volume().equals(former.volume())
+        && now != null
+        && before != null
+        && now < before;
   }
 
   private boolean isAsSet(
