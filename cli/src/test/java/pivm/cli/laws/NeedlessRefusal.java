@@ -25,6 +25,7 @@ final class NeedlessRefusal {
       return List.of();
     }
     Dump before = scene.dump();
+    long failing = failingReplications(scene);
     scene.note("## the refused steps, by hand");
     if (!commands.stream().allMatch(command -> scene.type(command).isEmpty())) {
       return List.of();
@@ -37,6 +38,7 @@ final class NeedlessRefusal {
             && forced.before().tasksUntil(forced.after()).values().stream().allMatch("OK"::equals)
             && restart(scene, forced)
             && disksStayMoved(commands, scene.dump())
+            && keepsReplicating(scene, failing)
         ? List.of(
             Law.FINISHED.broken("a needless refusal: " + plan.blocks().getFirst().text("message")))
         : List.of();
@@ -60,5 +62,18 @@ final class NeedlessRefusal {
             Words.all("^(?:qm disk move|pct move-volume) (\\d+ \\w+ \\w\\S*)", command).stream())
         .map(Words::split)
         .allMatch(move -> after.guest(move.get(0), move.get(1)).contains(move.get(2) + ":"));
+  }
+
+  private static boolean keepsReplicating(Scene scene, long failingBefore) {
+    scene.testbed.pass(Duration.ofHours(1));
+    return failingReplications(scene) <= failingBefore;
+  }
+
+  private static long failingReplications(Scene scene) {
+    return scene.testbed.get("/nodes").objects().stream()
+        .flatMap(node ->
+            scene.testbed.get("/nodes/" + node.text("node") + "/replication").objects().stream())
+        .filter(job -> job.text("error") != null)
+        .count();
   }
 }

@@ -162,8 +162,9 @@ final class Referee {
   }
 
   private Run undo(Run run, Manner manner, Random random) {
-    // A plain undo passes over a run that only concerns snapshots.
-    boolean plain = manner.kills() && !run.command().getFirst().equals("snapshot");
+    // A plain undo passes over a run that only concerns snapshots or backups.
+    boolean plain =
+        manner.kills() && !Words.join(run.command()).matches("(snapshot|guest backup) .*");
     Run undo =
         judged(
             Order.of(plain ? "undo" : "undo " + scene.lastRun),
