@@ -100,7 +100,9 @@ class RecreationPlannerTest {
     assertThat(step(plan, "999/return-scsi1").after()).contains("310/create");
     assertThat(fields(plan)).doesNotContain("scsi1");
     assertThat(plan.changes().getFirst().notes())
-        .containsExactly("scsi1 (local-lvm:vm-310-disk-1) is kept with its data");
+        .containsExactly(
+            "scsi1 (local-lvm:vm-310-disk-1) is kept with its data",
+            "it is started, as its entry says");
     assertThat(plan.basis()).containsOnlyKeys(310, 999);
   }
 
