@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,9 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 
 /** If a change breaks a guest, its previous configuration is restored once. */
 @Tag("long")
@@ -84,6 +87,15 @@ class BrokenGuestTest {
     assertThat(broken.exit()).isNotEqualTo(ExitCode.DONE);
     assertThat(value("agent")).isEqualTo("1");
     assertThat(value("tags")).isEqualTo("unset");
+    Map<String, String> copy =
+        simulation
+            .cluster()
+            .with(cluster ->
+                Objects.requireNonNull(
+                    Objects.requireNonNull(cluster.findGuest(101))
+                        .config()
+                        .snapshot(OwnSnapshot.NAME)));
+    assertThat(copy).as("the safety copy").containsEntry("agent", "1");
 
     assertThat(pivm.run("plan").out()).contains("it didn't work after run");
     assertThat(pivm.run("apply", "--yes").exit()).isNotEqualTo(ExitCode.DONE);
@@ -223,8 +235,7 @@ class BrokenGuestTest {
     assertThat(value("args")).isEqualTo("unset");
   }
 
-  @Test
-  void aVmThatNoLongerShutsDownIsPoweredOffForItsRevert() throws IOException {
+  private void hangsWithoutAgent() {
     simulation
         .cluster()
         .intercept((request, answer) -> {
@@ -236,7 +247,35 @@ class BrokenGuestTest {
           }
           return answer.apply(request);
         });
+  }
 
+  @Test
+  void aDiskThatKeepsAVmFromBootingIsTakenAway() throws IOException {
+    hangsWithoutAgent();
+    InProcess.Result broken = apply("2s", "\"agent\": \"0\", \"sata1\": \"local-lvm:1\"");
+    assertThat(broken.err())
+        .as("%s", broken)
+        .contains("It is being reverted")
+        .doesNotContain("Not everything");
+    assertThat(value("sata1")).isEqualTo("unset");
+    assertThat(value("agent")).isEqualTo("1");
+  }
+
+  @Test
+  void aRestartThatFailsForAnotherReasonEndsInNoPowerOff() throws IOException {
+    simulation
+        .cluster()
+        .intercept((request, answer) ->
+            request.path().endsWith("/status/reboot") && value("agent").equals("0")
+                ? SimResponse.empty(500, "hookscript error for 101 on pre-stop")
+                : answer.apply(request));
+    assertThat(apply("2s", "\"agent\": \"0\"").err()).contains("Not everything was reverted");
+    assertThat(value("agent")).isEqualTo("0");
+  }
+
+  @Test
+  void aVmThatNoLongerShutsDownIsPoweredOffForItsRevert() throws IOException {
+    hangsWithoutAgent();
     InProcess.Result broken = apply("2s", "\"agent\": \"0\"");
 
     assertThat(broken.out()).contains("power-off");

@@ -24,6 +24,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.PendingChange;
 import pivm.engine.request.Request;
 import pivm.proxmox.GuestType;
 
@@ -235,25 +236,51 @@ public record RequestRecord(
    * to go back.
    */
   public Set<Integer> hung() {
-    List<Run> forward = forward();
     Set<Integer> restarted =
-        forward.stream()
+        forward().stream()
             .flatMap(run -> run.steps().stream())
             .filter(step ->
                 OwedStart.hasStarted(step) && !(step.operation() instanceof Operation.Migrate))
             .map(Run.StepRecord::vmid)
             .collect(Collectors.toSet());
-    return Stream.concat(
-            runs.stream().filter(run -> !forward.contains(run)), undoing.stream().map(Owed::run))
+    return attempts()
         .flatMap(run ->
             run.steps().stream()
                 .filter(step ->
                     step.operation() instanceof Operation.Reboot reboot
                         && reboot.type() == GuestType.QEMU
-                        && OwedStart.hasSpared(step, run)))
+                        && OwedStart.hasSpared(step, run)
+                        && wasIgnored(step)))
         .map(Run.StepRecord::vmid)
         .filter(restarted::contains)
         .collect(Collectors.toSet());
+  }
+
+  /** A lock or a hook script can also make a restart fail, and is no reason for a power-off. */
+  private static boolean wasIgnored(Run.StepRecord restart) {
+    JournalRecord.Outcome end = restart.outcome();
+    return end != null
+        && Stream.concat(Stream.of(end.message()), end.log().stream())
+            .anyMatch(line -> line.contains("VM quit/powerdown failed"));
+  }
+
+  /** True if an attempt to go back has left this change pending. */
+  public boolean isFromUndo(int vmid, PendingChange pending) {
+    return attempts()
+        .flatMap(run -> run.steps().stream())
+        .anyMatch(step ->
+            step.vmid() == vmid
+                && step.mayHaveEffect()
+                && step.operation() instanceof Operation.Configure sent
+                && (pending.to() == null ? sent.delete() : sent.set().keySet())
+                    .contains(pending.key()));
+  }
+
+  /** Returns the runs that have tried to go back. */
+  private Stream<Run> attempts() {
+    List<Run> forward = forward();
+    return Stream.concat(
+        runs.stream().filter(run -> !forward.contains(run)), undoing.stream().map(Owed::run));
   }
 
   /** True if an unfinished undo has destroyed the guest. */

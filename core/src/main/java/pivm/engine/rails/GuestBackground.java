@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param former the history of guests that the plan creates, and of lost ones whose VMID it renames
  * @param backupTimes the duration of a guest's last backup, if known
  * @param made see {@link QuestionBinding#made}
- * @param interruptedRestarts guests that ran until a run left them off
+ * @param interruptedRestarts guests that a run has left off since a node was last emptied
+ * @param broken guests that a run has left off, or that go back after a failed health check
  * @param halfRestored guests that an interrupted restore has left without their data disks
  * @param detached the volumes that earlier runs took from the keys that now get a new one
  * @param refusedValues the verdicts on new values whose targets had to be looked up
@@ -31,6 +32,7 @@ public record GuestBackground(
     Map<FormerMemory.Key, FormerMemory> memory,
     Set<Integer> staleLocks,
     Set<Integer> interruptedRestarts,
+    Set<Integer> broken,
     Set<Integer> halfRestored,
     Map<Integer, Map<String, String>> detached,
     List<Verdict> refusedValues) {
@@ -40,6 +42,7 @@ public record GuestBackground(
     memory = Map.copyOf(memory);
     halfRestored = Set.copyOf(halfRestored);
     staleLocks = Set.copyOf(staleLocks);
+    broken = Set.copyOf(broken);
     interruptedRestarts = Set.copyOf(interruptedRestarts);
     preflights = Collections.unmodifiableSortedMap(new TreeMap<>(preflights));
     former = Collections.unmodifiableSortedMap(new TreeMap<>(former));

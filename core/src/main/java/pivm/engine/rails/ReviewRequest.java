@@ -79,6 +79,7 @@ public record ReviewRequest(
             Set.of(),
             Set.of(),
             Set.of(),
+            Set.of(),
             Map.of(),
             List.of()),
         new ConnectionAccess(null, null, new TreeSet<>(), null),
@@ -221,6 +222,10 @@ public record ReviewRequest(
     return with(draft -> draft.interruptedRestarts = vmids);
   }
 
+  public ReviewRequest withBroken(Set<Integer> vmids) {
+    return with(draft -> draft.broken = vmids);
+  }
+
   public ReviewRequest withDetached(Map<Integer, Map<String, String>> known) {
     return with(draft -> draft.detached = known);
   }
@@ -321,6 +326,7 @@ public record ReviewRequest(
             draft.memory,
             draft.staleLocks,
             draft.interruptedRestarts,
+            draft.broken,
             draft.halfRestored,
             draft.detached,
             draft.refusedValues),
@@ -343,6 +349,7 @@ public record ReviewRequest(
     private Map<FormerMemory.Key, FormerMemory> memory;
     private Set<Integer> staleLocks;
     private Set<Integer> interruptedRestarts;
+    private Set<Integer> broken;
     private Set<Integer> halfRestored;
     private Map<Integer, Map<String, String>> detached;
     private List<Verdict> refusedValues;
@@ -363,6 +370,7 @@ public record ReviewRequest(
       memory = from.background.memory();
       staleLocks = from.background.staleLocks();
       interruptedRestarts = from.background.interruptedRestarts();
+      broken = from.background.broken();
       halfRestored = from.background.halfRestored();
       detached = from.background.detached();
       refusedValues = from.background.refusedValues();

@@ -8,12 +8,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Owed;
+import pivm.engine.memory.RequestRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -39,7 +41,6 @@ import pivm.engine.run.progress.RunResult;
 import pivm.engine.workers.health.GuestHealthChecks;
 import pivm.engine.workers.health.HealthDiagnosis;
 import pivm.engine.workspace.Workspace;
-import pivm.proxmox.config.GuestConfig;
 
 /**
  * Restores the previous configuration of guests whose health check fails after a change. Each guest
@@ -207,7 +208,8 @@ final class HealthRollback {
     unhealthy.forEach(guest -> vmids.add(guest.vmid()));
     var answers = new PlanApprovals(context, workspace);
     PreparedPlan back = planner.plan(new Request.Undo(run, vmids), answers);
-    PreparedPlan approved = approved(back, asRoot);
+    RequestRecord record = context.records().of(run);
+    PreparedPlan approved = approved(back, record, asRoot);
     for (UndoRemainder one : back.remains()) {
       workspace.remark(one.subject() + ": " + one.what());
     }
@@ -220,10 +222,11 @@ final class HealthRollback {
       }
     }
     if (steps > 0) {
-      Set<Integer> hung = context.records().of(run).hung();
+
       RunResult result =
           runner.run(approved, new RequestRecorder(context, workspace, owed).beginRevert(approved));
-      if (!result.interrupted() && !hung.containsAll(context.records().of(run).hung())) {
+      if (!result.interrupted() && !record.hung().containsAll(context.records().of(run).hung())) {
+        workspace.remark("A VM has ignored its restart, so the revert goes on with a power-off.");
         return back(owed, unhealthy, runner, asRoot);
       }
       complete &= result.succeeded();
@@ -249,18 +252,19 @@ final class HealthRollback {
    * Approving a change also approves its revert, as its question says: the restart, and taking away
    * what the change has added. Anything else needs a person.
    */
-  private PreparedPlan approved(PreparedPlan back, boolean asRoot) {
+  private PreparedPlan approved(PreparedPlan back, RequestRecord record, boolean asRoot) {
     Instant now = back.planned().request().now();
     List<Answer> approvals = new ArrayList<>(back.planned().request().approvals());
     back.planned().reviewed().openConfirmations().stream()
-        .filter(question -> question.restart() || onlyTakesBack(question, back.planned()))
+        .filter(question -> question.restart() || onlyTakesBack(question, back.planned(), record))
         .map(question ->
             new Answer(question, Answer.When.NEXT_RUN, "whoever approved the change", now, false))
         .forEach(answer -> approvals.add(asRoot ? answer.inPerson() : answer));
     return planner.answered(back, List.of(), approvals);
   }
 
-  private static boolean onlyTakesBack(Question question, PlanningResult planned) {
+  private static boolean onlyTakesBack(
+      Question question, PlanningResult planned, RequestRecord record) {
     ReviewedPlan reviewed = planned.reviewed();
     var before = new ProjectedCluster(planned.request().withPlan(reviewed.plan()));
     return !question.isAboutWholePlan()
@@ -274,15 +278,17 @@ final class HealthRollback {
                       .allMatch(kind ->
                           kind.interruptsBriefly()
                               || (TAKING_BACK.contains(kind)
-                                  && !hasPendingRemoval(planned.inventory().guest(step.vmid()))));
+                                  && !hasOthersRemoval(
+                                      planned.inventory().guest(step.vmid()), record)));
             });
   }
 
-  /** That may be somebody else's, and would take effect with the revert. */
-  private static boolean hasPendingRemoval(@Nullable ObservedGuest guest) {
-    GuestConfig config = guest == null ? null : guest.config();
-    return config != null
-        && PendingChange.of(config).stream().anyMatch(one -> one.losing() != null);
+  /** Somebody else's pending removal would take effect with the revert. */
+  private static boolean hasOthersRemoval(@Nullable ObservedGuest guest, RequestRecord record) {
+    return guest != null
+        && Stream.ofNullable(guest.config())
+            .flatMap(config -> PendingChange.of(config).stream())
+            .anyMatch(one -> one.losing() != null && !record.isFromUndo(guest.vmid(), one));
   }
 
   private void hold(List<Duty.Check> unhealthy, String run) {

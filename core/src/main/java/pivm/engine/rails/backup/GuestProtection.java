@@ -303,10 +303,9 @@ public final class GuestProtection {
     return true;
   }
 
-  /** Settings alone need no new copy of a guest that a failed change has left off. */
+  /** Settings alone need no new copy of a guest that a change has broken. */
   private boolean keepsCopy(ObservedGuest of) {
-    if (of.running()
-        || !request.background().interruptedRestarts().contains(vmid)
+    if (!request.background().broken().contains(vmid)
         || steps.stream().anyMatch(step -> step.operation() instanceof Operation.Migrate)
         || !changes.stream()
             .map(Step::operation)
@@ -322,7 +321,7 @@ public final class GuestProtection {
       String note = "the way back is still the " + copy.form().noun() + " " + copy.id();
       safeguards.allowed(
           changes.getFirst(),
-          vmid + " was left off by a run, so " + note,
+          vmid + " hasn't worked since a run, so " + note,
           new VerdictDetail.Protection(VerdictDetail.Substitute.EARLIER_COPY, note));
     }
     return copy != null;

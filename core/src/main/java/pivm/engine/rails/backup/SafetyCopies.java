@@ -129,8 +129,8 @@ public record SafetyCopies(List<SafetyCopy> all, String newestBackup) {
   }
 
   /**
-   * Returns the copy that still protects a guest which a failed change has left off; null if there
-   * is none. A new one would replace the working state with the broken one, and prolong the outage.
+   * Returns the copy that still protects a guest which a change has broken; null if there is none.
+   * A new one would replace the working state with the broken one, and prolong the outage.
    *
    * @param since older copies aren't used
    */

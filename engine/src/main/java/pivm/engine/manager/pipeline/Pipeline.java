@@ -560,12 +560,11 @@ public final class Pipeline {
             .withInterruptedRestarts(
                 plan.steps().stream()
                         .noneMatch(step ->
-                            (step.operation() instanceof Operation.Start
-                                    && inventory.cluster().isOutOfService(step.node()))
-                                || Stream.ofNullable(inventory.guest(step.vmid()))
-                                    .anyMatch(one -> !one.running()))
+                            step.operation() instanceof Operation.Start
+                                && inventory.cluster().isOutOfService(step.node()))
                     ? Set.of()
                     : context.requests().owedStartsSinceDrain())
+            .withBroken(context.requests().broken(plan, inventory, input.undone()))
             .withFormerMemory(
                 plan.steps().stream().anyMatch(Step::onGuest)
                     ? new FormerMemories(context.store())

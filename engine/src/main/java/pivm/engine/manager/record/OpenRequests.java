@@ -1,6 +1,7 @@
 package pivm.engine.manager.record;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -24,6 +25,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
@@ -67,6 +69,32 @@ public record OpenRequests(Store store, TimeSource time) {
     return owed(Duty.Start.class).stream()
         .flatMap(one -> one.starts().stream())
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /**
+   * Returns those of a plan's guests that a request has left off, or that go back before they have
+   * passed their health check.
+   *
+   * @param undone the guests that the plan takes back
+   */
+  public Set<Integer> broken(Plan plan, Inventory inventory, Set<Integer> undone) {
+    Set<Integer> broken =
+        plan.steps().stream()
+            .flatMap(step -> Stream.ofNullable(inventory.guest(step.vmid())))
+            .filter(guest -> !guest.running())
+            .map(ObservedGuest::vmid)
+            .collect(Collectors.toCollection(HashSet::new));
+    if (!broken.isEmpty()) {
+      broken.retainAll(owedStarts());
+    }
+    if (!undone.isEmpty()) {
+      owed(Duty.Check.class).stream()
+          .flatMap(one -> one.checks().stream())
+          .map(Duty.Check::vmid)
+          .filter(undone::contains)
+          .forEach(broken::add);
+    }
+    return broken;
   }
 
   /** Leaves out the guests that were off already when a node was last emptied. */
@@ -199,13 +227,15 @@ public record OpenRequests(Store store, TimeSource time) {
   /** Ends the duty to delete the snapshots that are gone. */
   private void checkCleanUps(Observer observer) {
     for (Owed owed : owed(Duty.CleanUp.class)) {
+      if (owed.run().ended() == null) {
+        continue;
+      }
       for (Duty.CleanUp duty : owed.open().duties(Duty.CleanUp.class)) {
         try {
           var vmid = new TreeSet<>(List.of(duty.vmid()));
           Inventory seen = observer.observe(ObservationRequest.of(vmid));
-          if (owed.run().ended() != null
-              && duty.isMet(
-                  observer.details(seen, PlanningNeeds.forReview(vmid, seen)).guest(duty.vmid()))) {
+          if (duty.isMet(
+              observer.details(seen, PlanningNeeds.forReview(vmid, seen)).guest(duty.vmid()))) {
             end(owed.open(), duty::equals);
           }
         } catch (ProxmoxException unread) {
@@ -217,6 +247,9 @@ public record OpenRequests(Store store, TimeSource time) {
 
   /** Takes guests out of the requests that have left them off, so that nothing starts them. */
   public void keepStopped(Set<Integer> vmids) {
+    if (vmids.isEmpty()) {
+      return;
+    }
     Set<Address> taken =
         owedStarts().stream()
             .filter(vmids::contains)
