@@ -708,6 +708,10 @@ public final class ApplyFlow implements ApplyClient {
       if (!printsResult) {
         return ExitCode.DONE;
       }
+      if (!outcome().unreverted().isEmpty()) {
+        outcome().unreverted().forEach(broken -> print(broken + "."));
+        return ExitCode.FAILED;
+      }
       DelayedEffects delayed = DelayedEffects.of(outcome());
       print(
           !delayed.isEmpty()

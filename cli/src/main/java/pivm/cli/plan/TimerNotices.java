@@ -40,6 +40,12 @@ final class TimerNotices {
     if (run != null && summary != null) {
       boolean failed = run.count(StepStatus.FAILED) + run.count(StepStatus.UNSETTLED) > 0;
       notices.sendOnce(PlanNotices.of(summary, failed, run.run()).on(pages), now);
+      for (String broken : outcome.unreverted()) {
+        notices.sendOnce(
+            new Notice(Notice.Event.FAILED, broken + ".", List.of(), "pivm undo " + run.run())
+                .on(pages),
+            now);
+      }
       List<String> leftOut = outcome.leftOut();
       if (!failed && !leftOut.isEmpty()) {
         String title =

@@ -120,7 +120,10 @@ class BrokenGuestTest {
           }
           return answer.apply(request);
         });
-    assertThat(apply("2s", "\"agent\": \"0\"").err()).contains("Not everything was reverted");
+    InProcess.Result broken = apply("2s", "\"agent\": \"0\"");
+    assertThat(broken.err()).contains("Not everything was reverted");
+    assertThat(broken.out()).contains("its change wasn't reverted").doesNotContain("Verified");
+    assertThat(broken.exit()).isEqualTo(ExitCode.FAILED);
     assertThat(value("agent")).isEqualTo("0");
   }
 

@@ -1,5 +1,7 @@
 package pivm.engine.manager;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -8,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.memory.Duty;
 import pivm.engine.memory.OwedStart;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
@@ -25,6 +28,44 @@ import pivm.engine.run.progress.StepResult;
  */
 public record ApplyOutcome(
     PreparedPlan prepared, @Nullable RunResult run, @Nullable PlanningResult left) {
+  private static final String HEALTH_CHECK = "/health-check";
+
+  /**
+   * Counts failed health checks as failed steps, unless a revert has left a difference that shows
+   * the failure.
+   */
+  ApplyOutcome withFailed(List<Duty.Check> checks) {
+    if (run == null || left == null) {
+      return this;
+    }
+    List<StepResult> steps = new ArrayList<>(run.steps());
+    for (Duty.Check check : checks) {
+      if (hasSteps(prepared.planned(), check.vmid()) && !hasSteps(left, check.vmid())) {
+        steps.add(
+            new StepResult(
+                check.vmid() + HEALTH_CHECK,
+                StepStatus.FAILED,
+                check.subject() + " fails its health check, and its change wasn't reverted",
+                Duration.ZERO,
+                List.of()));
+      }
+    }
+    return new ApplyOutcome(
+        prepared, new RunResult(run.run(), steps, run.interrupted(), run.tooManyFailures()), left);
+  }
+
+  /** Returns a sentence for each guest that keeps the change which has broken it. */
+  public List<String> unreverted() {
+    return Stream.ofNullable(run)
+        .flatMap(one -> one.steps().stream())
+        .filter(step -> step.step().endsWith(HEALTH_CHECK))
+        .map(StepResult::message)
+        .toList();
+  }
+
+  private static boolean hasSteps(PlanningResult planned, int vmid) {
+    return planned.plan().steps().stream().anyMatch(step -> step.vmid() == vmid);
+  }
 
   /** Returns the guests for which all steps succeeded, even if steps for other guests failed. */
   public SortedSet<Integer> wellDone(SortedSet<Integer> guests) {

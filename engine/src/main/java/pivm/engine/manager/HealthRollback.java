@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -136,16 +137,20 @@ final class HealthRollback {
    * before it.
    *
    * @param asRoot true if the runner still has the login of root, who has approved the run
+   * @return the guests that have failed their check
    */
-  void after(Runner runner, boolean asRoot) throws InterruptedException {
+  List<Duty.Check> after(Runner runner, boolean asRoot) throws InterruptedException {
+    List<Duty.Check> failed = new ArrayList<>();
     for (Owed owed : context.requests().owed(Duty.Check.class)) {
       if (!owed.checks().isEmpty()) {
-        after(owed, runner, asRoot);
+        failed.addAll(after(owed, runner, asRoot));
       }
     }
+    return failed;
   }
 
-  private void after(Owed owed, Runner runner, boolean asRoot) throws InterruptedException {
+  private List<Duty.Check> after(Owed owed, Runner runner, boolean asRoot)
+      throws InterruptedException {
     Run run = owed.run();
     JournalRecord.RunEnded end = run.ended();
     var health = new TreeMap<Integer, GuestHealth>();
@@ -194,6 +199,7 @@ final class HealthRollback {
         .end(
             owed.open(),
             duty -> duty instanceof Duty.Check check && (tooOld || !unseen.contains(check.vmid())));
+    return unhealthy;
   }
 
   /**
@@ -236,7 +242,9 @@ final class HealthRollback {
     }
     if (!complete) {
       workspace.remark(
-          "Not everything was reverted. To see what is left: pivm undo --dry-run " + run);
+          "Not everything was reverted. To go back: pivm undo "
+              + run
+              + vmids.stream().map(vmid -> " " + vmid).collect(Collectors.joining()));
     }
     List<Duty.Check> later =
         unhealthy.stream()

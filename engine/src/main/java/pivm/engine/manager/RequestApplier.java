@@ -29,6 +29,7 @@ import pivm.engine.manager.order.ScheduleOutlook;
 import pivm.engine.manager.order.WindowRestarts;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.model.plan.StepStatus;
@@ -166,11 +167,13 @@ record RequestApplier(
         closeUndo(approved);
       }
       switchedBack(prepared, approved).after(request, result);
-      rollback().after((back, line) -> run(turn, back, unanswered(), line), turn.hasRootLogin());
+      List<Duty.Check> failed =
+          rollback()
+              .after((back, line) -> run(turn, back, unanswered(), line), turn.hasRootLogin());
       client.leftOff(recorder.leftOff(begun), result);
       @Nullable PlanningResult left = left(approved, answers);
 
-      return new ApplyOutcome(approved, result, left);
+      return new ApplyOutcome(approved, result, left).withFailed(failed);
     } catch (PivmException failure) {
       turn.atEnd(() -> {});
       throw afterChanges(failure, result);
