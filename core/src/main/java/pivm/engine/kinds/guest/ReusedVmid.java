@@ -83,7 +83,11 @@ public final class ReusedVmid {
     }
     List<String> declared =
         macs(NetworkCard.of(entry.type(), new TreeMap<>(Setting.values(entry.settings()))));
-    if (!Collections.disjoint(declared, macs(NetworkCard.of(config)))) {
+    // An import declares pending values.
+    if (Stream.of(config.values(), config.nextValues())
+        .anyMatch(values ->
+            !Collections.disjoint(
+                declared, macs(NetworkCard.of(guest.type(), new TreeMap<>(values)))))) {
       return List.of();
     }
     if (!declared.isEmpty()) {

@@ -3,12 +3,15 @@ package pivm.engine.kinds.guest.adopt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.GuestPlanner;
+import pivm.engine.kinds.guest.PlanningWorld;
+import pivm.engine.kinds.guest.ReusedVmid;
 import pivm.engine.kinds.guest.adopt.GuestImport.Form;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Cluster;
@@ -16,11 +19,13 @@ import pivm.engine.model.inventory.ConfigFingerprint;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
@@ -115,6 +120,18 @@ final class GuestImportPropertyTest {
         assertThat(reported(plan)).as("%s: %s\n%s", configs, guest.config(), manifest).isEmpty();
       }
     }
+  }
+
+  @Test
+  void aGuestWithAPendingNameAndCardIsStillItsEntrysGuest() {
+    PlanningWorld world = PlanningWorld.standard();
+    world.runningContainer(
+        210, "hostname: old\nhostname> web\nnet0> name=eth0,hwaddr=BC:24:11:00:00:01");
+    ObservedGuest guest = Objects.requireNonNull(world.inventory().guest(210));
+    String manifest =
+        ManifestWriter.manifest(List.of(GuestImport.entry(guest, CLUSTER, Form.COMPLETE).json()));
+    DesiredGuest entry = ManifestReader.read("imported.json", manifest).value().guests().getFirst();
+    assertThat(ReusedVmid.problem(entry, guest, DeclaredBefore.UNKNOWN)).isNull();
   }
 
   private static List<String> reported(Plan plan) {
