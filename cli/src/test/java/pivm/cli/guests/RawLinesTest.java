@@ -65,8 +65,18 @@ class RawLinesTest extends GuestFilesScene {
   }
 
   @Test
-  void aStartAppliesWhatWaitsOrSaysThatItStays() throws IOException {
+  void aStartOnlyReplacesLinesThatItKnowsToBeItsOwn() throws IOException {
     container("'lxc': []");
+    done("apply", "--yes");
+    done("guest", "stop", "210", "--yes");
+    done("guest", "set", "210", "lxc=" + MOUNT);
+    assertThat(done("guest", "start", "210", "--yes")).contains("pivm apply 210 --ask-restarts");
+    assertThat(lines(210)).isEmpty();
+  }
+
+  @Test
+  void aStartAppliesWhatWaitsOrSaysThatItStays() throws IOException {
+    container("'lxc': ['" + DROP + "']");
     done("apply", "--yes");
     done("guest", "set", "210", "lxc=" + MOUNT, "tty=3", "cpuunits=70");
     String waits = "pivm apply 210 --ask-restarts";
@@ -89,7 +99,7 @@ class RawLinesTest extends GuestFilesScene {
     assertThat(manifest()).content().contains("running");
 
     done("undo", "--yes");
-    assertThat(lines(210)).isEmpty();
+    assertThat(lines(210)).containsExactly(DROP);
     assertThat(guest(210, Guest::isRunning)).isFalse();
   }
 

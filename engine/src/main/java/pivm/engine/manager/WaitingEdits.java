@@ -62,7 +62,7 @@ public record WaitingEdits(ClusterManager manager) {
       return act;
     }
     PlanningResult plain = manager.plan(act).planned();
-    RequestedFields edits = edits(plain);
+    RequestedFields edits = edits(plain, starts);
     if (edits.isEmpty() || !(starts || edits.guests().equals(act.vmids()))) {
       return act;
     }
@@ -92,7 +92,7 @@ public record WaitingEdits(ClusterManager manager) {
   /**
    * Returns the edits that an action's plan leaves waiting, without what was changed in Proxmox.
    */
-  private RequestedFields edits(PlanningResult plain) {
+  private RequestedFields edits(PlanningResult plain, boolean starts) {
     SortedMap<Integer, GuestConfig> differing =
         new WaitingLines(plain.desired(), plain.inventory(), manager.context().proxmox())
             .leftBy(plain.plan());
@@ -104,12 +104,13 @@ public record WaitingEdits(ClusterManager manager) {
       int vmid = change.about().address().vmid();
       GuestConfig config = differing.get(vmid);
       DesiredGuest entry = plain.desired().guest(vmid);
+      List<String> written = config == null ? null : lastWritten(vmid);
+      // People delete a line on the node when it keeps their container from starting.
       if (config != null
           && entry != null
+          && (!starts || RawLines.own(config).equals(written))
           && RawLineComparison.isEdit(
-              Objects.requireNonNull(RawLines.declared(entry)),
-              RawLines.own(config),
-              lastWritten(vmid))) {
+              Objects.requireNonNull(RawLines.declared(entry)), RawLines.own(config), written)) {
         // Even a stopped container is compared as if it ran, which tells what needs a restart.
         fields.put(
             Integer.toString(vmid),

@@ -15,7 +15,7 @@ public final class EditsAtStart {
   private EditsAtStart() {}
 
   /**
-   * @param edits the plan for the stopped container; it only starts if all of that succeeds
+   * @param edits the plan for the stopped container; it starts even if that fails
    */
   public static Plan joined(Plan edits, Plan start) {
     if (edits.steps().isEmpty() || start.steps().isEmpty()) {
@@ -48,7 +48,7 @@ public final class EditsAtStart {
         start,
         List.of(change),
         Stream.concat(
-                edits.steps().stream(), start.steps().stream().map(one -> one.requiring(first)))
+                edits.steps().stream(), start.steps().stream().map(one -> one.following(first)))
             .toList());
   }
 }
