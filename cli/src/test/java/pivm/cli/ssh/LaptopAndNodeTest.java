@@ -164,14 +164,14 @@ class LaptopAndNodeTest {
   }
 
   @Test
-  void anyMachineReleasesAHoldOnceGuestAndEntryAreGone() {
+  void theHoldOfADeletedGuestWaitsForItsRestore() {
     done(laptop, "guest hold 100");
     deleteGuest();
     run(as("timer:pivm-guests", node), "apply --yes");
     assertThat(nodesFile("consents.json")).content().contains("HELD");
     done(node, "guest forget 100");
     done(as("timer:pivm-guests", node), "apply --yes");
-    assertThat(done(laptop, "guest release 100")).contains("has no hold");
+    assertThat(done(laptop, "guest release 100")).contains("is released");
   }
 
   @Test

@@ -94,11 +94,15 @@ public record Hold(
    */
   public boolean hasLostItsGuest(@Nullable DesiredGuest declared, Inventory seen) {
     ObservedGuest present = seen.guest(vmid);
-    boolean gone = present == null ? seen.wouldShow(vmid) : guest != null && !guest.mayBe(present);
     // Another machine may hold a guest that it has yet to create or restore.
+    boolean gone =
+        present == null
+            ? seen.wouldShow(vmid) && (declared != null || !isForAnyEntry())
+            : guest != null && !guest.mayBe(present);
+
     return gone
         && (guest == null
-            ? declared == null && !isForAnyEntry()
+            ? declared == null
             : declared == null
                 || !(guest.mayBeNamed(declared.hostname()) || entry.equals(entry(declared))));
   }

@@ -21,7 +21,8 @@ class HeldGuestTest {
           the same guest               | web 1 |       | web 1 |       | false
           renamed                      | web 1 |       | db 1  | db    | false
           a new card                   | web 1 |       | web 2 |       | false
-          gone                         | web 1 |       |       |       | true
+          gone                         | web 1 | web   |       |       | true
+          gone, and held elsewhere     | web 1 |       |       |       | false
           gone, but still declared     | web 1 |       |       | web   | false
           a new entry                  | web 1 |       |       | db    | true
           replaced                     | web 1 |       | db 2  |       | true

@@ -111,7 +111,7 @@ public final class RollbackHolds implements PlanRenewal {
       if (made.size() == planned.size()) {
         if (!made.isEmpty() && result.succeeded() && matches(vmid)) {
           shorten(vmid);
-        } else if (!made.isEmpty() && result.succeeded()) {
+        } else if (!made.isEmpty()) {
           // The guest may now have another name and MAC address, by which its hold knows it.
           hold(vmid, snapshot);
         }

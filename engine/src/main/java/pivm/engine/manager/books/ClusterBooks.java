@@ -125,7 +125,12 @@ public final class ClusterBooks {
     BooksVisit visit = visit(true);
     var byGuest = new TreeMap<Integer, Hold>();
     Map<Integer, ObservedGuest> guests = guests(holds);
-    holds.forEach(hold -> byGuest.put(hold.vmid(), hold.on(HeldGuest.of(guests.get(hold.vmid())))));
+    holds.forEach(hold ->
+        byGuest.put(
+            hold.vmid(),
+            guests.containsKey(hold.vmid())
+                ? hold.on(HeldGuest.of(guests.get(hold.vmid())))
+                : hold));
     if (!holds.isEmpty()) {
       visit.write(byGuest.keySet(), byGuest, _ -> true);
     }
