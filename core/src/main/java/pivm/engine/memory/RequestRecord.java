@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
@@ -256,12 +257,15 @@ public record RequestRecord(
         .collect(Collectors.toSet());
   }
 
-  /** A lock or a hook script can also make a restart fail, and is no reason for a power-off. */
+  /**
+   * A lock, a hook script or a guest agent can also make a restart fail, and is no reason for a
+   * power-off.
+   */
   private static boolean wasIgnored(Run.StepRecord restart) {
     JournalRecord.Outcome end = restart.outcome();
     return end != null
         && Stream.concat(Stream.of(end.message()), end.log().stream())
-            .anyMatch(line -> line.contains("VM quit/powerdown failed"));
+            .anyMatch(line -> line.contains("VM quit/powerdown failed - got timeout"));
   }
 
   /** True if an attempt to go back has left this change pending. */
@@ -272,8 +276,16 @@ public record RequestRecord(
             step.vmid() == vmid
                 && step.mayHaveEffect()
                 && step.operation() instanceof Operation.Configure sent
-                && (pending.to() == null ? sent.delete() : sent.set().keySet())
-                    .contains(pending.key()));
+                && asksFor(sent, pending));
+  }
+
+  /** Proxmox reorders a device's options, but its volume or MAC address stays in front. */
+  private static boolean asksFor(Operation.Configure sent, PendingChange pending) {
+    String value = pending.to();
+    return value == null
+        ? sent.delete().contains(pending.key())
+        : (sent.set().get(pending.key()) instanceof Setting.Value(String text)
+            && text.split(",", 2)[0].equals(value.split(",", 2)[0]));
   }
 
   /** Returns the runs that have tried to go back. */

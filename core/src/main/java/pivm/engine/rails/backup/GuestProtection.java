@@ -321,7 +321,7 @@ public final class GuestProtection {
       String note = "the way back is still the " + copy.form().noun() + " " + copy.id();
       safeguards.allowed(
           changes.getFirst(),
-          vmid + " hasn't worked since a run, so " + note,
+          vmid + " isn't known to work since a run, so " + note,
           new VerdictDetail.Protection(VerdictDetail.Substitute.EARLIER_COPY, note));
     }
     return copy != null;
