@@ -265,15 +265,18 @@ class BrokenGuestTest {
   }
 
   @Test
-  void aRestartThatFailsForAnotherReasonEndsInNoPowerOff() throws IOException {
+  void onlyAPersonPowersOffAVmThatHadNoTimeToShutDown() throws IOException {
     simulation
         .cluster()
         .intercept((request, answer) ->
             request.path().endsWith("/status/reboot") && value("agent").equals("0")
-                ? SimResponse.empty(500, "hookscript error for 101 on pre-stop")
+                ? SimResponse.empty(500, "VM is paused - cannot shutdown")
                 : answer.apply(request));
     assertThat(apply("2s", "\"agent\": \"0\"").err()).contains("Not everything was reverted");
     assertThat(value("agent")).isEqualTo("0");
+    assertThat(pivm.run("undo", "101", "--yes").exit()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(pivm.confirmed("undo", "101", "--yes").exit()).isEqualTo(ExitCode.DONE);
+    assertThat(value("agent")).isEqualTo("1");
   }
 
   @Test

@@ -10,6 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -233,10 +235,20 @@ public record RequestRecord(
   }
 
   /**
-   * Returns the VMs that the request has restarted, and that then ignored the restart of an attempt
-   * to go back.
+   * Returns the VMs that the request has restarted, and that then didn't shut down in an attempt to
+   * go back. A lock or a hook script is no reason for a power-off.
    */
   public Set<Integer> hung() {
+    return notRestarted("VM quit/powerdown failed|VM is paused");
+  }
+
+  /** Returns the {@link #hung} VMs that have had the time to save their data. */
+  public Set<Integer> timedOut() {
+    return notRestarted("VM quit/powerdown failed - got timeout");
+  }
+
+  private Set<Integer> notRestarted(String cause) {
+    Predicate<String> says = Pattern.compile(cause).asPredicate();
     Set<Integer> restarted =
         forward().stream()
             .flatMap(run -> run.steps().stream())
@@ -251,21 +263,15 @@ public record RequestRecord(
                     step.operation() instanceof Operation.Reboot reboot
                         && reboot.type() == GuestType.QEMU
                         && OwedStart.hasSpared(step, run)
-                        && wasIgnored(step)))
+                        && output(step).anyMatch(says)))
         .map(Run.StepRecord::vmid)
         .filter(restarted::contains)
         .collect(Collectors.toSet());
   }
 
-  /**
-   * A lock, a hook script or a guest agent can also make a restart fail, and is no reason for a
-   * power-off.
-   */
-  private static boolean wasIgnored(Run.StepRecord restart) {
-    JournalRecord.Outcome end = restart.outcome();
-    return end != null
-        && Stream.concat(Stream.of(end.message()), end.log().stream())
-            .anyMatch(line -> line.contains("VM quit/powerdown failed - got timeout"));
+  private static Stream<String> output(Run.StepRecord step) {
+    return Stream.ofNullable(step.outcome())
+        .flatMap(end -> Stream.concat(Stream.of(end.message()), end.log().stream()));
   }
 
   /** True if an attempt to go back has left this change pending. */

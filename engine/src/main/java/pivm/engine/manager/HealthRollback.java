@@ -3,6 +3,7 @@ package pivm.engine.manager;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -23,6 +24,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
@@ -231,7 +233,8 @@ final class HealthRollback {
 
       RunResult result =
           runner.run(approved, new RequestRecorder(context, workspace, owed).beginRevert(approved));
-      if (!result.interrupted() && !record.hung().containsAll(context.records().of(run).hung())) {
+      if (!result.interrupted()
+          && !record.timedOut().containsAll(context.records().of(run).timedOut())) {
         workspace.remark("A VM has ignored its restart, so the revert goes on with a power-off.");
         return back(owed, unhealthy, runner, asRoot);
       }
@@ -262,8 +265,16 @@ final class HealthRollback {
    */
   private PreparedPlan approved(PreparedPlan back, RequestRecord record, boolean asRoot) {
     Instant now = back.planned().request().now();
+    List<String> unsafeStops =
+        back.planned().plan().steps().stream()
+            .filter(step ->
+                step.operation() instanceof Operation.Stop
+                    && !record.timedOut().contains(step.vmid()))
+            .map(Step::id)
+            .toList();
     List<Answer> approvals = new ArrayList<>(back.planned().request().approvals());
     back.planned().reviewed().openConfirmations().stream()
+        .filter(question -> Collections.disjoint(question.steps(), unsafeStops))
         .filter(question -> question.restart() || onlyTakesBack(question, back.planned(), record))
         .map(question ->
             new Answer(question, Answer.When.NEXT_RUN, "whoever approved the change", now, false))
