@@ -72,6 +72,7 @@ public final class ApplyFlow implements ApplyClient {
   private Consumer<@Nullable PlanningResult> check = _ -> {};
   private boolean unchecked;
   private boolean resumes;
+  private volatile boolean stepFailed;
   private boolean confirms = true;
   private boolean shows = true;
   private boolean printsResult = true;
@@ -297,7 +298,7 @@ public final class ApplyFlow implements ApplyClient {
       unanswered.printHint(outcome);
     }
     if (manager.context().actor() instanceof Actor.Timer) {
-      TimerNotices.send(call, outcome, summary);
+      TimerNotices.send(call, outcome, summary, stepFailed);
     }
     new WithoutBackupHint(call, request).print(outcome.prepared().planned(), run);
     if (run == null) {
@@ -683,6 +684,7 @@ public final class ApplyFlow implements ApplyClient {
           }
           RunSummary ended = run.summary(end);
           summary = ended;
+          stepFailed |= ApplyExitCodes.ofRun(end.result()) == ExitCode.FAILED;
           if (!call.output().json() && (printsResult || !ApplyExitCodes.isFlawless(end.result()))) {
             String text = SummaryText.of(ended, call.output().screen());
             if (asTyped && request instanceof Request.Reconcile && ended.lines().isEmpty()) {

@@ -12,7 +12,6 @@ import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.model.plan.StepStatus;
 import pivm.engine.notice.Notice;
 import pivm.engine.notice.NoticeSender;
 import pivm.engine.notice.PlanNotices;
@@ -29,8 +28,10 @@ final class TimerNotices {
 
   /**
    * @param summary the summary of the timer's run; null if nothing was run
+   * @param failed true if a step has failed, in the run or in its revert
    */
-  static void send(CommandCall call, ApplyOutcome outcome, @Nullable RunSummary summary)
+  static void send(
+      CommandCall call, ApplyOutcome outcome, @Nullable RunSummary summary, boolean failed)
       throws InterruptedException {
     NoticeSender notices = ClusterName.notices(call.workspace());
     RunResult run = outcome.run();
@@ -38,11 +39,11 @@ final class TimerNotices {
     String pages = ManagedClusters.pages(call.workspace());
     notices.again(now);
     if (run != null && summary != null) {
-      boolean failed = run.count(StepStatus.FAILED) + run.count(StepStatus.UNSETTLED) > 0;
+
       notices.sendOnce(PlanNotices.of(summary, failed, run.run()).on(pages), now);
       for (String broken : outcome.unreverted()) {
         notices.sendOnce(
-            new Notice(Notice.Event.FAILED, broken + ".", List.of(), "pivm undo " + run.run())
+            new Notice(Notice.Event.FAILED, broken + ".", List.of(), "pivm history " + run.run())
                 .on(pages),
             now);
       }
