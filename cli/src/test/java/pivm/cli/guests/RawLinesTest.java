@@ -261,4 +261,30 @@ class RawLinesTest extends GuestFilesScene {
     done("guest", "restore", "210", "--as", "777", "--yes");
     assertThat(lines(777)).containsExactly(DROP);
   }
+
+  @Test
+  void aResumedStartDoesNotWriteItsLinesAgain() throws IOException {
+    container("'lxc': ['" + DROP + "']");
+    done("apply", "--yes");
+    done("guest", "stop", "210", "--yes");
+    done("guest", "set", "210", "lxc=" + MOUNT);
+    guest(
+        210,
+        guest -> {
+          guest.failsToStartIf(_ -> true);
+          return guest;
+        });
+    said("guest", "start", "210", "--yes");
+    assertThat(lines(210)).containsExactly(MOUNT);
+    guest(
+        210,
+        guest -> {
+          guest.failsToStartIf(_ -> false);
+          return guest;
+        });
+    done("guest", "set", "210", "lxc=" + DROP);
+    done("resume", "--yes");
+    assertThat(lines(210)).containsExactly(MOUNT);
+    assertThat(guest(210, Guest::isRunning)).isTrue();
+  }
 }

@@ -11,10 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.firewall.FirewallRequest;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
@@ -97,6 +99,10 @@ public record Owed(OpenRequest open, Run run) {
       case Request.Undo undo ->
           hasLostGuests() ? new Request.Undo(undo.run(), open.guests()) : undo;
       case Request.Reconcile apply when apply.fields() != null -> rest(apply, guests);
+      case Request.Act act
+          when act.action() instanceof GuestActionPlanner.Start(RequestedFields edits)
+              && edits != null ->
+          rest(act, edits, guests);
       case Request.ChangeOnce change -> guests.isEmpty() ? null : change;
       case Request other -> {
         Request part =
@@ -121,6 +127,23 @@ public record Owed(OpenRequest open, Run run) {
         .forEach(
             vmid -> stopped.put(vmid.toString(), FieldSelection.of(List.of(GuestValues.OWN_STOP))));
     return RequestParts.only(apply, fields.and(RequestedFields.of(ObjectKind.GUESTS, stopped)));
+  }
+
+  /** Lines aren't written twice: their owner may have deleted one that prevented the start. */
+  private @Nullable Request rest(
+      Request.Act start, RequestedFields edits, SortedSet<Integer> guests) {
+    var off = new TreeSet<>(guests);
+    off.removeAll(guests(OwedStart::hasStarted));
+    var waiting = new TreeSet<>(off);
+    waiting.removeAll(
+        guests(
+            step -> step.isDone() && step.operation() instanceof GuestFileOperation.SetRawLines));
+    return off.isEmpty()
+        ? null
+        : new Request.Act(
+            off,
+            new GuestActionPlanner.Start(waiting.isEmpty() ? null : edits.ofGuests(waiting)),
+            start.manner());
   }
 
   /** Returns the steps that are neither done, nor another request's by now. */

@@ -15,7 +15,8 @@ public final class EditsAtStart {
   private EditsAtStart() {}
 
   /**
-   * @param edits the plan for the stopped container; it starts even if that fails
+   * @param edits the plan for the stopped container; it starts even if that fails, unless a part of
+   *     it could have succeeded
    */
   public static Plan joined(Plan edits, Plan start) {
     if (edits.steps().isEmpty() || start.steps().isEmpty()) {
@@ -48,7 +49,9 @@ public final class EditsAtStart {
         start,
         List.of(change),
         Stream.concat(
-                edits.steps().stream(), start.steps().stream().map(one -> one.following(first)))
+                edits.steps().stream(),
+                start.steps().stream()
+                    .map(one -> first.size() == 1 ? one.following(first) : one.requiring(first)))
             .toList());
   }
 }
