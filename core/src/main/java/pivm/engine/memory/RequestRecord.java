@@ -270,8 +270,10 @@ public record RequestRecord(
   }
 
   private static Stream<String> output(Run.StepRecord step) {
-    return Stream.ofNullable(step.outcome())
-        .flatMap(end -> Stream.concat(Stream.of(end.message()), end.log().stream()));
+    JournalRecord.Outcome end = step.outcome();
+    return end == null
+        ? Stream.empty()
+        : Stream.concat(Stream.of(end.message()), end.log().stream());
   }
 
   /** True if an attempt to go back has left this change pending. */

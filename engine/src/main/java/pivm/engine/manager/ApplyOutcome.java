@@ -56,11 +56,12 @@ public record ApplyOutcome(
 
   /** Returns a sentence for each guest that keeps the change which has broken it. */
   public List<String> unreverted() {
-    return Stream.ofNullable(run)
-        .flatMap(one -> one.steps().stream())
-        .filter(step -> step.step().endsWith(HEALTH_CHECK))
-        .map(StepResult::message)
-        .toList();
+    return run == null
+        ? List.of()
+        : run.steps().stream()
+            .filter(step -> step.step().endsWith(HEALTH_CHECK))
+            .map(StepResult::message)
+            .toList();
   }
 
   private static boolean hasSteps(PlanningResult planned, int vmid) {
