@@ -342,4 +342,14 @@ class LaptopAndNodeTest {
       assertThat(timerChangesTheGuest()).isFalse();
     }
   }
+
+  @Test
+  void undoingTheEditEndsTheHoldOfItsRollback() {
+    String run =
+        done(laptop, "guest set 100 cores=2 --apply --yes")
+            .replaceFirst("(?s).*Run (\\S+):.*", "$1");
+    done(laptop, "rollback 100 --yes");
+    done(laptop, "undo " + run + " --yes");
+    assertThat(timerChangesTheGuest()).isTrue();
+  }
 }

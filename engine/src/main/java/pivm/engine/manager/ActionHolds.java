@@ -111,7 +111,8 @@ public record ActionHolds(ClusterBooks books) {
   }
 
   /**
-   * Also ends the holds after failed health checks, if a person has {@code reverted} their entries.
+   * Also ends the holds after failed health checks and rollbacks, if a person has {@code reverted}
+   * their entries.
    */
   void releaseUndone(Set<Integer> guests, PreparedPlan undo, boolean reverted) {
     Set<Integer> edited = undo.edits().stream().map(EntryEdit::vmid).collect(Collectors.toSet());
@@ -119,7 +120,9 @@ public record ActionHolds(ClusterBooks books) {
       books.releaseIf(hold ->
           isOwn(hold, guests)
               || (reverted
-                  && hold.cause() == Hold.Cause.UNHEALTHY
+                  && (hold.cause() == Hold.Cause.UNHEALTHY
+                      || hold.cause() == Hold.Cause.ROLLED_BACK)
+                  && hold.until() == null
                   && !hold.isForAnyEntry()
                   && edited.contains(hold.vmid())));
     }
