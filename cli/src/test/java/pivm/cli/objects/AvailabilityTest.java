@@ -654,4 +654,14 @@ final class AvailabilityTest extends CollectionsFixture {
     assertThat(pivm("apply", "--yes")).contains("rate", "Verified");
     assertThat(targets(102)).containsExactly("pve-1");
   }
+
+  @Test
+  void anUndoneReplicationLeavesNoBanInItsEntry() throws IOException {
+    guests(vm(104, "'restart': 'never'"));
+    String before = Files.readString(folder.resolve(ResourceKinds.GUESTS.path()));
+    applied(here().confirmed("guest", "set", "104", "replicate=pve-1", "--apply", "--yes"));
+    applied(here().confirmed("undo", "--yes"));
+    assertThat(targets(104)).isEmpty();
+    assertThat(folder.resolve(ResourceKinds.GUESTS.path())).hasContent(before);
+  }
 }

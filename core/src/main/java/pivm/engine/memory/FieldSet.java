@@ -19,7 +19,8 @@ public record FieldSet(List<Field> fields) {
   public static final FieldSet ALL = new FieldSet(List.of(new Field(ANY, ANY, ANY)));
 
   /**
-   * @param id as in the manifest, where a star before a slash stands for every node
+   * @param id as in the manifest, where a star before a slash stands for every node, and {@code
+   *     100-*} for all replication jobs of a guest
    * @param path as in a {@link FieldSelection}
    */
   public record Field(String kind, String id, String path) {
@@ -49,7 +50,8 @@ public record FieldSet(List<Field> fields) {
     private boolean names(Field other) {
       return (id.equals(other.id)
               || id.equals(ANY)
-              || (id.startsWith("*/") && other.id.endsWith(id.substring(1))))
+              || (id.startsWith("*/") && other.id.endsWith(id.substring(1)))
+              || (id.endsWith("-*") && other.id.startsWith(id.substring(0, id.length() - 1))))
           && (kind.equals(other.kind) || kind.equals(ANY));
     }
 
