@@ -9,9 +9,14 @@ import pivm.cli.CommandLineInterface;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
+import pivm.engine.model.manifest.edit.SectionEditor;
+import pivm.engine.model.settings.FolderKeys;
+import pivm.engine.model.settings.SettingKey;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
+import pivm.engine.workspace.Workspace;
 
 /** {@code pivm init}: creates a manifest folder. */
 public final class InitCommand implements Command {
@@ -41,6 +46,11 @@ public final class InitCommand implements Command {
     call.stopIfDryRun("create the missing manifests and schemas in " + folder);
     var created = new ArrayList<String>();
     boolean hasManifest = Files.exists(folder.resolve(ManifestTree.GUESTS));
+    Path settings = folder.resolve("variables.json");
+    boolean keeps =
+        new Prompt(call).present()
+            && !Files.exists(settings)
+            && !folder.equals(Workspace.treeAbove(folder));
     String storage = hasManifest ? null : new StorageQuestion(call).answer();
     for (ManifestTree.Item item : ManifestTree.items(call.shell(), storage, folder)) {
       // The scripts are written only for an installation, because they expect the program to be
@@ -48,6 +58,14 @@ public final class InitCommand implements Command {
       if (!item.executable()) {
         make(folder, item, created);
       }
+    }
+    if (keeps) {
+      // A script's folder is there to be enforced, while a person also works in Proxmox.
+      SettingKey key = FolderKeys.MANUAL_CHANGES;
+      SafeFile.write(
+          settings,
+          SectionEditor.set(
+              Files.readString(settings), key.section(), key.name(), key.json(FolderKeys.KEEP)));
     }
     if (created.size() > MOST_NAMED) {
       String files =

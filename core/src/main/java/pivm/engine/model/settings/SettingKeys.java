@@ -406,6 +406,7 @@ public final class SettingKeys {
                   HOST_DRY_RUN,
                   REALMS),
               SshKeys.ALL,
+              FolderKeys.ALL,
               StoreKeys.ALL,
               GitKeys.ALL,
               NotificationKeys.ALL)
@@ -420,6 +421,7 @@ public final class SettingKeys {
       List.of(
           "proxmox",
           "ssh",
+          "folder",
           "rails",
           "health",
           "accepted",
