@@ -97,7 +97,8 @@ record PlanWithFirewall(
                             .noneMatch(FirewallRequest::follows)
                     ? more
                     : List.of()),
-            old.absent()),
+            old.absent(),
+            old.comparison()),
         whole.basis());
   }
 

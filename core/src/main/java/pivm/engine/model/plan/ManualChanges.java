@@ -14,6 +14,8 @@ import pivm.engine.model.inventory.Subject;
 public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
 
   private static final int LONGEST = 40;
+  private static final String KEPT = "not requested";
+  private static final String OVERWRITES = "this overwrites a manual change to ";
 
   public ManualChanges {
     kept = List.copyOf(kept);
@@ -23,16 +25,14 @@ public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
   /** Describes a difference that stays. */
   public static FieldChange kept(String path, @Nullable String actual, @Nullable String declared) {
     return new FieldChange(
-        path, actual, declared == null ? "none" : declared, ChangeEffect.REPORTED, "not requested");
+        path, actual, declared == null ? "none" : declared, ChangeEffect.REPORTED, KEPT);
   }
 
   /** Adds notes about the manual changes. Approvals don't depend on them. */
   public Change noteIn(Change change) {
     return change
         .withMomentary(
-            overwritten.isEmpty()
-                ? null
-                : "this overwrites a manual change to " + String.join(", ", overwritten),
+            overwritten.isEmpty() ? null : OVERWRITES + String.join(", ", overwritten),
             MarkedNote.Mark.MANUAL_CHANGE)
         .withMomentary(kept.isEmpty() ? null : keptNote(), MarkedNote.Mark.MANUAL_CHANGE);
   }
@@ -63,5 +63,28 @@ public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
             && value.matches("[\\w.,:;=/-]*")
             && !field.path().matches("description|comment|notes.*");
     return fits ? field.path() + " " + field.recorded(value) : field.path();
+  }
+
+  /** Takes the differences that stay out of a change; null if nothing else is in it. */
+  static @Nullable Change withoutKept(Change change) {
+    List<String> notes =
+        change.notesWith(MarkedNote.Mark.MANUAL_CHANGE).stream()
+            .map(MarkedNote::text)
+            .filter(text -> !text.startsWith(OVERWRITES))
+            .toList();
+    List<FieldChange> fields =
+        change.fields().stream().filter(one -> !one.why().equals(KEPT)).toList();
+    return change.action() == ChangeAction.REPORT && fields.isEmpty() && !change.fields().isEmpty()
+        ? null
+        : new Change(
+            change.kind(),
+            change.about(),
+            change.node(),
+            change.action(),
+            change.reason(),
+            fields,
+            change.notes().stream().filter(one -> !notes.contains(one)).toList(),
+            change.marked().stream().filter(one -> !notes.contains(one.text())).toList(),
+            change.facts());
   }
 }

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
@@ -56,6 +57,30 @@ public record Plan(
   /** True if the plan has nothing to do and contains no obstacles. */
   public boolean isEmpty() {
     return steps.isEmpty() && obstacles.isEmpty();
+  }
+
+  public Comparison comparison() {
+    return coverage.comparison();
+  }
+
+  /** Returns each difference with its side, whether or not the plan resolves it. */
+  public List<Difference> differences() {
+    return comparison().differences();
+  }
+
+  /** Returns the differences that the plan leaves alone, other than edits. */
+  public List<Difference> spared() {
+    return differences().stream()
+        .filter(one -> one.spared() && one.side() != Side.MANIFEST)
+        .toList();
+  }
+
+  /** Returns a copy for a screen that lists the {@link #spared} differences itself. */
+  public Plan withoutSpared() {
+    return withChanges(
+        changes.stream()
+            .flatMap(one -> Stream.ofNullable(ManualChanges.withoutKept(one)))
+            .toList());
   }
 
   /** Returns a copy with the steps replaced. */
@@ -185,7 +210,8 @@ public record Plan(
             coverage.compares(),
             coverage.byKind(),
             coverage.unseen().stream().filter(isKnown).toList(),
-            coverage.absent()),
+            coverage.absent(),
+            comparison().only(known)),
         basis);
   }
 

@@ -139,7 +139,8 @@ public final class Planner {
             true,
             count(kind -> kind.declares(desired, inventory)),
             unseen,
-            count(kind -> kind.declaresAbsent(desired))),
+            count(kind -> kind.declaresAbsent(desired)),
+            Comparison.NONE),
         basis);
   }
 
