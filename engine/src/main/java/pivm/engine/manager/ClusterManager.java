@@ -20,6 +20,7 @@ import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.manager.edit.FolderCommits;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ImageFinder;
 import pivm.engine.manager.edit.PlannedFields;
@@ -60,6 +61,7 @@ public final class ClusterManager implements AutoCloseable {
   private final ManagerCaller caller;
   private final ClusterConnection connection;
   private final DeclaredResources declared;
+  private final FolderCommits commits;
   private volatile @Nullable String identity;
   private @Nullable ClusterParts parts;
   private @Nullable RequestPlanner planner;
@@ -82,6 +84,11 @@ public final class ClusterManager implements AutoCloseable {
     this.caller = caller;
     this.connection = connection;
     this.declared = new DeclaredResources(workspace);
+    this.commits =
+        new FolderCommits(
+            workspace,
+            caller.actor(),
+            (other, entries, request) -> parts().compared(other, entries, request));
   }
 
   /**
@@ -123,6 +130,11 @@ public final class ClusterManager implements AutoCloseable {
   /** Opens a manager for a caller who has {@linkplain #awaitTurn the turn} already. */
   public ClusterManager inTurn() {
     return open(workspace, caller.inTurn());
+  }
+
+  /** Returns what commits the manifests, at the latest when this manager is closed. */
+  public FolderCommits commits() {
+    return commits;
   }
 
   /** Returns the declared resources. */
@@ -273,7 +285,9 @@ public final class ClusterManager implements AutoCloseable {
     Turn turn = applier.turn(request, client);
     kept = turn;
     try {
-      return applier.apply(request, ids, client, turn);
+      ApplyOutcome outcome = applier.apply(request, ids, client, turn);
+      commits.end(outcome, declared);
+      return outcome;
     } finally {
       // After an action, the caller updates entries or holds. A run in between would revert the
       // action.
@@ -346,6 +360,7 @@ public final class ClusterManager implements AutoCloseable {
         own,
         gate,
         new RequestRecorder(context(), workspace, resumed),
+        commits,
         this::checkManifestsApply,
         planned -> new LoginNeed(this, List.of(planned)),
         caller.hasTurn());
@@ -575,6 +590,8 @@ public final class ClusterManager implements AutoCloseable {
   public void close() {
     try (connection) {
       endTurn();
+      Optional.ofNullable(commits.commit())
+          .ifPresent(id -> workspace.remark("Committed as " + id + "."));
     }
   }
 }

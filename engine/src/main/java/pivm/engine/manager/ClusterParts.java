@@ -36,6 +36,7 @@ import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.SystemChange;
 import pivm.engine.model.operation.VolumeDeletion;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.model.settings.SettingKeys;
@@ -386,5 +387,14 @@ final class ClusterParts {
 
   HostUpdate hostUpdate() {
     return hostUpdate;
+  }
+
+  /** Plans a request with other manifests, and without anybody's answers. */
+  Plan compared(Workspace other, DeclaredResources entries, Request.Reconcile request)
+      throws InterruptedException {
+    return new RequestPlanner(this, entries, other)
+        .plan(request, new PlanApprovals(context(), other))
+        .planned()
+        .plan();
   }
 }

@@ -364,15 +364,7 @@ record RecoveryRequests(
             : record.asked().manifests(),
         workspace,
         declared,
-        this::compared);
-  }
-
-  private Plan compared(Workspace other, DeclaredResources entries, Request.Reconcile request)
-      throws InterruptedException {
-    return new RequestPlanner(parts, entries, other)
-        .plan(request, new PlanApprovals(parts.context(), other))
-        .planned()
-        .plan();
+        parts::compared);
   }
 
   private Inventory withHaState(Inventory seen, RunChanges changes) {

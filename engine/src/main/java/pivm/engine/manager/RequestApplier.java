@@ -22,6 +22,7 @@ import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.edit.FolderCommits;
 import pivm.engine.manager.edit.ManifestEdits;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
@@ -61,6 +62,7 @@ record RequestApplier(
     AnswerStore answerStore,
     AssistantGate gate,
     RequestRecorder recorder,
+    FolderCommits commits,
     Consumer<Request> sourceCheck,
     Function<PlanningResult, LoginNeed> loginNeed,
     boolean hasTurn) {
@@ -118,6 +120,7 @@ record RequestApplier(
       client.hasTurn();
     }
     gate.begin(approved);
+    commits.begin(request);
     new ActionHolds(parts.context().books()).update(approved, parts.context().store());
     var edits = new ManifestEdits(workspace);
     recorder.keepStopped(approved);

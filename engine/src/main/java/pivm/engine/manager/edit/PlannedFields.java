@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -21,9 +22,11 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Side;
 import pivm.engine.model.plan.Step;
 import pivm.engine.request.Request;
 import pivm.engine.workspace.ManifestVersions;
@@ -44,10 +47,7 @@ public record PlannedFields(DeclaredResources declared) {
     if (apply.fields() != null && versions.endsWithDraft()) {
       return versions.add(Event.of(Cause.APPLY_DRAFT, of(all)));
     }
-    // An edit that is blocked, or waits for approval, isn't a part of this request.
-    List<Step> steps = approved.planned().reviewed().runnable();
-    FieldSet begun =
-        of(all.stream().filter(one -> steps.stream().anyMatch(one::includes)).toList());
+    FieldSet begun = begun(approved);
     FieldSet asked = FieldSet.of(apply.requested());
     return versions.add(
         Event.of(
@@ -72,6 +72,15 @@ public record PlannedFields(DeclaredResources declared) {
     ManifestVersions.Pending version =
         new ManifestVersions(workspace).begin(Event.of(Cause.COMPARISON, compared));
     return plan -> version.end(unapplied(plan).and(undecided(plan)));
+  }
+
+  /** Returns the fields that a run changes, without those that are blocked or wait for approval. */
+  FieldSet begun(PreparedPlan approved) {
+    List<Step> steps = approved.planned().reviewed().runnable();
+    return of(
+        approved.planned().plan().changes().stream()
+            .filter(one -> isWork(one) && steps.stream().anyMatch(one::includes))
+            .toList());
   }
 
   /** Returns the fields that a plan would change. */
@@ -129,5 +138,24 @@ public record PlannedFields(DeclaredResources declared) {
       id = id.replaceFirst("/(dns|hosts)$", "/" + RequestedNetwork.NAMES);
     }
     return new Field(address.kind(), id.isEmpty() ? FieldSet.ANY : id, FieldSet.ANY);
+  }
+
+  /** Returns the edits that aren't in effect, whether a plan would apply them or not. */
+  FieldSet openEdits(Plan plan) {
+    FieldSet manual = differing(plan, side -> side == Side.PROXMOX);
+    return unapplied(plan)
+        .only(one -> !manual.covers(one))
+        .and(differing(plan, side -> side != Side.PROXMOX));
+  }
+
+  private FieldSet differing(Plan plan, Predicate<Side> sides) {
+    List<Field> fields = new ArrayList<>();
+    for (Difference one : plan.differences()) {
+      if (sides.test(one.side())) {
+        Field object = object(one.about().address());
+        one.paths().forEach(path -> fields.add(new Field(object.kind(), object.id(), path)));
+      }
+    }
+    return new FieldSet(fields);
   }
 }

@@ -1,0 +1,161 @@
+package pivm.cli.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import pivm.cli.InProcess;
+import pivm.cli.fixture.GitFolder;
+import pivm.engine.ExitCode;
+import pivm.simulator.Simulation;
+import pivm.simulator.shape.Shape;
+
+class FolderCommitsTest {
+  @TempDir Path home;
+  private Simulation simulation;
+  private GitFolder git;
+  private InProcess pivm;
+
+  @BeforeEach
+  void start() throws Exception {
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(200), Shape.HOMELAB);
+    git = GitFolder.in(home.resolve("lab"));
+    git.run("config", "user.useConfigOnly", "true");
+    git.run("config", "user.email", "anna@example.org");
+    git.run("config", "user.name", "Anna");
+    pivm = in(git.folder());
+  }
+
+  private InProcess in(Path folder) {
+    return InProcess.in(folder)
+        .with(
+            InProcess.over(
+                simulation,
+                "PIVM_ACTOR",
+                "human",
+                "PIVM_SETUP_STATE_DIR",
+                home.resolve("state").toString(),
+                "GIT_CONFIG_NOSYSTEM",
+                "1"));
+  }
+
+  @AfterEach
+  void end() {
+    simulation.close();
+  }
+
+  private String done(String line) {
+    InProcess.Result result = pivm.run(line.split(" "));
+    assertThat(result.exit()).as("%s: %s", line, result).isEqualTo(ExitCode.DONE);
+    return result.screen();
+  }
+
+  private void switchedFolder() {
+    done("init --no-git --import --storage " + Shape.HOMELAB.diskStorage());
+    done("config set manual_changes keep");
+    assertThat(done("apply --yes")).containsIgnoringCase("committed as");
+  }
+
+  @Test
+  void theLogTellsWhatWasDone() throws Exception {
+    switchedFolder();
+    for (String line :
+        List.of(
+            "guest set wiki cores=3 --apply --yes",
+            "undo --yes",
+            "snapshot wiki before --yes",
+            "pool add web --apply --yes",
+            "backup-job set nightly schedule=03:30 --apply --yes",
+            "apply --yes")) {
+      done(line);
+      assertThat(git.run("status", "--porcelain")).as(line).isEmpty();
+    }
+    assertThat(git.run("log", "--reverse", "--format=%s").lines())
+        .containsExactly(
+            "Add the manifests",
+            "Change wiki: cores 1 → 3",
+            "Change wiki: cores 3 → 1",
+            "Add web in pools",
+            "Change nightly in backup-jobs: schedule 03:30");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".", "infra/my lab"})
+  void unappliedEditsAndTheIndexStay(String place) throws Exception {
+    git.write(place + "/README", "mine\n");
+    git.commit("Begin");
+    pivm = in(git.folder().resolve(place).normalize());
+    switchedFolder();
+    done("guest set wiki cores=3");
+    git.write("notes.txt", "staged\n");
+    git.run("add", "-A");
+    done("pool add web");
+    git.write(place + "/README", "edited\n");
+    done("guest set wiki swap=96 --apply --yes");
+    assertThat(lines("show")).singleElement().asString().contains("\"swap\": 96");
+    assertThat(lines("diff", "--cached"))
+        .hasSize(2)
+        .anyMatch(line -> line.contains("\"cores\": 3"))
+        .contains("+staged");
+    assertThat(lines("diff")).contains("+edited").noneMatch(line -> line.contains("swap"));
+    assertThat(git.run("status", "--porcelain", "-uall")).contains("pools.json");
+  }
+
+  private List<String> lines(String... command) throws Exception {
+    return git.run(command).lines().filter(line -> line.matches("\\+[^+].*")).toList();
+  }
+
+  @Test
+  void aRunCountsWithoutItsCommitAndTheNextApplyMakesUpForIt() throws Exception {
+    switchedFolder();
+    git.write(".git/hooks/pre-commit", "#!/bin/sh\necho not on Sundays; exit 1\n");
+    Path hook = git.folder().resolve(".git/hooks/pre-commit");
+    assertThat(hook.toFile().setExecutable(true)).isTrue();
+    assertNotCommitted(11, "not on Sundays");
+    Files.delete(hook);
+    git.write(".git/MERGE_HEAD", git.head());
+    assertNotCommitted(12, "a merge is in progress");
+    Files.delete(git.folder().resolve(".git/MERGE_HEAD"));
+    git.run("checkout", "-q", "--detach");
+    assertNotCommitted(13, "no branch");
+    git.run("checkout", "-q", "main");
+    git.write(".git/index.lock", "");
+    assertNotCommitted(14, "index.lock");
+    Files.delete(git.folder().resolve(".git/index.lock"));
+    git.run("config", "--unset", "user.name");
+    assertNotCommitted(15, "user.name");
+    git.run("config", "user.name", "Anna");
+    done("apply --yes");
+    assertThat(git.run("status", "--porcelain")).isEmpty();
+    assertThat(lines("show")).singleElement().asString().contains("\"swap\": 15");
+  }
+
+  private void assertNotCommitted(int swap, String reason) throws Exception {
+    String head = git.head();
+    assertThat(done("guest set wiki swap=" + swap + " --apply --yes"))
+        .contains("Verified", "proxmox_dsc_state.json are saved but not committed", reason);
+    assertThat(git.head()).isEqualTo(head);
+    assertThat(lines("diff", "--cached")).isEmpty();
+    assertThat(lines("diff")).singleElement().asString().contains("\"swap\": " + swap);
+  }
+
+  @Test
+  void anExistingFolderAndAnUnrelatedRepositoryGetNoCommit() throws Exception {
+    git.commit("Begin");
+    String head = git.head();
+    done("init --import --storage " + Shape.HOMELAB.diskStorage());
+    done("guest set wiki cores=3 --apply --yes");
+    pivm = in(Files.createDirectory(git.folder().resolve("untracked")));
+    done("init --no-git --import --storage " + Shape.HOMELAB.diskStorage());
+    done("config set manual_changes keep");
+    assertThat(done("guest set wiki cores=2 --apply --yes")).doesNotContain("commit");
+    assertThat(git.head()).isEqualTo(head);
+  }
+}

@@ -1,0 +1,98 @@
+package pivm.engine.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AppliedTextsTest {
+  private static final String COMMITTED =
+      """
+      {
+        "profiles": {"small": {"swap": 64}},
+        "guests": [
+          {"vmid": 101, "type": "lxc", "hostname": "wiki", "template": "EXISTING", "profile": "small", "memory": 256, "cores": 1},
+          {"vmid": 102, "type": "lxc", "hostname": "vpn", "template": "EXISTING", "profile": "small", "memory": 128}
+        ]
+      }
+      """;
+  private static final Map<String, List<String>> EDITS =
+      Map.of(
+          "memory", List.of("\"memory\": 256", "\"memory\": 512"),
+          "cores", List.of("\"cores\": 1", "\"cores\": 2"),
+          "profile", List.of("\"swap\": 64", "\"swap\": 32"),
+          "comment", List.of("\"vmid\": 102,", "\"vmid\": 102, \"//\": \"soon\","),
+          "password",
+              List.of("\"vpn\",", "\"vpn\", \"options\": {\"env\": \"DB_PASSWORD=hunter2\"},"),
+          "newProfile", List.of("\"profiles\": {", "\"profiles\": {\"big\": {\"cores\": 8},"),
+          "newGuest",
+              List.of(
+                  "128}",
+                  "128},\n    {\"vmid\": 103, \"type\": \"lxc\", \"hostname\": \"db\", \"template\": \"EXISTING\", \"profile\": \"big\"}"));
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          memory cores               | 101.cores | false | memory              | Change wiki: memory 256 → 512
+          memory cores               | none      | false | memory cores        | Change wiki: memory 256 → 512, cores 1 → 2
+          memory profile             | 102.swap  | true  | memory              | Change wiki: memory 256 → 512
+          profile                    | none      | false | profile             | Change small in profiles: swap 64 → 32
+          memory comment             | none      | false | memory              | Change wiki: memory 256 → 512
+          comment                    | none      | true  | comment             | Change vpn: // soon
+          memory password            | none      | true  | memory              | Change wiki: memory 256 → 512
+          memory newProfile newGuest | 103.*     | false | memory              | Change wiki: memory 256 → 512
+          cores newProfile newGuest  | 101.cores | false | newProfile newGuest | Add big in profiles; db
+          """)
+  void onlyWhatIsInEffectIsCommitted(
+      String edits, String waiting, boolean all, String expected, String subject) {
+    var judge = new GuestTextJudge(_ -> null);
+    Map<String, String> now = with(edits);
+    FieldSet changed = Objects.requireNonNull(judge.between(with(""), now));
+    FieldSet unapplied = changed.only(one -> (one.id() + "." + one.path()).matches(waiting));
+    AppliedTexts.Result result =
+        Objects.requireNonNull(
+            new AppliedTexts(with(""), now, changed, unapplied, all ? null : now, judge)
+                .separate());
+    assertThat(result.texts()).isEqualTo(with(expected));
+    assertThat(result.withPasswords()).hasSize(edits.contains("password") ? 1 : 0);
+    assertThat(
+            new CommitMessage(with(""), result.texts(), FieldSet.NONE)
+                .text(false, List.of(), List.of()))
+        .startsWith(subject + "\n");
+  }
+
+  @Test
+  void theMessageTellsEditsFromChangesInProxmox() {
+    var adoption = new CommitMessage.Adoption(with("cores"), with("cores memory"));
+    assertThat(
+            new CommitMessage(with(""), adoption.after(), FieldSet.NONE)
+                .text(false, List.of(adoption), List.of("1a2b")))
+        .isEqualTo(
+            """
+            Change wiki: cores 1 → 2; from Proxmox: wiki: memory 256 → 512
+
+            Applied:
+            - Change wiki: cores 1 → 2
+
+            From Proxmox:
+            - Change wiki: memory 256 → 512
+
+            PIVM-Run: 1a2b
+            """);
+  }
+
+  private static Map<String, String> with(String edits) {
+    String text = COMMITTED;
+    for (String name : edits.split(" ", -1)) {
+      List<String> edit = EDITS.getOrDefault(name, List.of("", ""));
+      text = text.replace(edit.getFirst(), edit.getLast());
+    }
+    return Map.of(GuestTextJudge.FILE, text);
+  }
+}
