@@ -225,7 +225,7 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
           (request.kind() == Kind.ADD_OBJECT && edit.fields().isEmpty() ? "Add " : "")
               + PreparedPlan.words(edit).replaceFirst(": ?$", "");
       case ManifestChange.AddGuest _ -> "Add " + name;
-      case ManifestChange.AsItRuns(var guests, _) ->
+      case ManifestChange.AsItRuns(var guests, _, _) ->
           request.kind() == Kind.IMPORT
               ? "Import " + CountedNouns.of(guests.size(), "guest")
               : name + " as it runs";

@@ -204,7 +204,10 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
             .collect(Collectors.toSet());
   }
 
-  private @Nullable Setting partly(
+  /**
+   * Returns the requested parts of a setting, with the object's other parts; null if none apply.
+   */
+  @Nullable Setting partly(
       String name, Setting setting, Set<String> requested, Map<String, String> seen) {
     SortedMap<String, String> declared =
         parts(name, setting instanceof Setting.Value(String text) ? text : "");

@@ -66,9 +66,25 @@ final class KindTexts {
    * the same name would get their permissions and their places in jobs.
    */
   void unlink(String kind, Set<String> names) throws IOException {
+    unlink(kind, names, Link::endsByItself);
+  }
+
+  /**
+   * Variant for a deletion that may not have purged the object from jobs, so only its permissions
+   * go.
+   */
+  void forgetDependents(String kind, Set<String> names) throws IOException {
+    unlink(
+        kind,
+        names,
+        link ->
+            link.endsByItself() && link.onRemoval() != Link.OnRemoval.UNLISTS && !link.required());
+  }
+
+  private void unlink(String kind, Set<String> names, Predicate<Link> ends) throws IOException {
     for (ClusterCollection row : ClusterCollections.ALL) {
       for (Link link : row.links()) {
-        if (link.kind().equals(kind) && link.endsByItself()) {
+        if (link.kind().equals(kind) && ends.test(link)) {
           for (DesiredObject entry :
               current(ResourceKinds.of(row)).orElse(DesiredObjects.NONE).objects().values()) {
             unlink(row, entry, link, names);

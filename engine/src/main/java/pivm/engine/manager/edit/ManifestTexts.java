@@ -50,6 +50,7 @@ import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.AdoptedFields;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.FirewallEditor;
@@ -180,7 +181,9 @@ public final class ManifestTexts {
           kinds.unlink(Address.GUESTS, entries.desired().wordsFor(names));
           remove(new TreeSet<>(names.keySet()));
         }
-        case ManifestChange.AsItRuns(var vmids, boolean minimal) -> asItRuns(vmids, minimal);
+        case ManifestChange.AsItRuns(var vmids, boolean minimal, var fields) ->
+            asItRuns(vmids, minimal, fields);
+        case ManifestChange.ForgetObject(String kind, String id) -> forget(kind, id);
         case ManifestChange.Ignore(var vmids, var fields) -> ignore(vmids, fields);
         case ManifestChange.EditEntries(var edits) -> edit(edits);
         case ManifestChange.AddImage(String os, var fields) ->
@@ -219,18 +222,43 @@ public final class ManifestTexts {
         case ManifestChange.AddFile(String path, String text) ->
             texts.add(kinds.folder().resolve(path), text);
         case ManifestChange.SetUpdates(boolean nodes, var fields) -> kinds.updates(nodes, fields);
-        case ManifestChange.DeclareObjects(String word, var objects, boolean update) -> {
+        case ManifestChange.DeclareObjects(
+                String word,
+                var objects,
+                boolean update,
+                var fields) -> {
           ClusterCollection row = ClusterCollections.get(word);
           kinds.edit(
               ResourceKinds.of(row),
               CollectionImport.empty(row),
-              text -> CollectionImport.into(row, text, objects, update));
+              text -> CollectionImport.into(row, text, objects, update, fields));
         }
       }
     } catch (IllegalArgumentException wrong) {
       throw refused(
           ExitCode.WRONG_USAGE, (wrong.getMessage() + ".").replaceFirst("\\?\\.$", "?"), "");
     }
+  }
+
+  private void forget(String kind, String id) throws IOException {
+    if (kind.equals(Address.GUESTS)) {
+      int vmid = Integer.parseInt(id);
+      kinds.forgetDependents(kind, entries.desired().wordsFor(Map.of(vmid, "")));
+      remove(new TreeSet<>(List.of(vmid)));
+      return;
+    }
+    if (kind.equals(Address.NETWORK)) {
+      kinds.edit(
+          ResourceKinds.NETWORK, NetworkEditor.EMPTY, text -> NetworkEditor.without(text, id));
+      return;
+    }
+    ClusterCollection row = ClusterCollections.get(kind);
+    List<String> ids = List.of(entryId(row, id));
+    kinds.edit(
+        ResourceKinds.of(row),
+        CollectionImport.empty(row),
+        text -> CollectionEditor.without(row, text, ids));
+    leave(row, id);
   }
 
   /** An entry that names a removed HA rule or backup job would make the manifests invalid. */
@@ -434,7 +462,8 @@ public final class ManifestTexts {
     }
   }
 
-  private void asItRuns(SortedSet<Integer> vmids, boolean minimal) throws IOException {
+  private void asItRuns(SortedSet<Integer> vmids, boolean minimal, AdoptedFields fields)
+      throws IOException {
     SortedMap<Integer, Path> places = entries.declaring(vmids);
 
     // Only a reading of everything has the raw lines.
@@ -451,7 +480,7 @@ public final class ManifestTexts {
     Map<FirewallScope, List<String>> rules =
         inventory.firewall() == null
             ? Map.of()
-            : FirewallImport.ofDeclared(inventory, before, vmids);
+            : fields.firewalls(FirewallImport.ofDeclared(inventory, before, vmids));
     firewalls(rules);
     var adopted = new ArrayList<ObservedGuest>();
     for (int vmid : vmids) {
@@ -467,7 +496,8 @@ public final class ManifestTexts {
         adopted.add(guest);
       } else {
         EntryUpdate.Result result =
-            new EntryUpdate(guest, inventory, keys, UserFiles.of(workspace)::text)
+            new EntryUpdate(
+                    guest, inventory, keys, UserFiles.of(workspace)::text, fields.ofGuest(vmid))
                 .in(texts.text(declaring));
         updates.put(
             vmid,
@@ -475,6 +505,9 @@ public final class ManifestTexts {
                 ? result.with(DeclaredFirewall.FIELD)
                 : result);
         entries.restate(declaring, _ -> result.text());
+        if (result.changed().contains(EntryUpdate.NOTES_IGNORED)) {
+          notes.add(guest.subject() + ": " + GuestImport.SECRET_NOTES);
+        }
       }
     }
     followNames(before.only(new TreeSet<>(places.keySet())), before);
@@ -483,7 +516,8 @@ public final class ManifestTexts {
           new GuestAdoption(
               adopted,
               withoutListedMembers(inventory),
-              minimal ? GuestImport.Form.MINIMAL : GuestImport.Form.COMPLETE);
+              minimal ? GuestImport.Form.MINIMAL : GuestImport.Form.COMPLETE,
+              fields);
       entries.restate(guests.first(), text -> taken.into(text, keys));
       adoption = taken;
     }

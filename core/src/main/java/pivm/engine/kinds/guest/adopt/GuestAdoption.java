@@ -12,6 +12,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Notes;
+import pivm.engine.model.manifest.edit.AdoptedFields;
 import pivm.engine.model.manifest.edit.EntryUnderDefaults;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.edit.ManifestWriter;
@@ -32,6 +34,7 @@ import pivm.proxmox.json.Json;
 public final class GuestAdoption {
   private final List<ObservedGuest> guests;
   private final Inventory inventory;
+  private final AdoptedFields fields;
   private final List<GuestImport.Entry> completeEntries;
   private final List<GuestImport.Entry> entries;
 
@@ -47,6 +50,18 @@ public final class GuestAdoption {
    * @param guests include their configuration
    */
   public GuestAdoption(List<ObservedGuest> guests, Inventory inventory, GuestImport.Form form) {
+    this(guests, inventory, form, AdoptedFields.ALL);
+  }
+
+  /**
+   * @param fields decides which entries get their guests' notes
+   */
+  public GuestAdoption(
+      List<ObservedGuest> guests,
+      Inventory inventory,
+      GuestImport.Form form,
+      AdoptedFields fields) {
+    this.fields = fields;
     this.guests = List.copyOf(guests);
     this.inventory = inventory;
     this.completeEntries = entries(GuestImport.Form.COMPLETE);
@@ -55,7 +70,9 @@ public final class GuestAdoption {
 
   private List<GuestImport.Entry> entries(GuestImport.Form form) {
     return guests.stream()
-        .map(guest -> GuestImport.forManifest(guest, inventory.cluster(), form))
+        .map(guest ->
+            GuestImport.forManifest(
+                guest, inventory.cluster(), form, fields.ofGuest(guest.vmid()).takes(Notes.KEY)))
         .toList();
   }
 
