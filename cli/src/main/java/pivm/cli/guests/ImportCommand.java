@@ -55,6 +55,7 @@ import pivm.engine.workspace.ManifestEditLock;
 import pivm.engine.workspace.ManifestVersions;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
+import pivm.proxmox.TimeSource;
 
 /**
  * {@code pivm import}: adds existing guests and other objects to manifests. Changes nothing on
@@ -362,7 +363,9 @@ public final class ImportCommand implements Command {
    */
   private static void remember(CommandCall call, Store store, GuestAdoption adoption) {
     try {
-      new DeclaredStore(store).change(before -> AppliedEntries.imported(before, adoption.guests()));
+      new DeclaredStore(store)
+          .change(before ->
+              AppliedEntries.imported(before, adoption.guests(), TimeSource.system().now()));
       SyncedValues.record(store, adoption.guests(), List.of());
     } catch (UncheckedIOException unwritable) {
       call.printProgress("warning: " + unwritable.getMessage() + ".");

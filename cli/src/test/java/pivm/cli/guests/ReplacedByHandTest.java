@@ -3,6 +3,7 @@ package pivm.cli.guests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.GuestsFixture;
 import pivm.engine.ExitCode;
+import pivm.simulator.api.call.SimRequest;
 
 /** An imported container is deleted in Proxmox, and a new one gets its VMID. */
 class ReplacedByHandTest extends GuestsFixture {
@@ -25,12 +27,15 @@ class ReplacedByHandTest extends GuestsFixture {
   }
 
   private void replace() {
-    change(
-        100,
-        guest -> {
-          guest.config().put("hostname", "photos");
-          guest.config().put("net0", CARD);
-        });
+    call(SimRequest.of("POST", "/nodes/pve-1/lxc/100/status/stop"));
+    call(SimRequest.of("DELETE", "/nodes/pve-1/lxc/100"));
+    call(
+        SimRequest.of("POST", "/nodes/pve-1/lxc")
+            .with("vmid", "100")
+            .with("hostname", "photos")
+            .with("net0", CARD)
+            .with("rootfs", "local-lvm:1")
+            .with("ostemplate", "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst"));
     // Proxmox lists the old name for some seconds.
     assertThat(
             IntStream.range(0, 1000)
@@ -52,7 +57,7 @@ class ReplacedByHandTest extends GuestsFixture {
     replace();
     InProcess.Result result = pivm.confirmed(command.split(" "));
     assertThat((result.out() + result.err()).replaceAll("\\s+", " "))
-        .contains("seems to be another guest", "pivm guest forget 100");
+        .contains("is another guest", "pivm guest forget 100");
     assertThat(List.of(value(100, "hostname"), value(100, "net0"), value(100, "memory")))
         .containsExactly("photos", CARD, "512");
   }
@@ -86,5 +91,10 @@ class ReplacedByHandTest extends GuestsFixture {
     replace();
     assertThat(pivm.run("apply", "--yes").exit()).isEqualTo(ExitCode.BLOCKED);
     assertThat(value(100, "hostname")).isEqualTo("photos");
+  }
+
+  private void call(SimRequest request) {
+    assertThat(simulation.cluster().handle(request.root()).status()).isEqualTo(200);
+    simulation.cluster().advance(Duration.ofMinutes(1));
   }
 }

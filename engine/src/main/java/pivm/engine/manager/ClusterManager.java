@@ -158,7 +158,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   private SortedSet<Integer> guests(List<String> all, Supplier<DesiredState> entries) {
-    return new GuestArguments(connection, workspace, () -> context().store(), entries).select(all);
+    return new GuestArguments(connection, workspace, this::context, entries).select(all);
   }
 
   /** Resolves a search term, such as a name or VMID, to a single guest. */

@@ -2,22 +2,20 @@ package pivm.engine.manager;
 
 import java.util.List;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestChoice;
-import pivm.engine.kinds.guest.ReusedVmid;
-import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.manager.pipeline.EntryIdentities;
+import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.NetworkQuery;
 import pivm.engine.observe.GuestFinder;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -26,7 +24,7 @@ import pivm.engine.workspace.Workspace;
 record GuestArguments(
     ClusterConnection connection,
     Workspace workspace,
-    Supplier<Store> store,
+    Supplier<PipelineContext> context,
     Supplier<DesiredState> entries) {
 
   SortedSet<Integer> select(List<String> all) {
@@ -67,18 +65,12 @@ record GuestArguments(
 
   /** A deleted guest's name must not select the guest that has got its VMID. */
   private void requireOwnGuest(DesiredGuest entry) {
-    ObservedGuest guest =
-        connection
-            .observer()
-            .observe(ObservationRequest.of(new TreeSet<>(List.of(entry.vmid()))))
-            .guest(entry.vmid());
-    String reused =
-        guest == null
-            ? null
-            : ReusedVmid.problem(entry, guest, new DeclaredStore(store.get()).read());
-    if (reused != null) {
+    var identities = EntryIdentities.read(context.get(), List.of(entry.vmid()));
+    ObservedGuest guest = identities.seen().guest(entry.vmid());
+    GuestMatch match = identities.of(entry);
+    if (guest != null && match != null && match.fate().mayBeAnother()) {
       throw new IllegalArgumentException(
-          "Only a manifest has the name " + entry.hostname() + ". " + reused);
+          "Only a manifest has the name " + entry.hostname() + ". " + match.refusal(guest));
     }
   }
 }

@@ -35,6 +35,7 @@ import pivm.engine.manager.edit.TextUndo;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.pipeline.RunIdentities;
 import pivm.engine.manager.query.ClusterBackups;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.manager.record.RequestRecords;
@@ -101,7 +102,10 @@ record RecoveryRequests(
                     vmid,
                     all,
                     inventory,
-                    pipeline.options().with(images).with(rawLines(vmid, named, inventory)),
+                    pipeline
+                        .options(vmid, all, inventory)
+                        .with(images)
+                        .with(rawLines(vmid, named, inventory)),
                     spare)
                 .plan(ties(vmid)));
   }
@@ -205,7 +209,9 @@ record RecoveryRequests(
     return directly(
         named,
         answers,
-        (inventory, all) -> planning.plan(all, inventory, pipeline.options(), reader));
+        (inventory, all) ->
+            planning.plan(
+                all, inventory, pipeline.options(request.vmid(), all, inventory), reader));
   }
 
   /** A hold keeps a guest as it was, so it doesn't keep the guest from coming back. */
@@ -250,16 +256,23 @@ record RecoveryRequests(
   PreparedPlan undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
     RequestRecords records = parts.context().records();
     RequestRecord record = records.of(request.run());
+    List<UndoRemainder> remains = new ArrayList<>();
     RunChanges changes =
-        record.changes(
-            request.guests(), this::isOff, new History(parts.context().store())::runsAffecting);
+        new RunIdentities(parts.context())
+            .ofOwnGuests(
+                record,
+                record.changes(
+                    request.guests(),
+                    this::isOff,
+                    new History(parts.context().store())::runsAffecting),
+                remains::add);
     List<Duty.CleanUp> cleanUps =
         record.cleanUps(parts.context().requests().owed(Duty.CleanUp.class));
     SortedSet<Integer> named = changes.vmids();
     cleanUps.forEach(one -> named.add(one.vmid()));
     var undone = new AtomicReference<UndoPlanner.Result>();
     var objects = new AtomicReference<CollectionsUndo>();
-    List<UndoRemainder> remains = new ArrayList<>();
+
     List<ManifestChange> objectEdits = new ArrayList<>();
     var networks = new NetworkUndo(parts, declared, changes, remains::add, objectEdits::add);
     Pipeline.Addition firewalls =

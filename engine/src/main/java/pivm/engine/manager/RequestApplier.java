@@ -30,6 +30,7 @@ import pivm.engine.manager.order.ScheduleOutlook;
 import pivm.engine.manager.order.WindowRestarts;
 import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.pipeline.RunIdentities;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
@@ -136,7 +137,10 @@ record RequestApplier(
       }
 
       switchedBack(prepared, approved).after(request, null);
-      parts.context().requests().check(parts.context().observer());
+      parts
+          .context()
+          .requests()
+          .check(parts.context().observer(), new RunIdentities(parts.context())::isAnother);
       return new ApplyOutcome(approved, null, null);
     }
     // The health checks take their time, and earlier runs must keep their work until this one

@@ -246,7 +246,7 @@ final class RequestPlanner {
                   entry,
                   inventory,
                   pipeline
-                      .options()
+                      .options(guest.vmid(), entry, inventory)
                       .with(edits)
                       .with(pipeline.files(inventory).of(entry.guests()))),
           action.plan(guest, inventory));

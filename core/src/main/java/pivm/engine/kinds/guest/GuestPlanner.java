@@ -20,6 +20,8 @@ import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.kinds.guest.compare.RequestedEntry;
 import pivm.engine.kinds.guest.compare.UnknownValueGuard;
 import pivm.engine.kinds.guest.create.CreationPlanner;
+import pivm.engine.model.identity.Fate;
+import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
@@ -76,7 +78,17 @@ public final class GuestPlanner implements KindPlanner {
       collected.add(guest, checkKeeper(guest, plan, keepers.get(guest.vmid())), inventory);
     }
     new StepOrdering(inventory, options).apply(collected.steps);
+    declared.values().removeIf(guest -> isFulfilled(guest, options));
     return collected.fragment(undeclaredGuests(declared.keySet(), inventory));
+  }
+
+  /** True for an absent entry whose guest has been destroyed, and whose VMID is now another's. */
+  private static boolean isFulfilled(DesiredGuest entry, PlanOptions options) {
+    GuestMatch match = options.guests().of(entry.vmid());
+    return entry.power() == DesiredGuest.Power.ABSENT
+        && match != null
+        && match.fate() == Fate.REPLACED
+        && match.hadGuest();
   }
 
   /**
@@ -113,6 +125,19 @@ public final class GuestPlanner implements KindPlanner {
 
   private static GuestDraft draft(DesiredGuest declared, Inventory inventory, PlanOptions options) {
     ObservedGuest listed = inventory.guest(declared.vmid());
+    if (isFulfilled(declared, options)) {
+      return done(GuestPlan.NOTHING);
+    }
+    GuestMatch known = options.guests().of(declared.vmid());
+    if (listed == null
+        && known != null
+        && known.fate() == Fate.UNSEEN
+        && inventory.wouldShow(declared.vmid())) {
+      return done(
+          GuestPlan.unknown(
+              declared.asSubject(),
+              "PIVM can't tell whether it exists while the cluster has no quorum"));
+    }
     String unread =
         options
             .files()
@@ -171,9 +196,9 @@ public final class GuestPlanner implements KindPlanner {
           ? done(GuestPlan.NOTHING)
           : guest.doubts().isEmpty() ? creation -> creation.plan(guest) : done(unverified(guest));
     }
-    String reused = ReusedVmid.problem(guest, observed, options.before());
-    if (reused != null) {
-      return done(GuestPlan.obstacle(guest.asSubject(), reused));
+    GuestMatch match = options.match(declared, observed);
+    if (match.fate().mayBeAnother()) {
+      return done(GuestPlan.obstacle(guest.asSubject(), match.refusal(observed)));
     }
     if (!inventory.online(observed.node())) {
       return done(

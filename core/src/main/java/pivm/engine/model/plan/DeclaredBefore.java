@@ -8,6 +8,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.proxmox.GuestType;
 
 /**
  * The earlier declarations of guests. An entry should specify the complete value of each key, but
@@ -77,7 +80,9 @@ public record DeclaredBefore(
   public DeclaredBefore withoutNames(Collection<Integer> vmids) {
     var rest = new TreeMap<>(names);
     rest.keySet().removeAll(vmids);
-    return new DeclaredBefore(whole, parts, rest, identities);
+    var others = new TreeMap<>(identities);
+    others.keySet().removeAll(vmids);
+    return new DeclaredBefore(whole, parts, rest, others);
   }
 
   /**
@@ -92,5 +97,23 @@ public record DeclaredBefore(
   public boolean named(int vmid, String part) {
     SortedSet<String> known = parts.get(vmid);
     return known != null && known.contains(part);
+  }
+
+  /** Returns the guest that an entry last had; null if that isn't known. */
+  public @Nullable GuestIdentity identity(int vmid) {
+    GuestIdentity known = GuestIdentity.parseOrNull(identities.get(vmid));
+    return known != null || !names.containsKey(vmid)
+        ? known
+        : GuestIdentity.named(GuestType.LXC, names.get(vmid));
+  }
+
+  public DeclaredBefore withIdentity(int vmid, GuestIdentity identity) {
+    var all = new TreeMap<>(identities);
+    all.put(vmid, identity.text());
+    var listed = new TreeMap<>(parts);
+    if (!isComplete(vmid)) {
+      listed.putIfAbsent(vmid, new TreeSet<>());
+    }
+    return new DeclaredBefore(whole, listed, names, all);
   }
 }

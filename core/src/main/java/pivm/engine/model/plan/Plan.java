@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
@@ -44,7 +45,8 @@ public record Plan(
     List<Subject> foreign,
     List<UnreadPart> unknown,
     Coverage coverage,
-    SortedMap<Integer, PlanBasis> basis) {
+    SortedMap<Integer, PlanBasis> basis,
+    GuestMatches guests) {
   public Plan {
     changes = List.copyOf(changes);
     steps = List.copyOf(steps);
@@ -52,6 +54,18 @@ public record Plan(
     foreign = List.copyOf(foreign);
     unknown = List.copyOf(unknown);
     basis = Collections.unmodifiableSortedMap(new TreeMap<>(basis));
+  }
+
+  public Plan(
+      String id,
+      List<Change> changes,
+      List<Step> steps,
+      List<Obstacle> obstacles,
+      List<Subject> foreign,
+      List<UnreadPart> unknown,
+      Coverage coverage,
+      SortedMap<Integer, PlanBasis> basis) {
+    this(id, changes, steps, obstacles, foreign, unknown, coverage, basis, GuestMatches.NONE);
   }
 
   /** True if the plan has nothing to do and contains no obstacles. */
@@ -85,23 +99,27 @@ public record Plan(
 
   /** Returns a copy with the steps replaced. */
   public Plan withSteps(List<Step> others) {
-    return new Plan(id, changes, others, obstacles, foreign, unknown, coverage, basis);
+    return new Plan(id, changes, others, obstacles, foreign, unknown, coverage, basis, guests);
   }
 
   /** Returns a copy with the changes replaced. */
   public Plan withChanges(List<Change> others) {
-    return new Plan(id, others, steps, obstacles, foreign, unknown, coverage, basis);
+    return new Plan(id, others, steps, obstacles, foreign, unknown, coverage, basis, guests);
   }
 
   /** Returns a copy that lists the parts that could not be read. */
   public Plan withUnknown(List<UnreadPart> unseen) {
-    return new Plan(id, changes, steps, obstacles, foreign, unseen, coverage, basis);
+    return new Plan(id, changes, steps, obstacles, foreign, unseen, coverage, basis, guests);
+  }
+
+  public Plan with(GuestMatches found) {
+    return new Plan(id, changes, steps, obstacles, foreign, unknown, coverage, basis, found);
   }
 
   public Plan with(Obstacle obstacle) {
     var all = new ArrayList<>(obstacles);
     all.add(obstacle);
-    return new Plan(id, changes, steps, all, foreign, unknown, coverage, basis);
+    return new Plan(id, changes, steps, all, foreign, unknown, coverage, basis, guests);
   }
 
   /**
@@ -109,7 +127,7 @@ public record Plan(
    * selected.
    */
   public Plan ofSome() {
-    return new Plan(id, changes, steps, obstacles, List.of(), unknown, coverage, basis);
+    return new Plan(id, changes, steps, obstacles, List.of(), unknown, coverage, basis, guests);
   }
 
   /**
@@ -166,7 +184,8 @@ public record Plan(
         foreign,
         unknown,
         coverage,
-        basis);
+        basis,
+        this.guests);
   }
 
   /** A commit writes all objects of its transaction, so it is only kept if all their steps are. */
@@ -212,7 +231,8 @@ public record Plan(
             coverage.unseen().stream().filter(isKnown).toList(),
             coverage.absent(),
             comparison().only(known)),
-        basis);
+        basis,
+        guests.only(known));
   }
 
   private boolean isLeft(Change change, Set<Integer> gone, List<Step> rest) {
@@ -260,12 +280,13 @@ public record Plan(
         List.of(),
         unknown,
         new Coverage(false, Map.of(), unseen),
-        basis);
+        basis,
+        guests);
   }
 
   /** Returns a copy with the coverage replaced. */
   public Plan covering(Coverage other) {
-    return new Plan(id, changes, steps, obstacles, foreign, unknown, other, basis);
+    return new Plan(id, changes, steps, obstacles, foreign, unknown, other, basis, guests);
   }
 
   /**

@@ -3,6 +3,13 @@ package pivm.engine.model.plan;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import pivm.engine.model.identity.Fate;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.model.identity.GuestMatch;
+import pivm.engine.model.identity.GuestMatches;
+import pivm.engine.model.identity.GuestTasks;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.RailPolicy;
 
 /**
@@ -27,7 +34,8 @@ public record PlanOptions(
     RequestedFields fields,
     SortedSet<Integer> asked,
     ImageOffers images,
-    GuestFileFacts files) {
+    GuestFileFacts files,
+    GuestMatches guests) {
 
   public PlanOptions {
     setups = Collections.unmodifiableSortedSet(new TreeSet<>(setups));
@@ -44,7 +52,8 @@ public record PlanOptions(
         RequestedFields.ALL,
         new TreeSet<>(),
         ImageOffers.NONE,
-        GuestFileFacts.NONE);
+        GuestFileFacts.NONE,
+        GuestMatches.NONE);
   }
 
   PlanOptions with(IncomingImages others) {
@@ -58,7 +67,8 @@ public record PlanOptions(
         fields,
         asked,
         images,
-        files);
+        files,
+        guests);
   }
 
   public PlanOptions with(DeclaredBefore known) {
@@ -72,7 +82,8 @@ public record PlanOptions(
         fields,
         asked,
         images,
-        files);
+        files,
+        guests);
   }
 
   public PlanOptions withSetups(SortedSet<Integer> due) {
@@ -86,7 +97,8 @@ public record PlanOptions(
         fields,
         asked,
         images,
-        files);
+        files,
+        guests);
   }
 
   public PlanOptions with(RequestedFields only) {
@@ -100,7 +112,8 @@ public record PlanOptions(
         only,
         asked,
         images,
-        files);
+        files,
+        guests);
   }
 
   public PlanOptions with(ImageOffers offers) {
@@ -114,7 +127,8 @@ public record PlanOptions(
         fields,
         asked,
         offers,
-        files);
+        files,
+        guests);
   }
 
   public PlanOptions with(GuestFileFacts read) {
@@ -128,7 +142,23 @@ public record PlanOptions(
         fields,
         asked,
         images,
-        read);
+        read,
+        guests);
+  }
+
+  public PlanOptions with(GuestMatches found) {
+    return new PlanOptions(
+        policy,
+        windowOpen,
+        shutdownTimeoutSeconds,
+        incoming,
+        before,
+        setups,
+        fields,
+        asked,
+        images,
+        files,
+        found);
   }
 
   public PlanOptions asking(SortedSet<Integer> restarts) {
@@ -142,10 +172,25 @@ public record PlanOptions(
         fields,
         restarts,
         images,
-        files);
+        files,
+        guests);
   }
 
   public static PlanOptions defaults() {
     return new PlanOptions(RailPolicy.defaults(), false, 180);
+  }
+
+  /** Says whether a guest is its entry's; by its marks alone if the caller hasn't found out. */
+  public GuestMatch match(DesiredGuest entry, ObservedGuest guest) {
+    GuestMatch found = guests.of(entry.vmid());
+    if (found != null && found.fate() != Fate.GONE && found.fate() != Fate.UNSEEN) {
+      return found;
+    }
+    GuestIdentity known = before.identity(entry.vmid());
+    return GuestMatch.of(
+        entry,
+        known,
+        guest,
+        () -> known == null || known.seen() == null ? GuestTasks.NONE : GuestTasks.UNREAD);
   }
 }

@@ -184,7 +184,8 @@ public final class Planner {
         plan.foreign(),
         plan.unknown(),
         plan.coverage(),
-        plan.basis());
+        plan.basis(),
+        plan.guests());
   }
 
   /** Combines several plans that don't depend on each other. */
@@ -213,7 +214,8 @@ public final class Planner {
         plan.foreign(),
         plan.unknown(),
         plan.coverage(),
-        plan.basis());
+        plan.basis(),
+        plan.guests());
   }
 
   /** Returns the guests whose configuration is needed for planning. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.DeclaredBefore;
@@ -251,7 +252,8 @@ class NewGuestTest {
             RequestedFields.ALL,
             new TreeSet<>(),
             ImageOffers.NONE,
-            GuestFileFacts.NONE);
+            GuestFileFacts.NONE,
+            GuestMatches.NONE);
     String manifest = entry("lxc", "'storage': 'ceph:8'");
     return new GuestPlanner().plan(PlanningWorld.read(manifest), world.inventory(), options);
   }

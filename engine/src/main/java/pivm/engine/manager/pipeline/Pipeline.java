@@ -20,6 +20,7 @@ import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.RunOptionSteps;
 import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -236,8 +237,15 @@ public final class Pipeline {
       DesiredState all, Scope scope, ReviewInput input, BackgroundObservation.Result observed)
       throws InterruptedException {
     DesiredState desired = all.only(scope.guests());
+    PlanOptions usual = options();
+    GuestMatches matches =
+        scope.withGuests()
+            ? new EntryIdentities(context, observed.inventory(), usual.before())
+                .of(all, scope.guests())
+            : GuestMatches.NONE;
     PlanOptions options =
-        options()
+        usual
+            .with(matches)
             .with(scope.fields())
             .with(
                 scope.withGuests()
@@ -258,7 +266,8 @@ public final class Pipeline {
           Plan plan =
               draft.needs().isEmpty() ? draft.plan() : planner.plan(desired, inventory, options);
           return new RunOptionSteps(scope.runOptions(), all, inventory)
-              .in(scope.guests().isEmpty() ? plan : plan.ofSome());
+              .in(scope.guests().isEmpty() ? plan : plan.ofSome())
+              .with(matches);
         },
         input);
   }
@@ -317,7 +326,12 @@ public final class Pipeline {
         (inventory, _) -> {
           var singleGuest = new DesiredState(List.of(once.apply(inventory)));
           return guests
-              .plan(singleGuest, inventory, options.with(files(inventory).of(singleGuest.guests())))
+              .plan(
+                  singleGuest,
+                  inventory,
+                  options
+                      .with(files(inventory).of(singleGuest.guests()))
+                      .with(GuestMatches.own(singleGuest.guests())))
               .asked();
         },
         input);
@@ -394,6 +408,14 @@ public final class Pipeline {
     return new GuestFileReading(context.proxmox(), context.observer(), context.shell(), inventory);
   }
 
+  /** Returns the options for a command that applies one guest's entry. */
+  public PlanOptions options(int vmid, DesiredState all, Inventory inventory) {
+    PlanOptions usual = options();
+    return usual.with(
+        new EntryIdentities(context, inventory, usual.before())
+            .of(all, new TreeSet<>(List.of(vmid))));
+  }
+
   /** Returns the options for planners. */
   public PlanOptions options() {
     return new PlanOptions(context.policy(), context.window().open(), SHUTDOWN_SECONDS)
@@ -456,7 +478,7 @@ public final class Pipeline {
           ConsequenceFacts.withAccess(
               context, orderedPlan.steps(), inventory, promised.promises().access());
     }
-    ReviewRequest request = request(orderedPlan, inventory, promised, input);
+    ReviewRequest request = request(orderedPlan.with(made.guests()), inventory, promised, input);
     SortedMap<Integer, Preflight> preflights = preflights(request, inventory);
     request = request.withPreflights(preflights);
     ReviewedPlan reviewed = Rails.review(request);
@@ -537,12 +559,21 @@ public final class Pipeline {
 
   private ReviewRequest request(
       Plan plan, Inventory inventory, DesiredState desired, ReviewInput input) {
+    SortedMap<Integer, Hold> holds = input.obeysHolds() ? holds(plan, inventory) : new TreeMap<>();
+    GuestMatches matches =
+        plan.guests()
+            .withReplacedSinceHold(EntryIdentities.replaced(context, holds.values(), inventory));
     ReviewRequest request =
         ReviewRequest.of(
-                plan, inventory, desired, context.policy(), context.actor(), context.time().now())
+                plan.with(matches),
+                inventory,
+                desired,
+                context.policy(),
+                context.actor(),
+                context.time().now())
             .withGiven(input.given())
             .withApprovals(input.approvals())
-            .withHolds(input.obeysHolds() ? holds(plan, inventory) : new TreeMap<>())
+            .withHolds(holds)
             .withNamed(input.named())
             .withReset(input.reset())
             .withDeclines(input.declines())
@@ -553,7 +584,7 @@ public final class Pipeline {
                 plan.steps().isEmpty()
                     ? null
                     : ConnectionFacts.uses(context, plan.steps(), inventory, desired))
-            .withFormer(new FormerGuests(context.store()).of(plan))
+            .withFormer(new VmidHistory(context.store()).of(plan))
             .withHalfRestored(
                 new HalfRestoredGuests(context.store(), context.time().now()).of(plan, inventory))
             .withDetached(new DetachedDisks(context.store()).of(plan, inventory))

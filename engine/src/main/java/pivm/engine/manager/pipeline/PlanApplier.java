@@ -9,6 +9,8 @@ import pivm.engine.kinds.guest.adopt.AppliedEntries;
 import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.memory.Run;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.run.Executor;
@@ -184,8 +186,21 @@ public final class PlanApplier implements AutoCloseable {
    */
   public static void remember(Store store, PlanningResult applied, PlanningResult now) {
     new DeclaredStore(store)
-        .change(before ->
-            AppliedEntries.after(before, now.desired(), applied.plan().changes(), now.inventory()));
+        .change(before -> {
+          DeclaredBefore after =
+              AppliedEntries.after(
+                  before, now.desired(), applied.plan().changes(), now.inventory());
+          for (int vmid : now.plan().guests().entries().keySet()) {
+            GuestIdentity identity =
+                now.plan()
+                    .guests()
+                    .toRemember(vmid, before.identity(vmid), now.inventory(), now.request().now());
+            if (identity != null && !identity.equals(after.identity(vmid))) {
+              after = after.withIdentity(vmid, identity);
+            }
+          }
+          return after;
+        });
   }
 
   @Override

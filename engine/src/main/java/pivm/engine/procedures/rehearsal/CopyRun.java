@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.GuestCopy;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.backup.RehearsedCopy;
-import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.model.identity.GuestTasks;
+import pivm.engine.model.identity.SameGuest;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.Setting;
@@ -129,8 +131,10 @@ final class CopyRun {
   /** Says whose backup it is; null if it is this guest's. */
   static @Nullable String ofFormerGuest(GuestConfig saved, ObservedGuest guest) {
     String name = Objects.requireNonNullElse(saved.name(), guest.name());
-    return name.equals(guest.name())
-            || GuestIdentity.of(guest.type(), saved, name).equals(GuestIdentity.of(guest))
+    return !SameGuest.ofBackup(GuestIdentity.of(saved, null), guest, () -> GuestTasks.NONE)
+                .fate()
+                .mayBeAnother()
+            || name.equals(guest.name())
         ? null
         : "the latest backup belongs to " + plain(name) + ", which used to have this VMID";
   }
@@ -279,7 +283,7 @@ final class CopyRun {
         original == null
             ? null
             : new RehearsedCopy(
-                GuestIdentity.of(original),
+                GuestIdentity.label(original),
                 original.name(),
                 member.copy(),
                 copy.node(),

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.guest.adopt;
 
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Set;
@@ -8,12 +9,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import pivm.engine.kinds.guest.compare.GuestDiff;
-import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -57,11 +57,6 @@ public final class AppliedEntries {
       String name = observed == null ? "" : GuestDiff.nameOf(observed);
       if (!name.isEmpty() && name.equalsIgnoreCase(guest.hostname())) {
         names.put(guest.vmid(), name);
-        if (observed != null
-            && observed.config() != null
-            && guest.origin() instanceof Origin.Existing) {
-          identities.put(guest.vmid(), GuestIdentity.withoutName(observed));
-        }
       }
       if (fullyDeclared.contains(guest.vmid())) {
         parts.remove(guest.vmid());
@@ -85,12 +80,13 @@ public final class AppliedEntries {
   /**
    * Returns the record after an import, whose entries are complete and have their guests' names.
    */
-  public static DeclaredBefore imported(DeclaredBefore before, Collection<ObservedGuest> guests) {
+  public static DeclaredBefore imported(
+      DeclaredBefore before, Collection<ObservedGuest> guests, Instant now) {
     var names = new TreeMap<>(before.names());
     var identities = new TreeMap<>(before.identities());
     for (ObservedGuest guest : guests) {
       names.put(guest.vmid(), GuestDiff.nameOf(guest));
-      identities.put(guest.vmid(), GuestIdentity.withoutName(guest));
+      identities.put(guest.vmid(), GuestIdentity.of(guest, now).text());
     }
     return new DeclaredBefore(before.whole(), before.parts(), names, identities)
         .withComplete(guests.stream().map(ObservedGuest::vmid).toList());

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.adopt.FullEntry;
+import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ImageMark;
@@ -125,6 +126,7 @@ public final class UndoPlanner {
                   inventory,
                   options
                       .with(new ImageOffers("", images))
+                      .with(GuestMatches.own(wanted))
                       .with(options.before().withParts(addedParts)))
               .asked());
     }

@@ -5,7 +5,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
@@ -19,43 +18,65 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.FormerGuestRecord;
 import pivm.engine.rails.backup.BackupPurpose;
-import pivm.engine.rails.rule.ReusedVmidRail;
 import pivm.engine.rails.rule.RootSteps;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
+import pivm.proxmox.Upid;
 
-/** Searches the history for earlier guests that had the same VMIDs as new or renamed ones. */
-final class FormerGuests {
+/** Reads from the journals when PIVM has created, changed or destroyed the guests with a VMID. */
+final class VmidHistory {
   private final Store store;
 
-  FormerGuests(Store store) {
+  VmidHistory(Store store) {
     this.store = store;
   }
 
+  /** Returns the past of the guests that a plan creates. */
   SortedMap<Integer, FormerGuestRecord> of(Plan plan) {
     var found = new TreeMap<Integer, FormerGuestRecord>();
     for (Step step : plan.steps()) {
       if (step.operation().makesGuest()) {
-        found.computeIfAbsent(step.vmid(), vmid -> last(vmid, one -> !needsNoGuest(one)));
+        found.computeIfAbsent(step.vmid(), this::of);
       }
     }
-    Set<Integer> renamed =
-        plan.steps().stream()
-            .filter(ReusedVmidRail::renames)
-            .map(Step::vmid)
-            .collect(Collectors.toSet());
-    if (!found.isEmpty() || !renamed.isEmpty()) {
+    if (!found.isEmpty()) {
       new LostGuests(store)
           .read()
-          .forEach((key, since) -> {
-            int vmid = Integer.parseInt(key);
-            if (renamed.contains(vmid)) {
-              found.computeIfAbsent(vmid, _ -> last(vmid, FormerGuests::takesOver));
-            }
-            found.computeIfPresent(vmid, (_, known) -> known.lostAt(since));
-          });
+          .forEach((vmid, since) ->
+              found.computeIfPresent(Integer.valueOf(vmid), (_, known) -> known.lostAt(since)));
     }
     return found;
+  }
+
+  FormerGuestRecord of(int vmid) {
+    return last(vmid, one -> !needsNoGuest(one));
+  }
+
+  /** True if the guest was lost with its cluster, and hasn't come back. */
+  boolean isLost(int vmid) {
+    Instant since = new LostGuests(store).read().get(Integer.toString(vmid));
+    return since != null && last(vmid, VmidHistory::takesOver).lostAt(since).lost();
+  }
+
+  /** Returns the step that last created a guest other than from a backup; null if there is none. */
+  Run.@Nullable StepRecord creation(int vmid) {
+    for (Run run : new History(store).runsAffecting(vmid)) {
+      for (Run.StepRecord step : run.steps().reversed()) {
+        if (step.vmid() == vmid
+            && !step.hasFailed()
+            && makesGuest(step)
+            && !(step.operation() instanceof Operation.Create create && create.restores())) {
+          return step;
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Returns when a step's task began, by its node's clock; null if its answer was lost. */
+  static @Nullable Instant taskStart(Run.StepRecord step) {
+    Upid task = step.upids().isEmpty() ? null : Upid.parse(step.upids().getLast());
+    return task == null ? null : task.startTime();
   }
 
   /** Merely starting or backing up a guest doesn't make it the one that was lost. */
@@ -119,5 +140,10 @@ final class FormerGuests {
         || operation instanceof GuestFileOperation.PutFile
         || operation instanceof SetupHandOver
         || operation instanceof SetupTakeBack;
+  }
+
+  static boolean makesGuest(Run.StepRecord step) {
+    Operation sent = step.operation();
+    return sent != null && sent.makesGuest();
   }
 }
