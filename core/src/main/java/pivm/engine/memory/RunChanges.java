@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.FirewallOperation;
@@ -38,9 +39,13 @@ import pivm.proxmox.GuestType;
  * @param guests the changes to each guest, by VMID
  * @param objects the changes of storages, pools and the like whose old values were recorded
  * @param works the work done on nodes and images, and inside containers
+ * @param observed the change in Proxmox that these stand for; null for a run's
  */
 public record RunChanges(
-    SortedMap<Integer, GuestRunChanges> guests, List<ObjectRunChanges> objects, List<Work> works) {
+    SortedMap<Integer, GuestRunChanges> guests,
+    List<ObjectRunChanges> objects,
+    List<Work> works,
+    @Nullable ObservedChange observed) {
 
   static final FieldChange LEFT_OFF =
       new FieldChange("power", "running", "stopped", ChangeEffect.NONE, "");
@@ -90,7 +95,7 @@ public record RunChanges(
         byGuest.put(vmid, one.done());
       }
     });
-    return new RunChanges(byGuest, List.copyOf(objects.values()), works);
+    return new RunChanges(byGuest, List.copyOf(objects.values()), works, null);
   }
 
   private static void add(
@@ -198,6 +203,7 @@ public record RunChanges(
   public SortedSet<Integer> vmids() {
     var all = new TreeSet<>(guests.keySet());
     firewalls().forEach(one -> all.add(one.vmid()));
+    all.add(observed == null ? 0 : observed.object().vmid());
     all.remove(0);
     return all;
   }

@@ -352,7 +352,7 @@ public sealed interface Request {
   /**
    * Undoes the changes that a run made, including its edits to manifests.
    *
-   * @param run the run's full name
+   * @param run the run's full name, or the id of a change in Proxmox
    * @param guests selected guests; empty for all that it changed
    */
   record Undo(String run, SortedSet<Integer> guests) implements Request {

@@ -255,7 +255,7 @@ record RecoveryRequests(
 
   PreparedPlan undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
     RequestRecords records = parts.context().records();
-    RequestRecord record = records.of(request.run());
+    RequestRecord record = new RunIdentities(parts.context()).toUndo(request.run());
     List<UndoRemainder> remains = new ArrayList<>();
     RunChanges changes =
         new RunIdentities(parts.context())
@@ -278,7 +278,8 @@ record RecoveryRequests(
     Pipeline.Addition firewalls =
         new FirewallPlanning(parts.context(), declared, workspace)
             .undoing(
-                changes.firewalls(),
+                changes,
+                !record.undoing().isEmpty(),
                 found -> {
                   remains.addAll(found.remains());
                   objectEdits.addAll(found.edits());
@@ -298,6 +299,7 @@ record RecoveryRequests(
                         undone.set(
                             UndoPlanner.plan(
                                 changes.guests().values(),
+                                record.observed() != null,
                                 withHaState(then, changes),
                                 all,
                                 pipeline

@@ -3,6 +3,7 @@ package pivm.engine.manager.pipeline;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -14,6 +15,8 @@ import pivm.engine.memory.Owed;
 import pivm.engine.memory.RequestRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
+import pivm.engine.memory.observed.ObservedChange;
+import pivm.engine.memory.observed.ObservedUndo;
 import pivm.engine.model.identity.Fate;
 import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.identity.Judgement;
@@ -55,7 +58,7 @@ public final class RunIdentities {
   /** Leaves out the changes to guests that have been replaced since, and names each of them. */
   public RunChanges ofOwnGuests(
       RequestRecord record, RunChanges changes, Consumer<UndoRemainder> left) {
-    if (changes.vmids().isEmpty()) {
+    if (changes.vmids().isEmpty() || record.observed() != null) {
       return changes;
     }
     Inventory seen = context.observer().observe(ObservationRequest.of(changes.vmids()));
@@ -87,7 +90,7 @@ public final class RunIdentities {
                 ""));
       }
     }
-    return new RunChanges(guests, changes.objects(), works);
+    return new RunChanges(guests, changes.objects(), works, null);
   }
 
   /**
@@ -121,5 +124,23 @@ public final class RunIdentities {
               context.time().now());
     }
     return reader;
+  }
+
+  /**
+   * Returns the record to undo. For a change in Proxmox, the cluster says if its guest is the same.
+   */
+  public RequestRecord toUndo(String id) {
+    ObservedChange change = ObservedChange.isId(id) ? context.records().observed(id) : null;
+    String identity = change == null ? null : change.identity();
+    if (change == null || identity == null) {
+      return context.records().of(id);
+    }
+    int vmid = change.object().vmid();
+    Inventory seen = context.observer().observe(ObservationRequest.of(new TreeSet<>(Set.of(vmid))));
+    Judgement guest =
+        new IdentityReader(context.proxmox(), seen, context.time().now())
+            .judge(vmid, GuestIdentity.parse(identity));
+    return RequestRecord.of(
+        ObservedUndo.of(change, guest.fate()), context.requests().owed(Duty.class));
   }
 }
