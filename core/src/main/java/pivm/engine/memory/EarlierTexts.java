@@ -224,6 +224,16 @@ public final class EarlierTexts {
       return;
     }
     if (edit.to().cause().isWrite()) {
+      // Proxmox has deleted these with another object, so the request's plan didn't have them.
+      FieldSet along =
+          edit.fields()
+              .only(one ->
+                  one.vmid() == 0
+                      && one.isWhole()
+                      && reverted.covers(one)
+                      && !requested.touches(one));
+      requested = requested.and(along);
+      open = open.and(along);
       typed = typed.and(edit.fields().only(one -> whole || requested.touches(one.whole())));
     }
     List<Part> own = own(parts.changed(edit.from(), edit.to().texts()), edit, whole);

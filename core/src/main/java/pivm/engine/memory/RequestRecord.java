@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.memory.observed.ObservedUndo;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.BootDevices;
@@ -30,6 +31,7 @@ import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.PendingChange;
+import pivm.engine.rails.rule.RootSteps;
 import pivm.engine.request.Request;
 import pivm.proxmox.GuestType;
 
@@ -300,6 +302,21 @@ public record RequestRecord(
     return end == null
         ? Stream.empty()
         : Stream.concat(Stream.of(end.message()), end.log().stream());
+  }
+
+  /** Returns, by VMID, the keys that were pending before the request, and only go back as root. */
+  public Map<Integer, List<String>> pendingForRoot(List<ObservedGuest> guests) {
+    RunChanges own = RunChanges.of(forward());
+    var keys = new TreeMap<Integer, List<String>>();
+    for (ObservedGuest guest : guests) {
+      asked.pending().getOrDefault(Integer.toString(guest.vmid()), List.of()).stream()
+          .filter(one ->
+              !own.changing(one.path()).contains(guest.vmid())
+                  && RootSteps.isNeeded(guest, one.path(), one.from()))
+          .forEach(
+              one -> keys.computeIfAbsent(guest.vmid(), _ -> new ArrayList<>()).add(one.path()));
+    }
+    return keys;
   }
 
   /** True if an attempt to go back has left this change pending. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.access.DeletedPermissions;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ContainerImageOperation;
@@ -118,13 +120,14 @@ public record RunChanges(
       switch (step.intents().getLast().operation()) {
         case RehearsalOperation _ -> {}
         case ObjectOperation write when fields.containsKey(step.step()) ->
-            objects.putIfAbsent(
-                write.subject(),
-                new ObjectRunChanges(
-                    ClusterCollections.get(write.kind().word()),
-                    write.id(),
-                    Objects.requireNonNull(fields.get(step.step())),
-                    failed));
+            DeletedPermissions.with(
+                    new ObjectRunChanges(
+                        ClusterCollections.get(write.kind().word()),
+                        write.id(),
+                        Objects.requireNonNull(fields.get(step.step())),
+                        failed),
+                    fields.get(step.step() + DeletedPermissions.RECORD))
+                .forEach(one -> objects.putIfAbsent(one.subject(), one));
         case Transaction commit ->
             commit
                 .writes()
@@ -164,6 +167,14 @@ public record RunChanges(
         }
       }
     }
+  }
+
+  /** Leaves out some fields, given by VMID. */
+  public RunChanges without(Map<Integer, List<String>> fields) {
+    var rest = new TreeMap<>(guests);
+    fields.forEach((vmid, paths) ->
+        paths.forEach(path -> rest.computeIfPresent(vmid, (_, one) -> one.without(path))));
+    return new RunChanges(rest, objects, works, observed);
   }
 
   public boolean isEmpty() {

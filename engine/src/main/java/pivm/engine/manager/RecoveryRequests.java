@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -254,6 +255,14 @@ record RecoveryRequests(
   }
 
   PreparedPlan undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
+    return undo(request, answers, Map.of());
+  }
+
+  /**
+   * @param kept the fields that don't go back, by VMID
+   */
+  PreparedPlan undo(Request.Undo request, PlanApprovals answers, Map<Integer, List<String>> kept)
+      throws InterruptedException {
     RequestRecords records = parts.context().records();
     RequestRecord record = new RunIdentities(parts.context()).toUndo(request.run());
     List<UndoRemainder> remains = new ArrayList<>();
@@ -261,10 +270,12 @@ record RecoveryRequests(
         new RunIdentities(parts.context())
             .ofOwnGuests(
                 record,
-                record.changes(
-                    request.guests(),
-                    this::isOff,
-                    new History(parts.context().store())::runsAffecting),
+                record
+                    .changes(
+                        request.guests(),
+                        this::isOff,
+                        new History(parts.context().store())::runsAffecting)
+                    .without(kept),
                 remains::add);
     List<Duty.CleanUp> cleanUps =
         record.cleanUps(parts.context().requests().owed(Duty.CleanUp.class));

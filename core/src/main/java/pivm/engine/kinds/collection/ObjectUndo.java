@@ -151,6 +151,8 @@ public final class ObjectUndo {
     invalid.forEach(
         (name, problem) -> remain("it is restored without " + name + ", which " + problem, ""));
     values.forEach((name, value) -> settings.put(name, Setting.of(value)));
+    // Its plan must be the same as that of its earlier entry.
+    row.rules().defaults().forEach((name, value) -> settings.putIfAbsent(name, value));
     if (entry == null ? others == DesiredGuest.Others.REMOVE : entry.absent()) {
       edits.add("state=present");
       if (entry == null || Setting.values(entry.settings()).isEmpty()) {
