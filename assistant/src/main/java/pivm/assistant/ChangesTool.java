@@ -12,6 +12,9 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.kind.ObjectName;
+import pivm.engine.manager.observed.Timeline;
+import pivm.engine.manager.observed.TimelineRow;
+import pivm.engine.manager.observed.TimelineUndos;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.memory.Run;
@@ -21,9 +24,6 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.report.NameList;
 import pivm.engine.report.OthersText;
 import pivm.engine.run.activity.ActivityEntry;
-import pivm.engine.run.activity.ClusterActivity;
-import pivm.engine.run.activity.TaskRuns;
-import pivm.engine.run.history.History;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.reason.GuestReasons;
@@ -47,16 +47,12 @@ record ChangesTool(ToolContext context) {
       return ToolAnswer.error("since must be 24h, 7d or a date such as 2026-12-17.");
     }
     var manager = context.manager();
-    ClusterActivity all =
-        ClusterActivity.since(
-                from, manager.connection().proxmox(), manager.context().shell(), context.seen())
-            .withOwnEdits(new History(context.store()), from, context.seen());
-    var runs = new TaskRuns(new History(context.store()), from);
-    var history = new ChangeHistory(context, find, from);
-    for (ActivityEntry entry : all.entries()) {
-      Run run = runs.of(entry);
-      if (run == null || !isSafetySnapshot(entry, run)) {
-        history.add(entry, run);
+    Timeline all = manager.changes().timeline(from);
+    var history =
+        new ChangeHistory(context, find, TimelineUndos.of(all, manager.undoneSince(from)));
+    for (TimelineRow row : all.rows()) {
+      if (row.run() == null || row.logged() == null || !isSafetySnapshot(row.logged(), row.run())) {
+        history.add(row);
       }
     }
     new PlanRecords(context.store())
@@ -83,7 +79,7 @@ record ChangesTool(ToolContext context) {
     gaps.forEach(gap -> lines.add("Not known: " + UntrustedText.sentence(gap, context.seen())));
     List<String> undoable = history.undoable();
     if (!undoable.isEmpty()) {
-      lines.add("Can be undone (plan_task undo): run " + NameList.some(undoable, MOST_RUNS));
+      lines.add("Can be undone (plan_task undo): " + NameList.some(undoable, MOST_RUNS));
     }
     lines.addAll(listed);
     return ToolAnswer.of(AnswerPages.of(lines, cursor))

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.cli.CommandLineInterface;
+import pivm.cli.plan.ChangesCommand;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -84,6 +85,7 @@ public final class InitCommand implements Command {
     if (hasManifest) {
       EditorFiles.noteOutdated(call, folder);
     }
+    ChangesCommand.beginRecord(call);
     if (call.parsed().has("--import")) {
       return new CommandLineInterface(call.shell().in(folder)).run("import");
     }

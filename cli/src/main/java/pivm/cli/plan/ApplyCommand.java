@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -42,6 +43,9 @@ public final class ApplyCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     SavedPlan plan = saved(call);
     try (ClusterManager manager = call.manager()) {
+      if (new Prompt(call).present()) {
+        manager.changes().readAllIfCheap();
+      }
       Request.Reconcile request =
           plan == null
               ? SelectedResources.toApply(call, manager)

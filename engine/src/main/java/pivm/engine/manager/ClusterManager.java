@@ -25,6 +25,8 @@ import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ImageFinder;
 import pivm.engine.manager.edit.PlannedFields;
 import pivm.engine.manager.identity.IdentityCheck;
+import pivm.engine.manager.observed.ClusterChanges;
+import pivm.engine.manager.observed.Readings;
 import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.rebuild.RebuildRecord;
@@ -32,6 +34,7 @@ import pivm.engine.memory.Owed;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.EarlierObservation;
@@ -41,7 +44,6 @@ import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.procedures.power.ClusterPower;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
-import pivm.engine.run.activity.ChangeAuthors;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
@@ -61,6 +63,7 @@ public final class ClusterManager implements AutoCloseable {
   private final ManagerCaller caller;
   private final ClusterConnection connection;
   private final DeclaredResources declared;
+  private final ClusterChanges changes;
   private final FolderCommits commits;
   private volatile @Nullable String identity;
   private @Nullable ClusterParts parts;
@@ -82,7 +85,8 @@ public final class ClusterManager implements AutoCloseable {
     }
     this.workspace = workspace;
     this.caller = caller;
-    this.connection = connection;
+    this.connection = Readings.through(connection);
+    this.changes = new ClusterChanges(this.connection, () -> context().store());
     this.declared = new DeclaredResources(workspace);
     this.commits =
         new FolderCommits(
@@ -228,6 +232,18 @@ public final class ClusterManager implements AutoCloseable {
   private PreparedPlan plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
       throws InterruptedException {
+    if (request.urgent()) {
+      return unrecordedPlan(request, answers, earlier);
+    }
+    changes.beforePlan();
+    PreparedPlan prepared = unrecordedPlan(request, answers, earlier);
+    changes.afterPlan(prepared.planned().inventory());
+    return prepared;
+  }
+
+  private PreparedPlan unrecordedPlan(
+      Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
+      throws InterruptedException {
     if (!(request instanceof Request.Reconcile reconcile)) {
       return planner().plan(request, answers.get());
     }
@@ -284,11 +300,17 @@ public final class ClusterManager implements AutoCloseable {
     RequestApplier applier = applier();
     Turn turn = applier.turn(request, client);
     kept = turn;
+    changes.beforeRun(turn::hasStarted);
+    List<Step> unverified = List.of();
     try {
       ApplyOutcome outcome = applier.apply(request, ids, client, turn);
+      if (turn.hasStarted() && !request.isRepeatable()) {
+        unverified = outcome.prepared().planned().reviewed().runnable();
+      }
       commits.end(outcome, declared);
       return outcome;
     } finally {
+      changes.afterRun(unverified);
       // After an action, the caller updates entries or holds. A run in between would revert the
       // action.
       if (!request.outdatesEntries()) {
@@ -435,6 +457,10 @@ public final class ClusterManager implements AutoCloseable {
                     + ". Don't apply manifests from those machines."));
   }
 
+  public ClusterChanges changes() {
+    return changes;
+  }
+
   public ClusterConnection connection() {
     return connection;
   }
@@ -453,8 +479,7 @@ public final class ClusterManager implements AutoCloseable {
 
   /** Finds the users who manually changed the fields that differ from git, where this is known. */
   public SortedMap<Field, String> authors(Inventory seen) throws InterruptedException {
-    return new ChangeAuthors(connection.proxmox(), context().shell(), context().store())
-        .of(seen, context().time().now());
+    return changes.authors(seen);
   }
 
   /**
@@ -590,6 +615,9 @@ public final class ClusterManager implements AutoCloseable {
   public void close() {
     try (connection) {
       endTurn();
+      if (parts != null && !forPower) {
+        changes.record();
+      }
       Optional.ofNullable(commits.commit())
           .ifPresent(id -> workspace.remark("Committed as " + id + "."));
     }

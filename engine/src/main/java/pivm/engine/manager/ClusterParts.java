@@ -16,6 +16,7 @@ import pivm.engine.kinds.datacenter.sdn.SdnCommit;
 import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.manager.observed.Readings;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PreflightSource;
 import pivm.engine.model.operation.ContainerImageOperation;
@@ -152,7 +153,8 @@ final class ClusterParts {
             shell,
             secrets(workspace, store),
             connection.user(),
-            ConcurrentHashMap.newKeySet());
+            ConcurrentHashMap.newKeySet(),
+            Readings.of(connection));
     this.kinds =
         List.of(
             new PlannedKind(ResourceKinds.IMAGES, images::observer, images.worker()),

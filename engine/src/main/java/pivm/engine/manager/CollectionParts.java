@@ -16,6 +16,7 @@ import pivm.engine.kinds.collection.DeclaredElsewhere;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
+import pivm.engine.manager.observed.Readings;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.SecretReader;
@@ -49,7 +50,8 @@ record CollectionParts(
     NodeShell shell,
     SecretReader secrets,
     @Nullable String identity,
-    Set<String> warned) {
+    Set<String> warned,
+    Readings readings) {
   private static final DesiredState NO_GUESTS = new DesiredState(List.of());
 
   Map<ObjectKind, OperationWorker> workers() {
@@ -75,6 +77,7 @@ record CollectionParts(
                 new CollectionReading(proxmox, inventory)
                     .with(declared.systems(shell))
                     .as(identity)
+                    .telling(readings.objects())
                     .trusting(ConfiguredEndpoints.trusted(workspace)));
           }
           return Objects.requireNonNull(shared.get()).seeing(inventory);

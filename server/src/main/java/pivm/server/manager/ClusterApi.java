@@ -96,6 +96,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   private final ClusterIndex index;
   private final RunStarter starter;
   private final MaintenanceTimer timer;
+  private final ChangeWatch watch;
   private final PlanApi plans;
   private final RunApi runs;
   private final ClusterSearch finder;
@@ -147,6 +148,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     this.proposals = new ProposalApi(visitors, cache, index);
     this.starter = new RunStarter(managers, cache, tracker, proposals, visitors);
     this.timer = new MaintenanceTimer(cache, starter, time);
+    this.watch = new ChangeWatch(cache);
     this.plans =
         new PlanApi(
             managers,
@@ -266,6 +268,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
       cache.begin();
     }
     timer.begin(() -> shared == null || shared.isOwn());
+    watch.begin(() -> shared == null || shared.isOwn());
   }
 
   @Override
@@ -598,6 +601,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   @Override
   public void close() {
     timer.close();
+    watch.close();
     starter.close();
     cache.close();
   }

@@ -1,7 +1,9 @@
 package pivm.engine.memory.observed;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -9,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallFile;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.RedactedValue;
 
 /**
@@ -61,8 +64,9 @@ public record ObservedChange(
    *
    * @param task its UPID; empty if it has none
    * @param certain false if the entry only shows that the user edited this object
+   * @param pivm true if the entry is that of a run on another machine
    */
-  public record Author(String user, Instant at, String task, boolean certain) {}
+  public record Author(String user, Instant at, String task, boolean certain, boolean pivm) {}
 
   public ObservedChange {
     fields = List.copyOf(fields);
@@ -108,6 +112,21 @@ public record ObservedChange(
         .filter(one -> path.equals(one.name()) || path.startsWith(one.name() + "."))
         .findFirst()
         .orElse(null);
+  }
+
+  /** Returns null unless the object is a guest. */
+  public @Nullable GuestType guestType() {
+    return !object.isGuest()
+        ? null
+        : name.startsWith(GuestType.LXC.manifestName()) ? GuestType.LXC : GuestType.QEMU;
+  }
+
+  /** Returns the last value that each of its fields has had. */
+  public Map<String, String> values() {
+    var values = new HashMap<String, String>();
+    fields.forEach(one ->
+        values.put(one.name(), Objects.toString(one.to() == null ? one.from() : one.to(), "")));
+    return values;
   }
 
   /** Returns the changed parts of a firewall, with {@link Field#from} or {@link Field#to}. */

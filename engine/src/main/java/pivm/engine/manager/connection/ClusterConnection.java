@@ -270,6 +270,10 @@ public record ClusterConnection(
         both, Observer.onNode(node.pmxcfs(), both), user, place, node, files, simulated);
   }
 
+  public ClusterConnection with(Observer other) {
+    return new ClusterConnection(proxmox, other, user, place, node, files, simulated, ssh);
+  }
+
   /** False if PIVM only has a copy of the cluster file system. */
   public boolean hasApi() {
     return !(proxmox instanceof ReadOnly);

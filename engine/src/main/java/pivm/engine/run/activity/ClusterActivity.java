@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -95,7 +96,12 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
 
   /** Returns true if another log entry, which lacks the values, describes the same edit. */
   private static boolean isSame(ActivityEntry logged, ActivityEntry edit) {
-    return logged.subject().equals(edit.subject())
+    // The nodes' logs name other objects by their paths in the API.
+    return logged.vmid() == edit.vmid()
+        && (logged.vmid() == 0
+            ? OwnEdits.mayName(logged.subject(), edit.subject())
+            : !edit.description().startsWith(ObjectKey.FIREWALL)
+                || logged.keys().contains(ObjectKey.FIREWALL))
         && logged.by().equals(edit.by())
         && Duration.between(logged.at(), edit.at()).abs().compareTo(CLOSE) <= 0;
   }

@@ -7,10 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
+import pivm.engine.memory.observed.ObjectKey;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
@@ -101,6 +107,20 @@ final class OwnEdits {
         || work instanceof MaintenanceOperation.Empty
         || work instanceof MaintenanceOperation.Reboot
         || work instanceof MaintenanceOperation.BringBack
-        || work instanceof ObjectOperation;
+        || work instanceof ObjectOperation
+        || work instanceof FirewallOperation
+        || work instanceof NetworkOperation.Apply
+        || work instanceof NetworkOperation.Write;
+  }
+
+  /** True if a path such as {@code storage/nas} may be that of a run's {@code storage nas}. */
+  static boolean mayName(String path, String subject) {
+    return Stream.of(ObjectKey.FIREWALL, Address.NETWORK)
+            .anyMatch(kind -> path.contains("/" + kind) && subject.startsWith(kind))
+        || ClusterCollections.ALL.stream()
+            .filter(row -> subject.startsWith(row.kind().noun()))
+            .anyMatch(row ->
+                new ObjectKey(row.word(), subject.substring(subject.lastIndexOf(' ') + 1))
+                    .isWrittenAt("/" + path));
   }
 }

@@ -9,12 +9,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -24,7 +28,6 @@ import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
-import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
@@ -77,8 +80,7 @@ public final class ChangeLog {
   /** Returns an object's changes since it was last added, newest first. */
   public List<ObservedChange> of(ObjectKey object) {
     List<ObservedChange> own = new ArrayList<>();
-    for (ObservedChange one :
-        read(Instant.EPOCH, JsonText.write(RecordCodec.COMMON.write(object))).changes()) {
+    for (ObservedChange one : of(List.of(object), Instant.EPOCH)) {
       if (one.action() == ObservedChange.Action.REMOVED && !own.isEmpty()) {
         break;
       }
@@ -90,16 +92,46 @@ public final class ChangeLog {
     return own;
   }
 
-  /** Only parses the lines that contain a text. */
-  private Found read(Instant since, String wanted) {
+  /** Returns the changes to some objects, newest first. */
+  public List<ObservedChange> of(Collection<ObjectKey> objects, Instant since) {
+    Set<String> keys =
+        objects.stream()
+            .map(one -> JsonText.write(RecordCodec.COMMON.write(one)))
+            .collect(Collectors.toSet());
+    return read(
+            since,
+            line -> {
+              int start = line.indexOf("{\"kind\"");
+              return start >= 0
+                  && keys.contains(
+                      line.substring(start, Math.max(start, line.indexOf("\"},", start) + 2)));
+            })
+        .changes();
+  }
+
+  /** Returns a value that changes with each write. */
+  public String version() {
+    try {
+      List<Long> files = files();
+      return files.isEmpty() ? "" : files.getLast() + " " + Files.size(file(files.getLast()));
+    } catch (IOException unreadable) {
+      return "";
+    }
+  }
+
+  private Found read(Instant since, String text) {
+    return read(since, line -> line.contains(text));
+  }
+
+  private Found read(Instant since, Predicate<String> wanted) {
     Map<String, ObservedChange> byId = new LinkedHashMap<>();
     var damaged = new TreeSet<Path>();
     try {
       for (long begun : files().reversed()) {
         String text = CheckedLine.text(file(begun));
         // A line without an end is being written, or will be written again.
-        String whole = text.contains(wanted) ? text.substring(0, text.lastIndexOf('\n') + 1) : "";
-        for (String line : whole.lines().filter(one -> one.contains(wanted)).toList().reversed()) {
+        String whole = text.substring(0, text.lastIndexOf('\n') + 1);
+        for (String line : whole.lines().filter(wanted).toList().reversed()) {
           ObservedChange change = parse(line);
           if (change == null) {
             damaged.add(file(begun));
@@ -125,9 +157,11 @@ public final class ChangeLog {
   }
 
   private static @Nullable ObservedChange parse(String line) {
-    Json.Obj form = CheckedLine.read(line);
+    String form = CheckedLine.read(line);
     try {
-      return form == null ? null : RecordCodec.COMMON.read(ObservedChange.class, form);
+      return form == null
+          ? null
+          : RecordCodec.COMMON.read(ObservedChange.class, JsonText.read(form).asObject());
     } catch (IllegalArgumentException ofLaterRelease) {
       return null;
     }
@@ -140,7 +174,8 @@ public final class ChangeLog {
     if (!changes.isEmpty()) {
       Path file = current(now);
       var text = new StringBuilder();
-      changes.forEach(one -> text.append(CheckedLine.of(RecordCodec.COMMON.write(one))));
+      changes.forEach(
+          one -> text.append(CheckedLine.of(JsonText.write(RecordCodec.COMMON.write(one)))));
       try (FileChannel channel = OwnerOnly.open(file)) {
         int end = Files.readString(file, StandardCharsets.ISO_8859_1).lastIndexOf('\n') + 1;
         OwnerOnly.write(channel.truncate(end).position(end), text.toString());

@@ -8,29 +8,24 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
-import pivm.proxmox.json.Json;
-import pivm.proxmox.json.JsonText;
 
-/** A line of JSON behind its checksum, since an undo must not restore a damaged value. */
+/** A line behind its checksum, since an undo must not restore a damaged value. */
 final class CheckedLine {
   private static final int DIGITS = 8;
 
   private CheckedLine() {}
 
-  static String of(Json.Obj value) {
-    String text = JsonText.write(value);
+  static String of(String text) {
     return checksum(text) + " " + text + "\n";
   }
 
   /** Returns null for a damaged line. */
-  static Json.@Nullable Obj read(String line) {
+  static @Nullable String read(String line) {
     String text = line.substring(Math.min(DIGITS + 1, line.length()));
-    return !text.isEmpty() && line.startsWith(checksum(text))
-        ? JsonText.read(text).asObject()
-        : null;
+    return !text.isEmpty() && line.startsWith(checksum(text)) ? text : null;
   }
 
-  static String checksum(String text) {
+  private static String checksum(String text) {
     var sum = new CRC32();
     sum.update(text.getBytes(StandardCharsets.UTF_8));
     return HexFormat.of().toHexDigits((int) sum.getValue());

@@ -1,4 +1,4 @@
-package pivm.engine.run.follow;
+package pivm.engine.model.operation;
 
 import java.util.Arrays;
 import java.util.List;

@@ -1,4 +1,4 @@
-package pivm.engine.run.follow;
+package pivm.engine.model.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
