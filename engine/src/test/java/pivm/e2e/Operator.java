@@ -98,7 +98,11 @@ final class Operator {
     PlanningResult again = plan(manifest);
     assertThat(again.plan().steps()).as("left to do: %s", again.plan().changes()).isEmpty();
     assertThat(again.plan().obstacles()).isEmpty();
-    PlanApplier.remember(context.store(), planned, again);
+    context
+        .base()
+        .change(next ->
+            next.identified(again.plan(), again.inventory(), again.request().now(), true)
+                .share(again.desired(), planned.plan().changes(), again.inventory()));
     return planned;
   }
 

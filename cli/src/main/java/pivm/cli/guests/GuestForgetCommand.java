@@ -19,7 +19,6 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.MemberEdits;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.proxmox.ProxmoxException;
 
@@ -63,7 +62,7 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
     if (exit == ExitCode.DONE) {
       // Otherwise, a new entry with the same VMID would count as renaming the forgotten guest.
       try (ClusterManager manager = edit.manager()) {
-        new DeclaredStore(manager.context().store()).change(before -> before.withoutNames(vmids));
+        manager.context().base().change(next -> next.forget(vmids));
       } catch (PivmException | ProxmoxException | UncheckedIOException outOfReach) {
         call.printProgress(
             "warning: PIVM's record of earlier entries stays: " + outOfReach.getMessage());

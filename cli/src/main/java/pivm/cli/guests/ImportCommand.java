@@ -1,7 +1,6 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,12 +26,11 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.kinds.guest.adopt.AppliedEntries;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.approval.DeclaredStore;
+import pivm.engine.manager.FolderBase;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestTexts;
@@ -48,14 +46,11 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.SameReasons;
-import pivm.engine.run.history.SyncedValues;
-import pivm.engine.store.Store;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
 import pivm.engine.workspace.ManifestVersions;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
-import pivm.proxmox.TimeSource;
 
 /**
  * {@code pivm import}: adds existing guests and other objects to manifests. Changes nothing on
@@ -107,25 +102,27 @@ public final class ImportCommand implements Command {
     if (!call.parsed().has("--print")) {
       GuestManifests.of(call.workspace()).main();
     }
-    Inventory inventory;
-    Store store;
-    SortedSet<Integer> named;
-    ObjectsImport objects;
-    List<Adoption> kinds;
     try (ClusterManager manager = call.manager()) {
-      store = manager.context().store();
-      objects = ObjectsImport.of(call, manager);
-
-      SortedSet<Integer> words = manager.guests(objects.guestWords());
-      inventory = new FirewallAdoption(manager).observe(new ObservationRequest(words, true, null));
-      VisibilityNote.warn(call, inventory, manager.connection().user());
-      named = terraform == null ? words : terraform.guests(inventory);
-      kinds =
-          objects.read(
-              manager,
-              inventory,
-              objects.withGuests() ? newcomers(inventory, call.workspace(), named) : List.of());
+      manager.base().watch();
+      return write(call, manager, terraform);
     }
+  }
+
+  private static ExitCode write(
+      CommandCall call, ClusterManager manager, @Nullable TerraformHandover terraform)
+      throws IOException, InterruptedException {
+    ObjectsImport objects = ObjectsImport.of(call, manager);
+
+    SortedSet<Integer> words = manager.guests(objects.guestWords());
+    Inventory inventory =
+        new FirewallAdoption(manager).observe(new ObservationRequest(words, true, null));
+    VisibilityNote.warn(call, inventory, manager.connection().user());
+    SortedSet<Integer> named = terraform == null ? words : terraform.guests(inventory);
+    List<Adoption> kinds =
+        objects.read(
+            manager,
+            inventory,
+            objects.withGuests() ? newcomers(inventory, call.workspace(), named) : List.of());
     var report = new ImportReport();
     kinds.forEach(one -> report.objects(one.kind().word(), one.ids()));
     ExitCode exit = exit(kinds);
@@ -139,7 +136,8 @@ public final class ImportCommand implements Command {
               List.of(
                   exit,
                   ManifestEditLock.withLock(
-                      call.workspace(), () -> adopt(call, store, inventory, named, report))));
+                      call.workspace(),
+                      () -> adopt(call, manager.base(), inventory, named, report))));
     }
     objects.write(kinds.stream().filter(one -> !ObjectsImport.precedesGuests(one)).toList());
     if (call.parsed().has("--print")) {
@@ -249,7 +247,7 @@ public final class ImportCommand implements Command {
   /** Reads the manifests again, because another import may have finished in the meantime. */
   private static ExitCode adopt(
       CommandCall call,
-      Store store,
+      FolderBase base,
       Inventory inventory,
       SortedSet<Integer> named,
       ImportReport report)
@@ -280,7 +278,7 @@ public final class ImportCommand implements Command {
     if (texts.updates().isEmpty() || adoption != null) {
       printAdopted(
           call,
-          store,
+          base,
           adoption == null
               ? new GuestAdoption(List.of(), inventory, GuestImport.Form.COMPLETE)
               : adoption,
@@ -357,23 +355,8 @@ public final class ImportCommand implements Command {
     return chosen;
   }
 
-  /**
-   * Records that the imported entries describe their guests completely. Without this record, if a
-   * value is deleted from an entry, the next plan asks before removing it from the guest.
-   */
-  private static void remember(CommandCall call, Store store, GuestAdoption adoption) {
-    try {
-      new DeclaredStore(store)
-          .change(before ->
-              AppliedEntries.imported(before, adoption.guests(), TimeSource.system().now()));
-      SyncedValues.record(store, adoption.guests(), List.of());
-    } catch (UncheckedIOException unwritable) {
-      call.printProgress("warning: " + unwritable.getMessage() + ".");
-    }
-  }
-
   private static void printAdopted(
-      CommandCall call, Store store, GuestAdoption adoption, ImportReport report)
+      CommandCall call, FolderBase base, GuestAdoption adoption, ImportReport report)
       throws IOException {
     SameReasons.ofLines(adoption.notes()).forEach(note -> call.printProgress("note: " + note));
     if (call.parsed().has("--print")) {
@@ -385,7 +368,7 @@ public final class ImportCommand implements Command {
         "pivm plan, which shows no differences for "
             + (adoption.guests().size() == 1 ? "this guest" : "these guests");
     if (!adoption.guests().isEmpty()) {
-      remember(call, store, adoption);
+      base.imported(adoption.guests());
       GuestAdoption.Result result =
           adoption.readBack(Files.readString(file), NewerKeys.of(call.workspace()));
       SameReasons.ofLines(result.kept()).forEach(line -> call.printProgress("warning: " + line));

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import pivm.cli.CommandLineInterface;
 import pivm.cli.plan.ChangesCommand;
 import pivm.cli.terminal.Command;
@@ -15,6 +16,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.SettingKey;
+import pivm.engine.workspace.Checkout;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
@@ -48,10 +50,8 @@ public final class InitCommand implements Command {
     var created = new ArrayList<String>();
     boolean hasManifest = Files.exists(folder.resolve(ManifestTree.GUESTS));
     Path settings = folder.resolve("variables.json");
-    boolean keeps =
-        new Prompt(call).present()
-            && !Files.exists(settings)
-            && !folder.equals(Workspace.treeAbove(folder));
+    boolean isNew = !folder.equals(Workspace.treeAbove(folder));
+    boolean keeps = new Prompt(call).present() && !Files.exists(settings) && isNew;
     String storage = hasManifest ? null : new StorageQuestion(call).answer();
     for (ManifestTree.Item item : ManifestTree.items(call.shell(), storage, folder)) {
       // The scripts are written only for an installation, because they expect the program to be
@@ -67,6 +67,9 @@ public final class InitCommand implements Command {
           settings,
           SectionEditor.set(
               Files.readString(settings), key.section(), key.name(), key.json(FolderKeys.KEEP)));
+    }
+    if (isNew) {
+      new Checkout(call.workspace().at(folder, Map.of("--manifest", folder.toString()))).markNew();
     }
     if (created.size() > MOST_NAMED) {
       String files =

@@ -199,6 +199,7 @@ public record ActionFollowUp(
 
   /** Edits the manifests, and returns a sentence for each edit. */
   public List<String> write(ClusterManager manager) throws IOException {
+    manager.base().watch();
     try {
       List<Hold> others =
           manager.books().holds().values().stream()

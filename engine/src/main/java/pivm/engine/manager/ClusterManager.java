@@ -65,6 +65,7 @@ public final class ClusterManager implements AutoCloseable {
   private final DeclaredResources declared;
   private final ClusterChanges changes;
   private final FolderCommits commits;
+  private final FolderBase base;
   private volatile @Nullable String identity;
   private @Nullable ClusterParts parts;
   private @Nullable RequestPlanner planner;
@@ -88,11 +89,13 @@ public final class ClusterManager implements AutoCloseable {
     this.connection = Readings.through(connection);
     this.changes = new ClusterChanges(this.connection, () -> context().store());
     this.declared = new DeclaredResources(workspace);
+    this.base = new FolderBase(workspace, this::parts);
     this.commits =
         new FolderCommits(
             workspace,
             caller.actor(),
-            (other, entries, request) -> parts().compared(other, entries, request));
+            (other, entries, request) -> parts().compared(other, entries, request),
+            base);
   }
 
   /**
@@ -139,6 +142,11 @@ public final class ClusterManager implements AutoCloseable {
   /** Returns what commits the manifests, at the latest when this manager is closed. */
   public FolderCommits commits() {
     return commits;
+  }
+
+  /** Returns what records where the entries and the cluster agree. */
+  public FolderBase base() {
+    return base;
   }
 
   /** Returns the declared resources. */
@@ -252,6 +260,7 @@ public final class ClusterManager implements AutoCloseable {
       Consumer<Plan> comparison = fields.beginComparison(workspace, reconcile);
       PreparedPlan prepared = planner().plan(request, answers.get());
       comparison.accept(prepared.planned().plan());
+      base.planned(prepared);
       return prepared;
     }
     // Work that doesn't need the inventory belongs before reconcile, while the cluster is being
@@ -267,6 +276,7 @@ public final class ClusterManager implements AutoCloseable {
       PreparedPlan prepared = planner().reconcile(reconcile, answers.get(), observation);
       identityCheck().note(declared.guests(), prepared.planned().request().inventory());
       comparison.accept(prepared.planned().plan());
+      base.planned(prepared);
       return prepared;
     }
   }
@@ -383,6 +393,7 @@ public final class ClusterManager implements AutoCloseable {
         gate,
         new RequestRecorder(context(), workspace, resumed),
         commits,
+        base,
         this::checkManifestsApply,
         planned -> new LoginNeed(this, List.of(planned)),
         caller.hasTurn());
@@ -618,6 +629,7 @@ public final class ClusterManager implements AutoCloseable {
       if (parts != null && !forPower) {
         changes.record();
       }
+      base.settle();
       Optional.ofNullable(commits.commit())
           .ifPresent(id -> workspace.remark("Committed as " + id + "."));
     }

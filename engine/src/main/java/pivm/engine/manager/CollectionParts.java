@@ -21,6 +21,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.report.SameReasons;
@@ -67,7 +68,7 @@ record CollectionParts(
   }
 
   /** Returns the comparisons for one plan, which share what they read. */
-  List<KindObserver> observers(Request.Reconcile request, DeclaredResources declared) {
+  List<KindObserver> observers(Request.Reconcile request, DeclaredResources declared, Sides sides) {
     var shared = new AtomicReference<@Nullable CollectionReading>();
     Function<Inventory, CollectionReading> reading =
         inventory -> {
@@ -112,7 +113,8 @@ record CollectionParts(
                 guests,
                 new SecretComparison(row, secrets, this::warn),
                 workspace.settings().text(GitKeys.URL) != null,
-                request.requested()));
+                request.requested(),
+                sides));
       }
     }
     return observers;

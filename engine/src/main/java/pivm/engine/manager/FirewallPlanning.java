@@ -17,6 +17,7 @@ import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.FirewallSource;
 import pivm.engine.rails.Actor;
@@ -35,7 +36,7 @@ record FirewallPlanning(
    * The kind {@code firewall} includes the guests' firewalls, unless the request selects guests
    * itself.
    */
-  Pipeline.Addition of(Request.Reconcile request) {
+  Pipeline.Addition of(Request.Reconcile request, Sides sides) {
     boolean shared = request.resources().contains(ResourceKinds.FIREWALL);
     if (!shared && !request.resources().contains(ResourceKinds.GUESTS)) {
       return following();
@@ -47,7 +48,8 @@ record FirewallPlanning(
         : draft ->
             add(
                 FirewallRequest.of(
-                    all, shared, declared.guests().only(request.guests()), request.requested()),
+                        all, shared, declared.guests().only(request.guests()), request.requested())
+                    .with(sides),
                 draft);
   }
 

@@ -28,7 +28,6 @@ import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduleOutlook;
 import pivm.engine.manager.order.WindowRestarts;
-import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.pipeline.RunIdentities;
 import pivm.engine.memory.Duty;
@@ -64,6 +63,7 @@ record RequestApplier(
     AssistantGate gate,
     RequestRecorder recorder,
     FolderCommits commits,
+    FolderBase base,
     Consumer<Request> sourceCheck,
     Function<PlanningResult, LoginNeed> loginNeed,
     boolean hasTurn) {
@@ -122,12 +122,15 @@ record RequestApplier(
     }
     gate.begin(approved);
     commits.begin(request);
+    if (!(request instanceof Request.Reconcile)) {
+      base.watch();
+    }
     new ActionHolds(parts.context().books()).update(approved, parts.context().store());
     var edits = new ManifestEdits(workspace);
     recorder.keepStopped(approved);
     if (approved.planned().plan().steps().isEmpty()) {
       if (request.isRepeatable()) {
-        remember(approved, approved.planned());
+        base.verified(approved, approved.planned());
       }
       edits.follow(approved, null);
       closeUndo(approved);
@@ -177,6 +180,7 @@ record RequestApplier(
       List<Duty.Check> failed =
           rollback()
               .after((back, line) -> run(turn, back, unanswered(), line), turn.hasRootLogin());
+      base.applied(approved, result, failed);
       client.leftOff(recorder.leftOff(begun), result);
       @Nullable PlanningResult left = left(approved, answers);
 
@@ -458,13 +462,8 @@ record RequestApplier(
       return null;
     }
     PlanningResult now = planning.plan(applied.request(), () -> answers).planned();
-    remember(applied, now);
+    base.verified(applied, now);
     return now;
-  }
-
-  private void remember(PreparedPlan applied, PlanningResult now) {
-    PlanApplier.remember(parts.context().store(), applied.planned(), now);
-    applied.with(now).recordSynced(parts.context().store());
   }
 
   private RunResult run(

@@ -36,6 +36,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.UnlistedSnapshots;
@@ -167,11 +168,12 @@ final class RequestPlanner {
         kinds.add(observer);
       }
     }
-    kinds.addAll(parts.collections().observers(request, declared));
+    Sides sides = parts.sides(request);
+    kinds.addAll(parts.collections().observers(request, declared, sides));
     Pipeline.ReviewInput input = answers.with(new TreeSet<>());
     PlanningResult planned =
         pipeline
-            .with(firewall.of(request).and(names(request)))
+            .with(firewall.of(request, sides).and(names(request)))
             .plan(
                 request.isSingleKind() ? NO_GUESTS : declared.guests(),
                 new Pipeline.Scope(
@@ -180,7 +182,8 @@ final class RequestPlanner {
                     kinds,
                     runOptions(request.manner()),
                     request.requested(),
-                    request.asksRestarts() != null),
+                    request.asksRestarts() != null,
+                    sides),
                 request.reset() ? input.resetting(request.guests()) : input,
                 observation);
     return PreparedPlan.of(request, planned);

@@ -267,8 +267,18 @@ public final class FolderRepository {
     return said.isEmpty() ? "" : " (" + PrintableText.line(said) + ")";
   }
 
-  /** Uses files in place of pipes, which a hook's background process would keep open. */
   private CommandRunner.Result run(Map<String, String> variables, String input, List<String> words)
+      throws IOException, InterruptedException {
+    return run(workspace, root, variables, input, words);
+  }
+
+  /** Uses files in place of pipes, which a hook's background process would keep open. */
+  static CommandRunner.Result run(
+      Workspace workspace,
+      Path root,
+      Map<String, String> variables,
+      String input,
+      List<String> words)
       throws IOException, InterruptedException {
     var builder =
         new ProcessBuilder(Stream.concat(Stream.of("git"), words.stream()).toList())

@@ -27,6 +27,9 @@ public final class Workspace {
   /** The option that names the original of a copied manifest folder. */
   public static final String ORIGINAL = "original folder";
 
+  /** The option that marks the manifests of the commit that the git agent has applied. */
+  public static final String APPLIED_COMMIT = "applied commit";
+
   /** The option that selects a cluster. */
   public static final String CLUSTER = "--cluster";
 
@@ -112,6 +115,18 @@ public final class Workspace {
     other.settings = settings;
     other.supposed = files;
     return other;
+  }
+
+  /** Returns a copy that shows no warnings. */
+  public Workspace silent() {
+    return supposing(supposed);
+  }
+
+  /** Like {@link #reading}, for the folder of the commit that the git agent has applied. */
+  public Workspace readingApplied(Path manifests) {
+    var other = new HashMap<>(options);
+    other.put(APPLIED_COMMIT, "");
+    return with(directory, environment, other).reading(manifests);
   }
 
   SupposedFiles supposed() {

@@ -22,6 +22,7 @@ import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FirewallDiff;
@@ -98,7 +99,12 @@ record PlanWithFirewall(
                     ? more
                     : List.of()),
             old.absent(),
-            old.comparison()),
+            Comparison.of(
+                List.of(
+                    old.comparison(),
+                    new Comparison(
+                        drafts.values().stream().map(draft -> draft.compared).toList(),
+                        List.of())))),
         whole.basis());
   }
 
@@ -215,7 +221,7 @@ record PlanWithFirewall(
     for (String note : draft.changes() ? draft.notes : Set.<String>of()) {
       change = change.withMomentary(note);
     }
-    return new ManualChanges(draft.kept, draft.overwritten).noteIn(change);
+    return new ManualChanges(draft.kept, draft.overwritten).by(draft.compared).noteIn(change);
   }
 
   private static <T> List<T> both(List<T> some, List<T> more) {

@@ -18,7 +18,7 @@ import pivm.engine.model.settings.RailPolicy;
  * @param windowOpen true if the maintenance window is open now
  * @param shutdownTimeoutSeconds time after which a shutdown counts as failed
  * @param incoming images that other parts of the same plan provide
- * @param before earlier declarations of the guests
+ * @param sides the base, and what to do about changes that were made in Proxmox
  * @param setups guests that PIVM created and whose setup has not started
  * @param fields the fields that may be changed
  * @param asked guests whose restart is planned, and then needs approval, although their entries
@@ -29,7 +29,7 @@ public record PlanOptions(
     boolean windowOpen,
     int shutdownTimeoutSeconds,
     IncomingImages incoming,
-    DeclaredBefore before,
+    Sides sides,
     SortedSet<Integer> setups,
     RequestedFields fields,
     SortedSet<Integer> asked,
@@ -47,7 +47,7 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         IncomingImages.NOTHING,
-        DeclaredBefore.UNKNOWN,
+        Sides.NONE,
         new TreeSet<>(),
         RequestedFields.ALL,
         new TreeSet<>(),
@@ -62,7 +62,7 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         others,
-        before,
+        sides,
         setups,
         fields,
         asked,
@@ -71,7 +71,15 @@ public record PlanOptions(
         guests);
   }
 
-  public PlanOptions with(DeclaredBefore known) {
+  public Base before() {
+    return sides.base();
+  }
+
+  public PlanOptions with(Base other) {
+    return with(sides.with(other));
+  }
+
+  public PlanOptions with(Sides known) {
     return new PlanOptions(
         policy,
         windowOpen,
@@ -92,7 +100,7 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        before,
+        sides,
         due,
         fields,
         asked,
@@ -107,7 +115,7 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        before,
+        sides,
         setups,
         only,
         asked,
@@ -122,7 +130,7 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        before,
+        sides,
         setups,
         fields,
         asked,
@@ -137,7 +145,7 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        before,
+        sides,
         setups,
         fields,
         asked,
@@ -152,7 +160,7 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        before,
+        sides,
         setups,
         fields,
         asked,
@@ -167,7 +175,7 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        before,
+        sides,
         setups,
         fields,
         restarts,
@@ -186,7 +194,7 @@ public record PlanOptions(
     if (found != null && found.fate() != Fate.GONE && found.fate() != Fate.UNSEEN) {
       return found;
     }
-    GuestIdentity known = before.identity(entry.vmid());
+    GuestIdentity known = before().identity(entry.vmid());
     return GuestMatch.of(
         entry,
         known,

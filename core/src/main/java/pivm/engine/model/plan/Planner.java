@@ -140,7 +140,7 @@ public final class Planner {
             count(kind -> kind.declares(desired, inventory)),
             unseen,
             count(kind -> kind.declaresAbsent(desired)),
-            Comparison.NONE),
+            Comparison.of(fragments.stream().map(KindPlanner.Fragment::comparison).toList())),
         basis);
   }
 

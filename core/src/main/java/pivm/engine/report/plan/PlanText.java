@@ -2,8 +2,10 @@ package pivm.engine.report.plan;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.rails.Question;
@@ -104,7 +106,7 @@ public final class PlanText {
               : headline);
     }
     // A guest that is blocked because it can't be read is only named once.
-    List<PlanLine> lines =
+    List<PlanLine> joined =
         SimilarLines.byReason(
             each.stream()
                 .filter(one ->
@@ -116,18 +118,25 @@ public final class PlanText {
                                     && other.word().equals(one.word())
                                     && other.names().equals(one.names())))
                 .toList());
+    List<PlanLine> lines = new ArrayList<>();
+    Map<Integer, String> titles = new HashMap<>();
+    SideText.sections(report, joined, group -> title(group, applied))
+        .forEach((title, section) -> {
+          titles.put(lines.size(), title);
+          lines.addAll(section);
+        });
     var rows = new PlanRows(lines, style, screen.width() - INDENT.length());
     String note = INDENT + (brief ? INDENT : rows.hanging());
     // In this case, the title already contains the summary.
     boolean onlyWaits = lines.stream().allMatch(line -> line.category() == Category.WAITING);
-    Category group = null;
+
     for (int i = 0; i < lines.size(); i++) {
       PlanLine line = lines.get(i);
-      if (line.category() != group) {
-        group = line.category();
+      String title = titles.get(i);
+      if (title != null) {
         line("");
-        if (!onlyWaits && !(brief && lines.getFirst().category() == lines.getLast().category())) {
-          line(style.strong(title(group, applied)));
+        if (!onlyWaits && !(brief && titles.size() == 1 && !SideText.isOfReverts(title))) {
+          line(style.strong(title));
         }
       }
       row(line, rows.lines(i));

@@ -18,6 +18,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.DeclaredResources;
+import pivm.engine.manager.FolderBase;
 import pivm.engine.memory.AppliedTexts;
 import pivm.engine.memory.CommitMessage;
 import pivm.engine.memory.FieldSet;
@@ -48,6 +49,7 @@ public final class FolderCommits {
 
   private final Workspace workspace;
   private final Actor actor;
+  private final FolderBase base;
   private final TextUndo.Planner planner;
   private final List<CommitMessage.Adoption> adoptions = new ArrayList<>();
   private final List<String> runs = new ArrayList<>();
@@ -59,7 +61,9 @@ public final class FolderCommits {
   private boolean appliesManifests;
   private boolean appliesAll;
 
-  public FolderCommits(Workspace workspace, Actor actor, TextUndo.Planner planner) {
+  public FolderCommits(
+      Workspace workspace, Actor actor, TextUndo.Planner planner, FolderBase base) {
+    this.base = base;
     this.workspace = workspace;
     this.actor = actor;
     this.planner = planner;
@@ -93,6 +97,7 @@ public final class FolderCommits {
   /** Runs an edit that writes changes in Proxmox to the manifests. */
   public <T extends @Nullable Object> T adopting(ManifestEditLock.Edit<T> write)
       throws IOException {
+    base.watch();
     Map<String, String> before = texts();
     T result = write.run();
     Map<String, String> after = texts();
@@ -180,7 +185,11 @@ public final class FolderCommits {
       }
     }
     String id = files.isEmpty() ? null : git.commit(files, texts, message);
-    return id == null ? null : id.substring(0, 7);
+    if (id == null) {
+      return null;
+    }
+    base.committed();
+    return id.substring(0, 7);
   }
 
   private Map<String, String> applied(

@@ -26,7 +26,7 @@ public record Differences(List<Change> changes, List<UnreadPart> unread) {
 
   static Differences byPlan(ClusterManager manager, ResourceKind<?> kind)
       throws InterruptedException {
-    Plan plan = manager.plan(Request.Reconcile.of(kind)).planned().plan();
+    Plan plan = manager.plan(Request.Reconcile.of(kind).keeping(false)).planned().plan();
     return new Differences(
         plan.changes().stream().filter(one -> one.action() != ChangeAction.REPORT).toList(),
         Stream.concat(

@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestDiff;
-import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.memory.Run;
 import pivm.engine.model.identity.Fate;
 import pivm.engine.model.identity.GuestIdentity;
@@ -26,7 +25,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
-import pivm.engine.model.plan.DeclaredBefore;
+import pivm.engine.model.plan.Base;
 import pivm.engine.observe.IdentityReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Hold;
@@ -39,11 +38,11 @@ public final class EntryIdentities {
 
   private final PipelineContext context;
   private final Inventory seen;
-  private final DeclaredBefore before;
+  private final Base before;
   private final IdentityReader reader;
   private final VmidHistory history;
 
-  EntryIdentities(PipelineContext context, Inventory seen, DeclaredBefore before) {
+  EntryIdentities(PipelineContext context, Inventory seen, Base before) {
     this.context = context;
     this.seen = seen;
     this.before = before;
@@ -223,7 +222,6 @@ public final class EntryIdentities {
       PipelineContext context, GuestMatch match, ObservedGuest guest, boolean same) {
     Instant now = context.time().now();
     GuestIdentity identity = same ? GuestIdentity.of(guest, now) : match.earlier().asGone().at(now);
-    new DeclaredStore(context.store())
-        .change(before -> before.withIdentity(match.vmid(), identity));
+    context.base().change(next -> next.identify(match.vmid(), identity));
   }
 }

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.RunOptionSteps;
-import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.AccessRights;
@@ -38,6 +37,7 @@ import pivm.engine.model.plan.GuestFileFacts;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.InterruptedGuests;
 import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.ManualChanges;
 import pivm.engine.model.plan.NeedsOrdering;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
@@ -45,6 +45,7 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.AddressFactsReader;
 import pivm.engine.observe.ClusterOutline;
@@ -187,6 +188,7 @@ public final class Pipeline {
    * @param guests selected guests; empty for all
    * @param kinds the other kinds
    * @param fields the fields that may be changed
+   * @param sides null to plan without telling which side has changed
    * @param asksRestarts true to plan the restarts that entries don't allow, so that they are asked
    *     about
    */
@@ -196,9 +198,10 @@ public final class Pipeline {
       List<KindObserver> kinds,
       RunOptions runOptions,
       RequestedFields fields,
-      boolean asksRestarts) {
+      boolean asksRestarts,
+      @Nullable Sides sides) {
     public Scope(boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds) {
-      this(withGuests, guests, kinds, RunOptions.USUAL, RequestedFields.ALL, false);
+      this(withGuests, guests, kinds, RunOptions.USUAL, RequestedFields.ALL, false, null);
     }
 
     public Scope {
@@ -237,7 +240,7 @@ public final class Pipeline {
       DesiredState all, Scope scope, ReviewInput input, BackgroundObservation.Result observed)
       throws InterruptedException {
     DesiredState desired = all.only(scope.guests());
-    PlanOptions usual = options();
+    PlanOptions usual = scope.sides() == null ? options() : options(scope.sides());
     GuestMatches matches =
         scope.withGuests()
             ? new EntryIdentities(context, observed.inventory(), usual.before())
@@ -418,8 +421,12 @@ public final class Pipeline {
 
   /** Returns the options for planners. */
   public PlanOptions options() {
+    return options(Sides.NONE.with(context.base().read()));
+  }
+
+  private PlanOptions options(Sides sides) {
     return new PlanOptions(context.policy(), context.window().open(), SHUTDOWN_SECONDS)
-        .with(new DeclaredStore(context.store()).read())
+        .with(sides)
         .withSetups(new DueSetups(context.store()).read());
   }
 
@@ -446,7 +453,8 @@ public final class Pipeline {
                 : Dependencies.of(detailed).order(StartOrder.of(desired)));
     Draft whole = addition.to(new Draft(orderedPlan, detailed));
     orderedPlan =
-        new WaitingLines(desired, whole.inventory(), context.proxmox()).notedIn(whole.plan());
+        new WaitingLines(desired, whole.inventory(), context.proxmox())
+            .notedIn(ManualChanges.notedIn(whole.plan(), whole.inventory()));
     detailed =
         VolumeSizeReading.forSteps(context.proxmox(), whole.inventory(), orderedPlan.steps());
     List<UnreadPart> unread = detailed.unknown();

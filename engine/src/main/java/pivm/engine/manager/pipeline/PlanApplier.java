@@ -5,12 +5,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.guest.adopt.AppliedEntries;
-import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.memory.Run;
-import pivm.engine.model.identity.GuestIdentity;
-import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.run.Executor;
@@ -175,32 +171,6 @@ public final class PlanApplier implements AutoCloseable {
           .expect(planned.reviewed().runnable(), planned.inventory(), pipelineContext.time().now());
       return new Executor(cause, history).run(planned.reviewed(), context, listener);
     }
-  }
-
-  /**
-   * Records what each guest's entry declares. If a part is later removed from the entry, PIVM can
-   * then remove it from the guest too.
-   *
-   * @param applied the applied plan
-   * @param now a plan of the same entries after the run
-   */
-  public static void remember(Store store, PlanningResult applied, PlanningResult now) {
-    new DeclaredStore(store)
-        .change(before -> {
-          DeclaredBefore after =
-              AppliedEntries.after(
-                  before, now.desired(), applied.plan().changes(), now.inventory());
-          for (int vmid : now.plan().guests().entries().keySet()) {
-            GuestIdentity identity =
-                now.plan()
-                    .guests()
-                    .toRemember(vmid, before.identity(vmid), now.inventory(), now.request().now());
-            if (identity != null && !identity.equals(after.identity(vmid))) {
-              after = after.withIdentity(vmid, identity);
-            }
-          }
-          return after;
-        });
   }
 
   @Override
