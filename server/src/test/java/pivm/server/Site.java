@@ -381,6 +381,13 @@ final class Site implements AutoCloseable {
     };
   }
 
+  /** Records what has changed in Proxmox. */
+  void readChanges() throws InterruptedException {
+    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+      manager.changes().readAll();
+    }
+  }
+
   /** Lets time pass for the manager. */
   void later(Duration time) {
     passed = passed.plus(time);

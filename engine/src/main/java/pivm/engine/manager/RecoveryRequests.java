@@ -333,6 +333,7 @@ record RecoveryRequests(
                   var reading =
                       new CollectionReading(parts.context().proxmox(), inventory)
                           .with(declared.systems(parts.context().shell()).after(changes.objects()))
+                          .telling(parts.collections().readings().objects())
                           .trusting(ConfiguredEndpoints.trusted(workspace));
                   Function<List<EntryEdit>, CollectionsUndo> undo =
                       edits ->

@@ -24,6 +24,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * Says how much of a change in Proxmox can be undone, and why the rest can't. Only settings come
@@ -209,7 +210,8 @@ public record ObservedUndo(ObservedChange change, boolean isPossible, List<UndoR
               false,
               "",
               !isPossible,
-              false,
+              // Raw lines can't be pending, so their undo has to ask for a restart.
+              fields.containsKey(GuestConfig.RAW),
               fields,
               new TreeSet<>(),
               false));

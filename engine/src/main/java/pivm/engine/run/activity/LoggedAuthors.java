@@ -22,6 +22,7 @@ import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.memory.observed.ObservedChange.Author;
 import pivm.engine.memory.observed.ObservedChange.Field;
 import pivm.engine.memory.observed.RecordedValues;
+import pivm.engine.model.operation.BootDevices;
 
 /** Finds the entries in Proxmox's logs that made observed changes. Each entry makes at most one. */
 public final class LoggedAuthors {
@@ -103,6 +104,7 @@ public final class LoggedAuthors {
     for (Field field : change.fields()) {
       ActivityEntry entry =
           setter(logged, change, Objects.requireNonNullElse(change.field("power"), field));
+      entry = entry == null ? deviceSetter(logged, change, field) : entry;
       (entry == null ? rest : made.computeIfAbsent(entry, _ -> new ArrayList<>())).add(field);
     }
     List<ObservedChange> parts = new ArrayList<>();
@@ -167,6 +169,27 @@ public final class LoggedAuthors {
       }
     }
     return first;
+  }
+
+  /**
+   * Proxmox changes the boot order and the unused disks along with a device, so they go back
+   * together.
+   */
+  private @Nullable ActivityEntry deviceSetter(
+      List<ActivityEntry> logged, ObservedChange change, Field field) {
+    if (!field.name().matches("boot|unused\\d+")) {
+      return null;
+    }
+    String volume = (field.from() == null ? field.to() : field.from()) + ",";
+    return change.fields().stream()
+        .filter(other ->
+            field.name().equals(BootDevices.KEY)
+                ? BootDevices.of(field.from()).contains(other.name())
+                    != BootDevices.of(field.to()).contains(other.name())
+                : (other.from() + "," + other.to() + ",").contains(volume))
+        .flatMap(other -> Stream.ofNullable(setter(logged, change, other)))
+        .findFirst()
+        .orElse(null);
   }
 
   private static boolean isAbout(ActivityEntry entry, Field field) {

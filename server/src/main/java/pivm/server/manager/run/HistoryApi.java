@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.observed.Timeline;
 import pivm.engine.manager.observed.TimelineRow;
 import pivm.engine.manager.observed.TimelineUndos;
+import pivm.engine.manager.query.UndoRights;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.AccessRights;
@@ -203,7 +204,9 @@ public final class HistoryApi {
                     + (when.equals(view.dates().moment(row.at())) ? "" : " (" + when + ")")
                     + read.undos().note(row),
                 row.failed(),
-                read.undos().isOpen(row) ? row.id() : ""));
+                read.undos().isOpen(row) && new UndoRights(rights).allow(observed)
+                    ? row.id()
+                    : ""));
       }
     }
     return manual;
