@@ -161,12 +161,17 @@ class ChangeUndoTest {
   }
 
   @Test
-  void rawLinesGoBackWithARestartThatIsApproved() {
-    String id = clicks.make("alter raw-line 101 'lxc.cgroup2.devices.allow: c 10:200 rwm'");
-    assertThat(scene.pivm(List.of("undo", id, "--yes")).err()).contains("--confirm");
+  void whatCannotBePendingAsksForARestart() {
+    for (String line :
+        List.of(
+            "pct migrate 101 pve-2 --restart 1",
+            "alter raw-line 101 'lxc.cgroup2.devices.allow: c 10:200 rwm'")) {
+      String id = clicks.make(line);
+      assertThat(scene.pivm(List.of("undo", id, "--yes")).err()).contains("--confirm");
+      scene.prepare(UNDO + id);
+    }
 
-    scene.prepare(UNDO + id);
-
+    assertThat(scene.nodeOf("101")).isEqualTo("pve-1");
     assertThat(scene.dump().guest("101", "lxc.cgroup2.devices.allow")).isEmpty();
     assertThat(scene.dump().runs("101")).isTrue();
   }

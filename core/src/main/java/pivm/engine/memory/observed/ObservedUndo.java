@@ -210,8 +210,8 @@ public record ObservedUndo(ObservedChange change, boolean isPossible, List<UndoR
               false,
               "",
               !isPossible,
-              // Raw lines can't be pending, so their undo has to ask for a restart.
-              fields.containsKey(GuestConfig.RAW),
+              // Raw lines and moves can't be pending, so their undo has to ask for a restart.
+              fields.containsKey(GuestConfig.RAW) || fields.containsKey("node"),
               fields,
               new TreeSet<>(),
               false));

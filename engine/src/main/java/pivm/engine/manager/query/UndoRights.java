@@ -3,6 +3,7 @@ package pivm.engine.manager.query;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.manager.observed.Timeline;
 import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.AccessRights;
@@ -19,10 +20,11 @@ public record UndoRights(AccessRights rights) {
    * @param change null if it isn't recorded
    */
   public boolean allow(@Nullable ObservedChange change) {
+    ObservedChange shown = change == null ? null : Timeline.visible(change, rights);
     return change != null
-        && (rights.everything()
-            || (new Visibility(rights).sees(change.object().subject().address())
-                && mayChange(change)));
+        && shown != null
+        && shown.fields().equals(change.fields())
+        && (rights.everything() || mayChange(change));
   }
 
   private boolean mayChange(ObservedChange change) {
