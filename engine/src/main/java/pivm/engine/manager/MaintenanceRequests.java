@@ -49,6 +49,7 @@ public final class MaintenanceRequests {
     HostUpdate update = hostUpdate(request);
     return update.undecided(
         parts.context().observer(),
+        parts.context().proxmox(),
         declared.of(ResourceKinds.HOST_UPDATES),
         request.goesOn() ? update.open() : request.nodes(),
         parts.context().policy());
