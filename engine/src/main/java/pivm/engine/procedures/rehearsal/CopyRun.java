@@ -20,15 +20,19 @@ import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.observe.ConfigReading;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.SavedConfig;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
+import pivm.engine.workers.guestfile.RawLineWriter;
 import pivm.engine.workers.health.HealthDiagnosis;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.command.WriteAccess;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.tasklog.TaskFailure;
 
@@ -99,7 +103,7 @@ final class CopyRun {
     if (former != null) {
       throw new NotTried(former + "; create a new backup: pivm guest backup " + member.vmid());
     }
-    guestCopy = new GuestCopy(EmptyMounts.shrink(saved), storage);
+    guestCopy = new GuestCopy(EmptyMounts.shrink(saved), storage).strippedByRoot();
     lacking = guestCopy.lacking();
     String shortage = room.currentShortage(context.observer(), copy.node(), guestCopy, member);
     if (shortage != null) {
@@ -213,7 +217,7 @@ final class CopyRun {
    * that PIVM sent.
    */
   private GuestConfig isolated() throws NotTried, IOException, InterruptedException {
-    GuestConfig config = config();
+    GuestConfig config = member.type() == GuestType.LXC ? stripped() : config();
     var cards = new TreeMap<String, Setting>();
     for (String key : CopyMark.connected(config)) {
       cards.put(
@@ -241,6 +245,27 @@ final class CopyRun {
               + " with the original");
     }
     return config;
+  }
+
+  /** Removes from a container's copy what no token can. The caller checks what is left. */
+  private GuestConfig stripped() throws NotTried, IOException, InterruptedException {
+    GuestConfig config = config();
+    if (GuestCopy.rawOfHost(config) != null) {
+      GuestConfig read = ConfigReading.ofContainer(context.proxmox(), copy.node(), member.copy());
+      new RawLineWriter(shell)
+          .write(copy.node(), member.copy(), read, GuestCopy.withoutHostMounts(read));
+      config = config();
+    }
+    String keys = String.join(",", GuestCopy.hostKeys(config));
+    if (keys.isEmpty()) {
+      return config;
+    }
+    shell.run(
+        copy.node(),
+        NodeShell.Task.of("pct", "set", Integer.toString(member.copy()), "--delete", keys)
+            .within(Duration.ofMinutes(1))
+            .needing(WriteAccess.SYSTEM));
+    return config();
   }
 
   private SortedSet<String> shared(GuestConfig config) {
