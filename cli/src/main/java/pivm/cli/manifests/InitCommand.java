@@ -54,9 +54,8 @@ public final class InitCommand implements Command {
     boolean keeps = new Prompt(call).present() && !Files.exists(settings) && isNew;
     String storage = hasManifest ? null : new StorageQuestion(call).answer();
     for (ManifestTree.Item item : ManifestTree.items(call.shell(), storage, folder)) {
-      // The scripts are written only for an installation, because they expect the program to be
-      // next to them.
-      if (!item.executable()) {
+      // The scripts that install PIVM only belong in an installation.
+      if (!item.executable() || (!hasManifest && item.name().contains("/"))) {
         make(folder, item, created);
       }
     }
@@ -106,6 +105,9 @@ public final class InitCommand implements Command {
     Path file = folder.resolve(item.name());
     if (!Files.exists(file)) {
       SafeFile.write(file, item.text());
+      if (item.executable()) {
+        file.toFile().setExecutable(true, false);
+      }
       created.add(item.name());
     }
   }

@@ -45,7 +45,7 @@ public final class FolderCommits {
   /** What a new folder has besides its manifests. It joins their first commit. */
   private static final Pattern INITIAL_FILE =
       Pattern.compile(
-          "\\.gitignore|(GEMINI|AGENTS)\\.md|schemas/[^/]+\\.json|\\.vscode/settings\\.json");
+          "\\.gitignore|(GEMINI|AGENTS)\\.md|\\w+/\\w+/proxmox_\\w+\\.sh|schemas/[^/]+\\.json|\\.vscode/settings\\.json");
 
   private final Workspace workspace;
   private final Actor actor;
