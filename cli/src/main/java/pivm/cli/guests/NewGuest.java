@@ -347,7 +347,7 @@ final class NewGuest {
       // Somebody has edited the file since. If the entry stayed, a timer would create the guest.
       ManifestTexts.write(call.workspace(), List.of(new ManifestChange.RemoveGuests(vmid)));
     }
-    call.printProgress("Its manifest entry was removed too.");
+    call.printProgress("It wasn't added to the manifest either.");
   }
 
   private static Inventory seen(ClusterManager manager) {

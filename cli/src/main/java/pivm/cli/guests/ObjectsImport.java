@@ -24,6 +24,7 @@ import pivm.engine.report.PrintableText;
  */
 record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> guestWords) {
   static final String ALL = "--all";
+  private static final int MOST_NAMED = 6;
 
   static ObjectsImport of(CommandCall call, ClusterManager manager) {
     List<ObjectName> named = new ArrayList<>();
@@ -87,6 +88,9 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
 
   /** Writes the entries into their manifests, or prints them. */
   void write(List<Adoption> kinds) throws IOException {
+    List<String> sentences = new ArrayList<>();
+    List<String> counts = new ArrayList<>();
+    var edited = new LinkedHashSet<String>();
     for (Adoption found : kinds) {
       if (found.ids().isEmpty()) {
         continue;
@@ -99,17 +103,26 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
           ManifestTexts.write(call.workspace(), found.changes()).files().stream()
               .map(call.shell()::relative)
               .toList();
-      if (!call.output().json()) {
-        call.output()
-            .line(
-                "Imported "
-                    + found.count()
-                    + " into "
-                    + (files.isEmpty()
-                        ? found.kind().path() + ", which didn't change"
-                        : String.join(", ", files))
-                    + ".");
-      }
+      counts.add(found.count());
+      edited.addAll(files);
+      sentences.add(
+          "Imported "
+              + found.count()
+              + " into "
+              + (files.isEmpty()
+                  ? found.kind().path() + ", which didn't change"
+                  : String.join(", ", files))
+              + ".");
+    }
+    if (call.output().json()) {
+      return;
+    }
+    if (edited.size() > MOST_NAMED) {
+      call.output()
+          .line(
+              "Imported into " + edited.size() + " manifests: " + String.join(", ", counts) + ".");
+    } else {
+      sentences.forEach(call.output()::line);
     }
   }
 }

@@ -81,6 +81,7 @@ public final class ApplyFlow implements ApplyClient {
   private boolean someLeftOut;
   private boolean partial;
   private boolean speltOut;
+  private boolean offered;
   private boolean asTyped;
 
   /** True if the person knows what the plan is about, so that it needs no summary. */
@@ -175,6 +176,12 @@ public final class ApplyFlow implements ApplyClient {
   public ApplyFlow speltOut() {
     speltOut = true;
     return this;
+  }
+
+  /** Says that the person has typed the values, but hasn't asked to apply them. */
+  ApplyFlow offered() {
+    offered = true;
+    return speltOut();
   }
 
   /**
@@ -403,6 +410,8 @@ public final class ApplyFlow implements ApplyClient {
     remarks(prepared);
     if (brief) {
       call.output().text(PlanText.brief(PlanPrinter.report(planned), call.output().screen()));
+    } else if (offered && PlanPrinter.report(planned).inSync()) {
+      call.output().line(PlanPrinter.NO_EFFECT);
     } else if (shows
         && (!call.output().json()
             || ApplyExitCodes.ofPlan(planned).isPresent()
@@ -547,7 +556,8 @@ public final class ApplyFlow implements ApplyClient {
 
   private void next(PlanningResult planned) {
     String next = PlanPrinter.next(planned);
-    if (!next.isEmpty()) {
+    // A blocked command takes its edit back, so the manifest has nothing to correct.
+    if (!next.isEmpty() && !(speltOut && next.equals(PlanPrinter.CHANGE_MANIFEST))) {
       call.printProgress(next);
     }
   }
@@ -555,6 +565,9 @@ public final class ApplyFlow implements ApplyClient {
   /** None of the changes needs its own approval, so one question covers the whole plan. */
   private PlanDecision start(PlanningResult planned) {
     var prompt = new Prompt(call).afterBriefPlan(brief);
+    if (offered && asTyped && !prompt.yes(EditOffer.QUESTION)) {
+      return leave(ExitCode.UNCONFIRMED);
+    }
     if (planned.answered() || !asks || asTyped) {
       return new PlanDecision.Run();
     }

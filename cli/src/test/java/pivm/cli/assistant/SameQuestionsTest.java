@@ -173,7 +173,8 @@ class SameQuestionsTest {
                 .sentence())
         .contains("doesn't match the name ct102");
 
-    assertThat(run(PERSON, "ct102\nn\n", "approve", plan).exit()).isEqualTo(ExitCode.DONE);
+    assertThat(run(PERSON, "ct102 without backup\n", "approve", plan).exit())
+        .isEqualTo(ExitCode.DONE);
   }
 
   @Test

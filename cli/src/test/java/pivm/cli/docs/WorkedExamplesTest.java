@@ -134,7 +134,8 @@ class WorkedExamplesTest extends WorkedExampleFixture {
   @Test
   void aHeldGuestIsReleased() throws IOException {
     earlier.addAll(
-        List.of("pivm import", "pivm guest set web-1 memory=2G", "pivm guest hold web-1"));
+        List.of(
+            "pivm import", "pivm guest set web-1 memory=2G --no-apply", "pivm guest hold web-1"));
     exits.put("pivm apply", ExitCode.PARTLY_DONE);
     check("guides/troubleshooting.md", container(nodes("pve-1"), 210, "web-1"));
   }

@@ -37,9 +37,11 @@ final class Person extends InputStream {
     if (question.startsWith("Type now") && plan.toString().contains("\"effect\":\"pending\"")) {
       return "later";
     }
-    return Words.all("Type (.+?)(?::|,| to | or )", question).stream()
-        .findFirst()
-        .orElse(question.startsWith("If the backup fails") ? "n" : "y");
+    String unsaved = "answer \"([^\"\\n]+ without backup)\"\\.\\n[^\\n]*\\z";
+    if (!Words.all(unsaved, shown).isEmpty()) {
+      return Words.all(unsaved, shown).getFirst();
+    }
+    return Words.all("Type (.+?)(?::|,| to | or )", question).stream().findFirst().orElse("y");
   }
 
   @Override

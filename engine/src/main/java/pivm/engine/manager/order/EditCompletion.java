@@ -24,6 +24,7 @@ import pivm.engine.manager.kind.Differences;
 import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.observe.ObservationRequest;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
@@ -136,6 +137,21 @@ public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
       return edit;
     }
     ObjectListing listing = listing(ResourceKinds.NETWORK);
+    List<String> nodes =
+        edit.id().contains("/")
+            ? List.of()
+            : List.copyOf(
+                manager
+                    .connection()
+                    .observer()
+                    .observe(ObservationRequest.of(new TreeSet<>()))
+                    .nodes()
+                    .keySet());
+    if (nodes.size() == 1
+        && !nodes.contains(edit.id())
+        && !edit.id().equals(ObjectScope.EVERY_NODE)) {
+      return network(edit.on(nodes.getFirst() + "/" + edit.id()));
+    }
     Edit checked = checked(ResourceKinds.NETWORK, listing, edit);
     requireListPerNode(
         manager.declared(),

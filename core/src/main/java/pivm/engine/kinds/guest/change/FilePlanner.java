@@ -306,7 +306,7 @@ public final class FilePlanner {
                 ? step
                 : step.requiring(List.of(chain.steps().getLast().id())));
       }
-      notes.addAll(FileNotes.of(steps, inventory));
+      notes.addAll(FileNotes.of(steps, guest, inventory));
       return new GuestPlan(
           fields.isEmpty() && notes.isEmpty() ? plan.change() : change(), steps, List.of(), unread);
     }

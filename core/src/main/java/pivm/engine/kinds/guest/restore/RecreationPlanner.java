@@ -256,7 +256,7 @@ public final class RecreationPlanner {
                 foreign.notes(),
                 change.losses(entry, old, ties),
                 KeptRawLines.notes(entry, old, ties),
-                FileNotes.of(steps, inventory).stream().map(MarkedNote::text).toList(),
+                FileNotes.of(steps, null, inventory).stream().map(MarkedNote::text).toList(),
                 carryover.notes(),
                 leavesHa
                     ? List.of("it leaves HA and its HA rules, as its entry says")
