@@ -133,7 +133,7 @@ final class Site implements AutoCloseable {
                     ? FollowedManifests.shown(followed.settings(), followed.store())
                     : workspace,
                 new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY));
-    nodes = ConfiguredEndpoints.named(workspace.settings());
+    nodes = ConfiguredEndpoints.named(workspace);
     begin();
   }
 

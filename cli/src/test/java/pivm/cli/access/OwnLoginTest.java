@@ -87,7 +87,7 @@ class OwnLoginTest extends GrantingFixture {
         actor ->
             ClusterManager.open(
                 workspace, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-        ConfiguredEndpoints.named(workspace.settings()),
+        ConfiguredEndpoints.named(workspace),
         "test",
         TimeSource.system());
   }

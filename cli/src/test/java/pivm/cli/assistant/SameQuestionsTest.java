@@ -71,10 +71,7 @@ class SameQuestionsTest {
             folder.resolve("state").toString());
     page =
         new ClusterApi(
-            this::manager,
-            ConfiguredEndpoints.named(workspace().settings()),
-            "test",
-            TimeSource.system());
+            this::manager, ConfiguredEndpoints.named(workspace()), "test", TimeSource.system());
     visitor = Objects.requireNonNull(page.login("root@pam", "simulated", "").visitor());
   }
 

@@ -244,7 +244,7 @@ final class Scene {
     }
   }
 
-  /** Timers and the git agent don't use a login, so its token is also exported. */
+  /** Timers and the git agent don't use a login, so all front ends get its limited token. */
   private String login() {
     Path home = folder.resolve("home");
     environment.put("HOME", home.toString());

@@ -104,14 +104,20 @@ public final class ClusterManager implements AutoCloseable {
    * @throws PivmException if the settings do not define how to reach a cluster
    */
   public static ClusterManager open(Workspace workspace, ManagerCaller caller) {
-    return caller.rebuilds()
-        ? openForManyReads(workspace, caller)
-        : new ClusterManager(workspace, caller, ClusterConnection.open(workspace));
+    return open(workspace, caller, caller.rebuilds());
+  }
+
+  private static ClusterManager open(Workspace given, ManagerCaller caller, boolean manyReads) {
+    // A person's command may plan or run for a commit or an assistant.
+    Workspace workspace = caller.actor() instanceof Actor.Human ? given : given.limited();
+    ClusterConnection connection = ClusterConnection.open(workspace);
+    return new ClusterManager(
+        workspace, caller, manyReads ? connection.forManyReads() : connection);
   }
 
   /** See {@link ClusterConnection#forManyReads}. */
   public static ClusterManager openForManyReads(Workspace workspace, ManagerCaller caller) {
-    return new ClusterManager(workspace, caller, ClusterConnection.open(workspace).forManyReads());
+    return open(workspace, caller, true);
   }
 
   /**

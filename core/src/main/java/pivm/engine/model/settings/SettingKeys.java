@@ -24,6 +24,13 @@ public final class SettingKeys {
           new SettingType.Fingerprint(),
           null,
           "the certificate to accept");
+  public static final SettingKey AUTHORITY =
+      key(
+          "proxmox",
+          "authority",
+          new SettingType.Text(),
+          null,
+          "the absolute path of a copy of /etc/pve/pve-root-ca.pem; unlike a fingerprint, it outlasts renewals");
   public static final SettingKey CLIENT_ADDRESSES =
       key(
           "proxmox",
@@ -345,6 +352,7 @@ public final class SettingKeys {
                   TOKEN,
                   READ_ONLY_TOKEN,
                   FINGERPRINT,
+                  AUTHORITY,
                   CLIENT_ADDRESSES,
                   PMXCFS,
                   VIA,

@@ -223,7 +223,7 @@ public final class SshNodes implements NodeShell {
   Proxmox asRoot() {
     try {
       return OwnLogin.ofTicket(
-              ConfiguredEndpoints.named(workspace.settings()),
+              ConfiguredEndpoints.named(workspace),
               AccessState.ROOT,
               output(NodeAccess.TICKET).strip())
           .opener()
