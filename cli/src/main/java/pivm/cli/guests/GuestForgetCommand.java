@@ -19,6 +19,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.MemberEdits;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.keep.OfferLog;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.proxmox.ProxmoxException;
 
@@ -41,6 +42,9 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
     try (ClusterManager manager = edit.manager()) {
       vmids = new TreeSet<>(manager.guests(call.parsed().parameters()));
       vmids.removeIf(vmid -> manager.declared().guests().guest(vmid) == null);
+      if (!call.isDryRun()) {
+        OfferLog.noteDeclared(manager);
+      }
       changes.add(new ManifestChange.RemoveGuests(vmids));
       for (ClusterCollection row : ClusterCollections.ALL) {
         changes.addAll(

@@ -10,6 +10,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.keep.UnappliedEdits;
 import pivm.engine.manager.kind.Adoption;
 import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.model.inventory.Inventory;
@@ -48,7 +49,11 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
    *
    * @param newcomers the guests that the same command declares
    */
-  List<Adoption> read(ClusterManager manager, Inventory inventory, List<ObservedGuest> newcomers)
+  List<Adoption> read(
+      ClusterManager manager,
+      Inventory inventory,
+      List<ObservedGuest> newcomers,
+      UnappliedEdits edits)
       throws IOException {
     boolean all = call.parsed().has(ALL);
     var selected =
@@ -62,16 +67,18 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
       String id =
           one.id().isEmpty() ? "" : one.in(one.contract().list(manager, inventory), manager).id();
       found.add(
-          one.contract()
-              .adopt(
-                  manager,
-                  new Adoption.Scope(
-                      inventory,
-                      id,
-                      named.contains(one) ? Adoption.Depth.VALUES : Adoption.Depth.NEW,
-                      !all && !call.parsed().parameters().contains(ClusterCollections.EVERY),
-                      newcomers,
-                      call.parsed().has("--minimal"))));
+          edits.sparing(
+              new ObjectName(one.kind(), id),
+              one.contract()
+                  .adopt(
+                      manager,
+                      new Adoption.Scope(
+                          inventory,
+                          id,
+                          named.contains(one) ? Adoption.Depth.VALUES : Adoption.Depth.NEW,
+                          !all && !call.parsed().parameters().contains(ClusterCollections.EVERY),
+                          newcomers,
+                          call.parsed().has("--minimal")))));
     }
     found.add(FirewallFiles.read(call, manager, inventory));
     found.stream()

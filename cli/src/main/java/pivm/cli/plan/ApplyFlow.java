@@ -69,6 +69,7 @@ public final class ApplyFlow implements ApplyClient {
   private final Request request;
   private @Nullable String awaited;
   private @Nullable AccessApproval approval;
+  private @Nullable KeepFlow keep;
   private Consumer<@Nullable PlanningResult> check = _ -> {};
   private boolean unchecked;
   private boolean resumes;
@@ -223,6 +224,12 @@ public final class ApplyFlow implements ApplyClient {
     return this;
   }
 
+  /** Also shows the changes that were made in Proxmox, and writes them to the manifests. */
+  ApplyFlow keeping(@Nullable KeepFlow changes) {
+    keep = changes;
+    return this;
+  }
+
   /** Gives up if another run is in progress, as {@code --no-wait} does. */
   public ApplyFlow impatient() {
     waits = false;
@@ -243,7 +250,11 @@ public final class ApplyFlow implements ApplyClient {
     if (request instanceof Request.Maintenance) {
       remarks(prepared);
     }
-    PlanPrinter.show(call, prepared);
+    if (keep == null) {
+      PlanPrinter.show(call, prepared);
+    } else {
+      keep.preview(prepared.planned());
+    }
     UndoPrinter.show(call, manager.workspace(), prepared);
     left = ApplyExitCodes.ofPlan(prepared.planned()).orElse(ExitCode.DONE);
     return prepared;
@@ -317,7 +328,8 @@ public final class ApplyFlow implements ApplyClient {
         outcome.prepared().planned().plan().coverage().completeForApply()
             ? ExitCode.DONE
             : ExitCode.PARTLY_DONE);
-    PlanningResult now = outcome.left();
+    PlanningResult now = keep == null ? outcome.left() : keep.after(outcome, run);
+    partial |= keep != null && keep.leavesSome();
     if (request instanceof Request.Undo && !resumes && !off.isEmpty()) {
       ends.add(ExitCode.PARTLY_DONE);
     } else if (now != null && approval == null) {
@@ -360,6 +372,10 @@ public final class ApplyFlow implements ApplyClient {
 
   @Override
   public PlanDecision decide(PreparedPlan prepared) {
+    return keep == null ? decideOn(prepared) : keep.decide(prepared, this::decideOn);
+  }
+
+  private PlanDecision decideOn(PreparedPlan prepared) {
     if (approval != null) {
       return approval.decide(prepared.planned());
     }
@@ -379,7 +395,7 @@ public final class ApplyFlow implements ApplyClient {
       ReviewedPlan rest = backedUp.reviewed();
       // Nobody is asked to approve what its impossible backup would then block.
       if (rest.blocked() && rest.runnable().isEmpty() && rest.openConfirmations().isEmpty()) {
-        return decide(prepared.with(backedUp));
+        return decideOn(prepared.with(backedUp));
       }
     }
     boolean person =
@@ -392,7 +408,7 @@ public final class ApplyFlow implements ApplyClient {
     List<Answer> implied = person && speltOut ? PlanWeight.impliedAnswers(planned) : List.of();
     if (!implied.isEmpty()
         && PlanWeight.of(request, planned.answering(implied), true) == PlanWeight.AS_TYPED) {
-      PlanDecision rest = decide(prepared.with(planned.answering(implied)));
+      PlanDecision rest = decideOn(prepared.with(planned.answering(implied)));
       return rest instanceof PlanDecision.Run
           ? new PlanDecision.Run(implied, new TreeSet<>())
           : rest;
@@ -417,7 +433,11 @@ public final class ApplyFlow implements ApplyClient {
             || ApplyExitCodes.ofPlan(planned).isPresent()
             || lacksYes(planned)
             || isHeldUp(planned))) {
-      PlanPrinter.show(call, prepared);
+      if (keep == null) {
+        PlanPrinter.show(call, prepared);
+      } else {
+        keep.screen().show(planned, null);
+      }
     }
     UndoPrinter.show(call, manager.workspace(), prepared);
     ReviewedPlan reviewed = planned.reviewed();
@@ -549,7 +569,9 @@ public final class ApplyFlow implements ApplyClient {
 
   private PlanDecision nothingToDo(PlanningResult planned) {
     printEmptyRun();
-    next(planned);
+    if (keep == null || keep.screen().toWrite().isEmpty()) {
+      next(planned);
+    }
     left = PlanPrinter.left(planned);
     return new PlanDecision.Run();
   }
@@ -678,7 +700,9 @@ public final class ApplyFlow implements ApplyClient {
 
   @Override
   public void begins(PreparedPlan answered) {
-    approvedPlan = PlanPrinter.report(answered.planned());
+    approvedPlan =
+        PlanPrinter.report(
+            keep == null ? answered.planned() : keep.screen().edits(answered.planned()));
   }
 
   @Override

@@ -25,6 +25,7 @@ import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ImageFinder;
 import pivm.engine.manager.edit.PlannedFields;
 import pivm.engine.manager.identity.IdentityCheck;
+import pivm.engine.manager.keep.OfferLog;
 import pivm.engine.manager.observed.ClusterChanges;
 import pivm.engine.manager.observed.Readings;
 import pivm.engine.manager.pipeline.BackgroundObservation;
@@ -312,6 +313,10 @@ public final class ClusterManager implements AutoCloseable {
   public ApplyOutcome apply(Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
     checkManifestsApply(request);
+    if (request instanceof Request.Reconcile apply
+        && apply.resources().contains(ResourceKinds.GUESTS)) {
+      OfferLog.noteDeclared(this);
+    }
     endTurn();
     RequestApplier applier = applier();
     Turn turn = applier.turn(request, client);

@@ -16,7 +16,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.manifest.edit.AdoptedFields;
+import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.proxmox.json.Json;
@@ -161,7 +161,7 @@ public final class CollectionImport {
    */
   public static String into(
       ClusterCollection row, String text, List<Json.Obj> entries, boolean update) {
-    return into(row, text, entries, update, AdoptedFields.ALL);
+    return into(row, text, entries, update, ImportedFields.ALL);
   }
 
   /** Variant that only takes some objects and fields. */
@@ -170,7 +170,7 @@ public final class CollectionImport {
       String text,
       List<Json.Obj> found,
       boolean update,
-      AdoptedFields fields) {
+      ImportedFields fields) {
     List<Json.Obj> entries =
         found.stream()
             .filter(entry -> !fields.of(row.kind(), entry.text("id", "")).wanted().isEmpty())
@@ -197,7 +197,7 @@ public final class CollectionImport {
             });
       }
     }
-    if (!added.isEmpty() && declared.isEmpty()) {
+    if (!added.isEmpty() && declared.isEmpty() && fields.wanted().hasAll(row.kind())) {
       edited.reportOthers();
     }
     // The manifest's defaults also apply to new entries, and may differ from the objects' actual
@@ -207,7 +207,7 @@ public final class CollectionImport {
       DesiredObject object = Objects.requireNonNull(now.entry(row, entry.text("id", "")));
       SortedMap<String, String> values = row.values(entry);
       values.putAll(row.rules().implied(object.id(), values));
-      AdoptedFields.OfObject adopted = fields.of(row.kind(), entry.text("id", ""));
+      ImportedFields.OfObject adopted = fields.of(row.kind(), entry.text("id", ""));
       for (var setting : object.without(row, object.ignored()).settings().entrySet()) {
         if (!adopted.takes(setting.getKey())) {
           continue;

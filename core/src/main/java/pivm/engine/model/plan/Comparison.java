@@ -111,6 +111,12 @@ public final class Comparison {
     return keys;
   }
 
+  Comparison withoutKept() {
+    Comparison rest = only(_ -> true);
+    rest.kept.clear();
+    return rest;
+  }
+
   Comparison only(Predicate<Address> known) {
     return new Comparison(
         objects, unchanged, one -> differences.containsKey(one) && known.test(one));

@@ -92,9 +92,16 @@ public record Plan(
   /** Returns a copy for a screen that lists the {@link #spared} differences itself. */
   public Plan withoutSpared() {
     return withChanges(
-        changes.stream()
-            .flatMap(one -> Stream.ofNullable(ManualChanges.withoutKept(one)))
-            .toList());
+            changes.stream()
+                .flatMap(one -> Stream.ofNullable(ManualChanges.withoutKept(one)))
+                .toList())
+        .covering(
+            new Coverage(
+                coverage.compares(),
+                coverage.byKind(),
+                coverage.unseen(),
+                coverage.absent(),
+                comparison().withoutKept()));
   }
 
   /** Returns a copy with the steps replaced. */

@@ -35,6 +35,7 @@ public final class PlanText {
   private final String free;
 
   private boolean brief;
+  private @Nullable KeptText kept;
 
   private PlanText(PlanReport report, OutputMedium screen, boolean open, String free) {
     this.open = open;
@@ -76,6 +77,23 @@ public final class PlanText {
     return of(text, null);
   }
 
+  /** Formats the plan for a folder's edits, together with the changes in Proxmox that it keeps. */
+  public static String beside(KeptText kept, PlanReport edits, @Nullable Instant applied) {
+    if (edits.inSync() && edits.changes().isEmpty() && edits.consequences().isEmpty()) {
+      return kept.headline() + "\n" + kept.sections();
+    }
+    var text = new PlanText(edits, kept.screen(), true, "Your edits");
+    text.kept = kept;
+    return of(text, applied);
+  }
+
+  private String headline(List<PlanLine> lines) {
+    String own = PlanHeadline.of(report, lines);
+    return kept == null
+        ? own
+        : report.inSync() ? kept.headline() : own.replaceFirst("\\.$", "") + "; " + kept.headline();
+  }
+
   /** Formats only the sections with consequences; empty if there are none. */
   public static String ofConsequences(PlanReport report, OutputMedium screen) {
     var sections = new PlanText(report, screen, true, "");
@@ -96,7 +114,7 @@ public final class PlanText {
   }
 
   private void forPeople(List<PlanLine> each, @Nullable Instant applied) {
-    String headline = PlanHeadline.of(report, each);
+    String headline = headline(each);
     // Too long for one line, the totals get the first, and the approvals and obstacles the second.
     if (!brief) {
       folded(
@@ -211,6 +229,9 @@ public final class PlanText {
   }
 
   private void rest() {
+    if (kept != null) {
+      text.append(kept.sections());
+    }
     List<String> rest = new PlanFooter(report).sentences(open && !screen.terminal());
     if (!rest.isEmpty()) {
       line("");
@@ -219,7 +240,7 @@ public final class PlanText {
   }
 
   private void forPrograms(List<PlanLine> lines) {
-    line(PlanHeadline.of(report, lines));
+    line(headline(lines));
     for (PlanLine line : lines) {
       PlanSubject subject = line.subjects().getFirst();
       List<String> cells = new ArrayList<>();

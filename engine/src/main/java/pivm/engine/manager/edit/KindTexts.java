@@ -69,16 +69,14 @@ final class KindTexts {
     unlink(kind, names, Link::endsByItself);
   }
 
-  /**
-   * Variant for a deletion that may not have purged the object from jobs, so only its permissions
-   * go.
-   */
-  void forgetDependents(String kind, Set<String> names) throws IOException {
+  /** Variant for a guest that somebody else has deleted. It declares nothing as absent. */
+  void forgetGuest(Set<String> names, boolean purged) throws IOException {
     unlink(
-        kind,
+        Address.GUESTS,
         names,
         link ->
-            link.endsByItself() && link.onRemoval() != Link.OnRemoval.UNLISTS && !link.required());
+            link.endsByItself()
+                && (link.onRemoval() == Link.OnRemoval.UNLISTS ? purged : !link.required()));
   }
 
   private void unlink(String kind, Set<String> names, Predicate<Link> ends) throws IOException {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,13 +50,14 @@ import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.manifest.edit.AdoptedFields;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.FirewallEditor;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ImageEditor;
+import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.edit.NetworkEditor;
@@ -63,7 +65,9 @@ import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.engine.model.manifest.edit.RenamedNeeds;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.FileEdits;
+import pivm.engine.workspace.FolderTexts;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
 import pivm.engine.workspace.ManifestVersions;
@@ -183,6 +187,10 @@ public final class ManifestTexts {
         }
         case ManifestChange.AsItRuns(var vmids, boolean minimal, var fields) ->
             asItRuns(vmids, minimal, fields);
+        case ManifestChange.ForgetGuest(int vmid, boolean purged) -> {
+          kinds.forgetGuest(entries.desired().wordsFor(Map.of(vmid, "")), purged);
+          remove(new TreeSet<>(List.of(vmid)));
+        }
         case ManifestChange.ForgetObject(String kind, String id) -> forget(kind, id);
         case ManifestChange.Ignore(var vmids, var fields) -> ignore(vmids, fields);
         case ManifestChange.EditEntries(var edits) -> edit(edits);
@@ -241,12 +249,6 @@ public final class ManifestTexts {
   }
 
   private void forget(String kind, String id) throws IOException {
-    if (kind.equals(Address.GUESTS)) {
-      int vmid = Integer.parseInt(id);
-      kinds.forgetDependents(kind, entries.desired().wordsFor(Map.of(vmid, "")));
-      remove(new TreeSet<>(List.of(vmid)));
-      return;
-    }
     if (kind.equals(Address.NETWORK)) {
       kinds.edit(
           ResourceKinds.NETWORK, NetworkEditor.EMPTY, text -> NetworkEditor.without(text, id));
@@ -462,7 +464,7 @@ public final class ManifestTexts {
     }
   }
 
-  private void asItRuns(SortedSet<Integer> vmids, boolean minimal, AdoptedFields fields)
+  private void asItRuns(SortedSet<Integer> vmids, boolean minimal, ImportedFields fields)
       throws IOException {
     SortedMap<Integer, Path> places = entries.declaring(vmids);
 
@@ -520,6 +522,7 @@ public final class ManifestTexts {
               fields);
       entries.restate(guests.first(), text -> taken.into(text, keys));
       adoption = taken;
+      notes.addAll(taken.warnings());
     }
   }
 
@@ -624,6 +627,29 @@ public final class ManifestTexts {
    */
   public FileEdits write() throws IOException {
     return write(ManifestVersion.Event.of(ManifestVersion.Cause.EDIT));
+  }
+
+  /**
+   * @throws PivmException if the edits give the folder an error, such as between two manifests
+   */
+  public ManifestTexts requireNoNewErrors() throws IOException {
+    FolderTexts folder = FolderTexts.of(workspace);
+    if (folder == null || texts.files().isEmpty()) {
+      return this;
+    }
+    var edited = new HashMap<String, String>();
+    for (Path file : texts.files()) {
+      edited.put(folder.name(file), texts.text(file));
+    }
+    for (Finding error : ManifestEdits.errors(folder.supposing(Map.of(), edited))) {
+      String words = ManifestEdits.withoutPlace(error);
+      if (ManifestEdits.errors(workspace).stream()
+          .map(ManifestEdits::withoutPlace)
+          .noneMatch(words::equals)) {
+        throw refused(ExitCode.BAD_MANIFEST, PrintableText.ended(words), "");
+      }
+    }
+    return this;
   }
 
   FileEdits write(ManifestVersion.Event event) throws IOException {

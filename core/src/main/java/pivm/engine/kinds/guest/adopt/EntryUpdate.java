@@ -30,8 +30,8 @@ import pivm.engine.model.manifest.Notes;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.SecretVariables;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.manifest.edit.AdoptedFields;
 import pivm.engine.model.manifest.edit.FieldSource;
+import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.read.FileDigests;
 import pivm.engine.model.manifest.read.ManifestContext;
@@ -40,6 +40,7 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
@@ -67,7 +68,7 @@ public final class EntryUpdate {
   /** Is among the changes if the guest's new notes seem to hold a password. */
   public static final String NOTES_IGNORED = "description is now ignored";
 
-  private final AdoptedFields.OfObject adopted;
+  private final ImportedFields.OfObject adopted;
   private final ObservedGuest guest;
   private final Inventory inventory;
   private final KnownKeys keys;
@@ -95,7 +96,7 @@ public final class EntryUpdate {
         path -> {
           throw new IOException("there is no file " + path);
         },
-        AdoptedFields.OfObject.ALL);
+        ImportedFields.OfObject.ALL);
   }
 
   /** Variant for an entry that may name files, and only takes some fields. */
@@ -104,7 +105,7 @@ public final class EntryUpdate {
       Inventory inventory,
       KnownKeys keys,
       ManifestContext.NamedFiles files,
-      AdoptedFields.OfObject adopted) {
+      ImportedFields.OfObject adopted) {
     this.adopted = adopted;
     this.files = files;
     this.guest = guest;
@@ -234,7 +235,26 @@ public final class EntryUpdate {
       fields.add(
           new FieldChange(Origin.Image.FIELD, runs.brief(), named.brief(), ChangeEffect.NONE, ""));
     }
+    fields.addAll(placement(entry));
     fields.removeIf(field -> !adopted.takes(GuestValues.field(field.path())));
+    return fields;
+  }
+
+  /** Returns the differences that no plan has, since an apply would leave them alone. */
+  private List<FieldChange> placement(DesiredGuest entry) {
+    List<FieldChange> fields = new ArrayList<>();
+    if (!adopted.wanted().isAll() && entry.node() != null && !guest.node().equals(entry.node())) {
+      fields.add(new FieldChange("node", guest.node(), entry.node(), ChangeEffect.NONE, ""));
+    }
+    if (entry.others() != DesiredGuest.Others.IGNORE) {
+      if (entry.pool() == null && guest.pool() != null) {
+        fields.add(new FieldChange("pool", guest.pool(), null, ChangeEffect.NONE, ""));
+      }
+      if (entry.ha() == null && guest.ha() != null) {
+        fields.add(new FieldChange("ha.state", guest.ha().state(), null, ChangeEffect.NONE, ""));
+      }
+    }
+    fields.removeIf(field -> entry.ignored().contains(FieldSelection.key(field.path())));
     return fields;
   }
 

@@ -24,9 +24,9 @@ import pivm.engine.model.plan.RequestedFields;
  * @param kept the keys and parts among them that keep their declared values, such as unapplied
  *     edits
  */
-public record AdoptedFields(RequestedFields wanted, RequestedFields kept) {
-  public static final AdoptedFields ALL =
-      new AdoptedFields(RequestedFields.ALL, RequestedFields.NONE);
+public record ImportedFields(RequestedFields wanted, RequestedFields kept) {
+  public static final ImportedFields ALL =
+      new ImportedFields(RequestedFields.ALL, RequestedFields.NONE);
 
   /** The same for one object. */
   public record OfObject(FieldSelection wanted, FieldSelection kept) {
@@ -47,10 +47,10 @@ public record AdoptedFields(RequestedFields wanted, RequestedFields kept) {
   }
 
   /** Leaves the notes of some guests in Proxmox. */
-  public AdoptedFields withoutNotes(Collection<Integer> vmids) {
+  public ImportedFields withoutNotes(Collection<Integer> vmids) {
     var notes = new TreeMap<String, FieldSelection>();
     vmids.forEach(vmid -> notes.put(vmid.toString(), FieldSelection.of(List.of(Notes.KEY))));
-    return new AdoptedFields(wanted, kept.and(RequestedFields.of(ObjectKind.GUESTS, notes)));
+    return new ImportedFields(wanted, kept.and(RequestedFields.of(ObjectKind.GUESTS, notes)));
   }
 
   /** Cuts the edits of an import down to these fields. */
@@ -66,7 +66,7 @@ public record AdoptedFields(RequestedFields wanted, RequestedFields kept) {
           new ManifestChange.DeclareObjects(word, entries, update, this);
       case ManifestChange.SetFirewalls(var fields) ->
           new ManifestChange.SetFirewalls(firewalls(fields));
-      case ManifestChange.SetNetwork(String id, var fields) -> {
+      case ManifestChange.SetNetwork(String id, var fields) when id.contains("/") -> {
         OfObject own = of(NetworkOperation.KIND, id);
         // A node's exception to an entry for all nodes needs its type.
         List<String> rest =
