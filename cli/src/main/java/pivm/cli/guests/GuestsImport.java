@@ -148,7 +148,11 @@ final class GuestsImport {
             });
     manager.declared().forget();
     for (var updated : texts.updates().entrySet()) {
-      printUpdated(texts, Objects.requireNonNull(inventory.guest(updated.getKey())), updated);
+      printUpdated(
+          texts,
+          Objects.requireNonNull(inventory.guest(updated.getKey())),
+          updated,
+          !fields.ofGuest(updated.getKey()).kept().isEmpty());
     }
     GuestAdoption adoption = texts.adoption();
     if (adoption != null || !named) {
@@ -182,7 +186,10 @@ final class GuestsImport {
   }
 
   private void printUpdated(
-      ManifestTexts texts, ObservedGuest guest, Map.Entry<Integer, EntryUpdate.Result> updated)
+      ManifestTexts texts,
+      ObservedGuest guest,
+      Map.Entry<Integer, EntryUpdate.Result> updated,
+      boolean edited)
       throws IOException {
     EntryUpdate.Result result = updated.getValue();
     if (call.parsed().has("--print")) {
@@ -202,7 +209,7 @@ final class GuestsImport {
         .line(
             result.changed().isEmpty()
                 ? guest.subject()
-                    + (result.left().isEmpty()
+                    + (result.left().isEmpty() && !edited
                         ? " already matches its entry."
                         : " keeps its entry as it is.")
                 : "Updated "

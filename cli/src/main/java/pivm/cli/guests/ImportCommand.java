@@ -47,6 +47,8 @@ import pivm.gitops.proposal.GitProposals;
  * Proxmox.
  */
 public final class ImportCommand implements Command {
+  private static final String DISCARD = "--discard-edits";
+
   private final FollowedCluster followed;
 
   public ImportCommand(FollowedCluster followed) {
@@ -64,6 +66,7 @@ public final class ImportCommand implements Command {
         .flag(ObjectsImport.ALL, "also import firewall, " + ClusterCollections.words())
         .flag(
             "-y --yes", "without names: also write changes in Proxmox to existing entries, unasked")
+        .flag(DISCARD, "also overwrite the named entries' edits that aren't applied yet")
         .flag("--minimal", "only write names, VMIDs and sizes")
         .flag("--print --dry-run", "only print the entries")
         .value(
@@ -76,6 +79,9 @@ public final class ImportCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    if (call.parsed().has(DISCARD) && call.parsed().parameters().isEmpty()) {
+      throw call.parsed().usage(DISCARD + " needs the names of guests or objects");
+    }
     TerraformHandover terraform = TerraformHandover.of(call);
 
     GitProposals git = call.parsed().has("--print") ? null : followed.proposals(call);
@@ -144,10 +150,11 @@ public final class ImportCommand implements Command {
     var vmids = new TreeSet<>(ready.stream().map(ObservedGuest::vmid).toList());
     List<ResourceKind<?>> updated =
         objects.named().stream().<ResourceKind<?>>map(ObjectName::kind).toList();
-    UnappliedEdits edits = UnappliedEdits.of(manager, updated, vmids);
+    UnappliedEdits found = UnappliedEdits.of(manager, updated, vmids);
+    UnappliedEdits edits = call.parsed().has(DISCARD) ? found.discarded() : found;
     boolean prints = call.parsed().has("--print");
     if (!prints) {
-      edits.requireOwnCluster(vmids);
+      found.requireOwnCluster(vmids);
     }
     List<Adoption> kinds = objects.read(manager, inventory, newcomers(manager, ready), edits);
     kinds.forEach(one -> report.objects(one.kind().word(), one.ids()));
@@ -172,7 +179,10 @@ public final class ImportCommand implements Command {
       return all.run();
     }
     ExitCode exit = manager.commits().adopting(all);
-    edits.sentences().forEach(one -> call.printProgress("note: " + one));
+    edits
+        .sentences(objects.named(), vmids)
+        .forEach(
+            one -> call.printProgress("note: " + one + " To overwrite it, add " + DISCARD + "."));
     edits.imported();
     if (FolderKeys.keeps(call.settings()) && ChangeSurvey.isPossible(manager)) {
       ChangeSurvey.noteExisting(manager, inventory);

@@ -135,7 +135,9 @@ public record KeepRules(
 
   /** An entry that has never had a guest more likely has a wrong VMID. */
   public static boolean hadGuest(DesiredGuest entry, GuestMatch match) {
-    return match.hadGuest() || entry.origin() instanceof Origin.Existing;
+    return match.hadGuest()
+        || (entry.origin() instanceof Origin.Existing
+            && (match.fate() == Fate.GONE || match.earlier().isMarked()));
   }
 
   /**

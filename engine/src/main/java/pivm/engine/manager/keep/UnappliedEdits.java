@@ -23,6 +23,7 @@ import pivm.engine.memory.FieldSet;
 import pivm.engine.memory.ManifestVersion;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
+import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
@@ -108,6 +109,20 @@ public record UnappliedEdits(ClusterManager manager, List<Difference> difference
             .noneMatch(GuestValues.declared(entry)::containsKey);
   }
 
+  private boolean isIn(ObjectName object, Difference edit) {
+    return !object.id().isEmpty()
+        ? object.equals(name(manager, edit))
+        : object.kind().word().equals(edit.about().address().kind())
+            || (object.kind().equals(ResourceKinds.FIREWALL)
+                && edit.concerns(DeclaredFirewall.FIELD));
+  }
+
+  /** Returns a copy for a person who wants the edits overwritten. */
+  public UnappliedEdits discarded() {
+    return new UnappliedEdits(
+        manager, differences.stream().filter(one -> one.side() != Side.MANIFEST).toList());
+  }
+
   /** Returns all other fields. */
   public ImportedFields rest() {
     return new ImportedFields(
@@ -139,10 +154,13 @@ public record UnappliedEdits(ClusterManager manager, List<Difference> difference
         found.complete());
   }
 
-  /** Names the edits, with a sentence for each object. */
-  public List<String> sentences() {
+  /** Names the edits of some objects and guests, with a sentence for each. */
+  public List<String> sentences(List<ObjectName> objects, Set<Integer> guests) {
     Map<Subject, Set<String>> fields = new LinkedHashMap<>();
-    edits()
+    edits().stream()
+        .filter(one ->
+            guests.contains(one.about().address().vmid())
+                || objects.stream().anyMatch(object -> isIn(object, one)))
         .forEach(one -> fields.computeIfAbsent(one.about(), _ -> new TreeSet<>()).add(one.field()));
     return fields.entrySet().stream()
         .map(one ->
