@@ -151,7 +151,9 @@ public final class ImportCommand implements Command {
     List<ResourceKind<?>> updated =
         objects.named().stream().<ResourceKind<?>>map(ObjectName::kind).toList();
     UnappliedEdits found = UnappliedEdits.of(manager, updated, vmids);
-    UnappliedEdits edits = call.parsed().has(DISCARD) ? found.discarded() : found;
+    // A handover proves that the entries match their guests.
+    UnappliedEdits edits =
+        call.parsed().has(DISCARD) || terraform != null ? found.discarded() : found;
     boolean prints = call.parsed().has("--print");
     if (!prints) {
       found.requireOwnCluster(vmids);
