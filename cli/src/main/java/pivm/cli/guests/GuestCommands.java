@@ -92,6 +92,13 @@ public final class GuestCommands {
             "pivm guest forget web-1",
             "only removes its entry"),
         CommandEntry.of(
+            "guest identify",
+            "say whether a guest was replaced",
+            "Only needed if a plan asks for it.",
+            () -> new GuestIdentifyCommand(followed),
+            "pivm guest identify 210 --same",
+            "it only has a new MAC address"),
+        CommandEntry.of(
             "guest remove",
             "destroy a guest and remove its entry",
             "",

@@ -40,7 +40,10 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
     SortedSet<Integer> vmids;
     List<ManifestChange> changes = new ArrayList<>();
     try (ClusterManager manager = edit.manager()) {
-      vmids = new TreeSet<>(manager.guests(call.parsed().parameters()));
+      vmids =
+          new TreeSet<>(
+              manager.guests(
+                  EntryNames.resolve(call.parsed().parameters(), manager.declared().guests())));
       vmids.removeIf(vmid -> manager.declared().guests().guest(vmid) == null);
       if (!call.isDryRun()) {
         OfferLog.noteDeclared(manager);

@@ -96,6 +96,9 @@ public final class ApplyFlow implements ApplyClient {
   /** True once root has added a privilege that leads to a better plan. */
   private boolean granted;
 
+  /** True once the person has said whether some guests were replaced. */
+  private boolean identified;
+
   private @Nullable PlanningResult drafted;
   private PlanDecision.@Nullable Run agreed;
   private @Nullable OpenQuestions unanswered;
@@ -201,6 +204,10 @@ public final class ApplyFlow implements ApplyClient {
       agreed = run;
       return true;
     }
+    if (identified) {
+      identified = false;
+      return agreesTo(draft);
+    }
     new WithoutBackupHint(call, request).print(prepared.planned(), null);
     return left == ExitCode.NOT_PERMITTED
         && new PrivilegeOffer(call, manager).make(prepared.planned().reviewed())
@@ -281,6 +288,9 @@ public final class ApplyFlow implements ApplyClient {
       throw new DryRunEnded(left);
     }
     ExitCode exit = applied();
+    if (identified && outcome().run() == null) {
+      exit = applied();
+    }
     if (exit == ExitCode.NOT_PERMITTED
         && outcome().run() == null
         && (granted
@@ -389,6 +399,10 @@ public final class ApplyFlow implements ApplyClient {
     }
     check.accept(prepared.planned());
     checkAwaited(prepared);
+    if (!identified && new IdentityQuestions(call, manager).ask(prepared.planned())) {
+      identified = true;
+      return leave(ExitCode.UNCONFIRMED);
+    }
     PlanningResult planned = prepared.planned();
     if (backsUpFirst() && !planned.reviewed().openConfirmations().isEmpty()) {
       PlanningResult backedUp = PlanPrinter.withBackups(planned);

@@ -14,6 +14,7 @@ import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.NetworkQuery;
 import pivm.engine.observe.GuestFinder;
 import pivm.engine.workspace.Workspace;
@@ -44,13 +45,14 @@ record GuestArguments(
     try {
       var listed = connection.observer().listed();
       SortedSet<Integer> vmids = GuestChoice.of(words, desired, listed);
-      for (ObservedGuest one : listed) {
-        DesiredGuest entry = vmids.contains(one.vmid()) ? desired.guest(one.vmid()) : null;
-        if (entry != null
-            && !one.name().equalsIgnoreCase(entry.hostname())
-            && words.stream().anyMatch(word -> word.equalsIgnoreCase(entry.hostname()))) {
-          requireOwnGuest(entry);
-        }
+      List<GuestSelector> selectors = words.stream().map(GuestSelector::of).toList();
+      List<DesiredGuest> byEntry =
+          listed.stream()
+              .filter(one -> vmids.contains(one.vmid()) && !GuestChoice.any(selectors, one))
+              .flatMap(one -> Stream.ofNullable(desired.guest(one.vmid())))
+              .toList();
+      if (!byEntry.isEmpty()) {
+        requireOwnGuests(byEntry);
       }
       return vmids;
     } catch (IllegalArgumentException unclear) {
@@ -63,14 +65,17 @@ record GuestArguments(
     }
   }
 
-  /** A deleted guest's name must not select the guest that has got its VMID. */
-  private void requireOwnGuest(DesiredGuest entry) {
-    var identities = EntryIdentities.read(context.get(), List.of(entry.vmid()));
-    ObservedGuest guest = identities.seen().guest(entry.vmid());
-    GuestMatch match = identities.of(entry);
-    if (guest != null && match != null && match.fate().mayBeAnother()) {
-      throw new IllegalArgumentException(
-          "Only a manifest has the name " + entry.hostname() + ". " + match.refusal(guest));
+  /** A deleted guest's name or tag must not select the guest that has got its VMID. */
+  private void requireOwnGuests(List<DesiredGuest> selected) {
+    var identities =
+        EntryIdentities.read(context.get(), selected.stream().map(DesiredGuest::vmid).toList());
+    for (DesiredGuest entry : selected) {
+      ObservedGuest guest = identities.seen().guest(entry.vmid());
+      GuestMatch match = identities.of(entry);
+      if (guest != null && match != null && match.fate().mayBeAnother()) {
+        throw new IllegalArgumentException(
+            "Only the entry of " + entry.subject() + " matches, but " + match.refusal(guest));
+      }
     }
   }
 }

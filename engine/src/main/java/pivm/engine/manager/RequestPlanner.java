@@ -1,5 +1,6 @@
 package pivm.engine.manager;
 
+import pivm.engine.manager.pipeline.OwnGuestsOnly;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -173,7 +174,7 @@ final class RequestPlanner {
     Pipeline.ReviewInput input = answers.with(new TreeSet<>());
     PlanningResult planned =
         pipeline
-            .with(firewall.of(request, sides).and(names(request)))
+            .with(firewall.of(request, sides).and(new OwnGuestsOnly(parts.context(), declared::guests)).and(names(request)))
             .plan(
                 request.isSingleKind() ? NO_GUESTS : declared.guests(),
                 new Pipeline.Scope(

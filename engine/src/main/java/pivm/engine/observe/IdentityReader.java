@@ -90,13 +90,11 @@ public final class IdentityReader {
    * @param since by this machine's clock; null for all tasks
    */
   public GuestTasks tasks(int vmid, @Nullable Instant since) {
-    if (logs == null) {
-      logs = ParallelReads.map(List.copyOf(seen.nodes().keySet()), this::read);
-    }
+    
     List<NodeTask> found = new ArrayList<>();
-    String gap = logs.isEmpty() ? "no node's tasks can be read" : "";
+    String gap = logs().isEmpty() ? "no node's tasks can be read" : "";
     Instant here = Objects.requireNonNullElse(since, Instant.EPOCH);
-    for (NodeLog log : logs) {
+    for (NodeLog log : logs()) {
       // Either clock may have been set since. No destruction may be missed, and the guest's own
       // creation must not count.
       Instant earliest = since != null && log.ahead.isNegative() ? here.plus(log.ahead) : here;
@@ -118,7 +116,13 @@ public final class IdentityReader {
         found.stream().sorted(NodeTask.NEWEST_FIRST.reversed()).map(this::event).toList(), gap);
   }
 
-  private NodeLog read(String node) {
+  /** True if a guest with this VMID was destroyed after a time, whichever clock is right. */
+public boolean wasDestroyed(int vmid, Instant since) {
+return logs().stream().anyMatch(log -> log.tasks.stream().anyMatch(task -> task.vmid() == vmid && task.upid().type().endsWith("destroy") && task.time().isAfter(since) && task.time().minus(log.ahead).isAfter(since))); }
+
+private List<NodeLog> logs() { if (logs == null) { logs = ParallelReads.map(List.copyOf(seen.nodes().keySet()), this::read); } return logs; }
+
+private NodeLog read(String node) {
     if (!seen.online(node)) {
       return new NodeLog(
           node,

@@ -105,7 +105,7 @@ record PlanWithFirewall(
                     new Comparison(
                         drafts.values().stream().map(draft -> draft.compared).toList(),
                         List.of())))),
-        whole.basis());
+        whole.basis(), whole.guests());
   }
 
   private Plan withSteps() {

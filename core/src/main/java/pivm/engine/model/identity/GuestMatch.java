@@ -1,6 +1,7 @@
 package pivm.engine.model.identity;
 
 import java.util.Collection;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,11 @@ public record GuestMatch(
       @Nullable GuestIdentity known,
       ObservedGuest guest,
       Supplier<GuestTasks> tasks) {
-    if (known == null || known.type() != entry.type() || (known.seen() == null && !known.gone())) {
-      return unknown(entry, known, guest, tasks);
+    if (known == null
+        || known.type() != entry.type()
+        || guest.isRemnant()
+        || (known.seen() == null && !known.gone())) {
+      return unknown(entry.compared(), known, guest, tasks);
     }
     Judgement found = SameGuest.judge(known, guest, tasks);
     boolean rewritten =
@@ -71,7 +75,8 @@ public record GuestMatch(
               declared.type(), name, declared.uuid(), "", declared.macs(), null, false);
     }
     Judgement found = SameGuest.judge(declared, guest, tasks);
-    boolean otherName = found.fate() != Fate.UNSEEN && !declared.mayBeNamed(name);
+    boolean otherName =
+        guest.config() != null && !guest.isBeingCreated() && !declared.mayBeNamed(name);
     if (entry.power() == DesiredGuest.Power.ABSENT) {
       if (otherName
           && !found.fate().isSame()
@@ -115,7 +120,10 @@ public record GuestMatch(
   public String refusal(ObservedGuest guest) {
     if (reason.equals(TAKEN)) {
       return "VMID %d is taken by '%s' on %s; to manage and rename that guest, set \"template\" to \"EXISTING\"; otherwise, give the entry another vmid"
-          .formatted(vmid, GuestIdentity.of(guest, null).name(), guest.node());
+          .formatted(
+              vmid,
+              Objects.toString(guest.config() == null ? null : guest.config().name(), guest.name()),
+              guest.node());
     }
     String owner = "VMID " + vmid + " belongs to " + guest.subject() + " on " + guest.node();
     boolean sameType = guest.type() == earlier.type();

@@ -1,5 +1,10 @@
 package pivm.engine.manager.pipeline;
 
+import java.util.Objects;
+import pivm.proxmox.GuestType;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.Side;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -83,7 +88,21 @@ public final class EntryIdentities {
     return new GuestMatches(found, Set.of(), undeclared != null && isMassLoss(all));
   }
 
-  private boolean isMassLoss(DesiredState all) {
+  /**
+ * A new container may have been given both the old name and the old MAC address. So those don't
+ * settle it for one that a plan would destroy, or that has changed in Proxmox and would be changed.
+ */
+GuestMatches checked(GuestMatches matches, DesiredState all, Plan draft) {
+if (draft.steps().isEmpty()) { return matches; }
+Set<Integer> changed = draft.differences().stream().filter(one -> one.side() != Side.MANIFEST && !one.spared()).map(one -> one.about().address().vmid()).collect(Collectors.toSet());
+var found = new TreeMap<>(matches.entries());
+for (int vmid : draft.steps().stream().filter(step -> changed.contains(step.vmid()) || step.operation().destroysGuest()).map(Step::vmid).distinct().toList()) {
+GuestIdentity known = matches.isOwn(vmid) ? before.identity(vmid) : null;
+if (known != null && known.type() == GuestType.LXC && known.seen() != null && reader.wasDestroyed(vmid, known.seen())) {
+found.compute(vmid, (_, _) -> of(Objects.requireNonNull(all.guest(vmid)), known.asGone())); } }
+return new GuestMatches(found, Set.of(), matches.isMassLoss()); }
+
+private boolean isMassLoss(DesiredState all) {
     List<DesiredGuest> had =
         all.guests().stream()
             .filter(entry -> entry.power() != DesiredGuest.Power.ABSENT && hadGuest(entry))
@@ -112,9 +131,9 @@ public final class EntryIdentities {
   }
 
   /** Returns null if the entry's guest is yet to be created. */
-  public @Nullable GuestMatch of(DesiredGuest entry) {
-    int vmid = entry.vmid();
-    GuestIdentity known = before.identity(vmid);
+  public @Nullable GuestMatch of(DesiredGuest entry) { return of(entry, before.identity(entry.vmid())); }
+
+private @Nullable GuestMatch of(DesiredGuest entry, @Nullable GuestIdentity known) { int vmid = entry.vmid();
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null) {
       return missing(entry, known);
@@ -204,6 +223,22 @@ public final class EntryIdentities {
         && new GuestDiff(entry.compared(), config, seen, before, guest.running())
             .differences()
             .isEmpty();
+  }
+
+  /**
+   * Leaves out the entries of replaced guests, whose health checks would judge their successors.
+   */
+  public static DesiredState withoutReplaced(
+      PipelineContext context, DesiredState all, Inventory seen) {
+    var identities = new EntryIdentities(context, seen, new Pipeline(context).options().before());
+    return new DesiredState(
+        all.guests().stream()
+            .filter(entry -> {
+              GuestMatch match = identities.of(entry);
+              return match == null || match.fate() != Fate.REPLACED;
+            })
+            .toList(),
+        all.promises());
   }
 
   /** Returns the VMIDs whose holds were set on earlier guests. */

@@ -113,7 +113,7 @@ public final class RecreationPlanner {
               + " that the manifest declares; use another vmid in its entry");
     }
     GuestMatch match = options.guests().of(vmid);
-    if (old != null && match != null && match.fate().mayBeAnother()) {
+    if (old != null && !old.isRemnant() && match != null && match.fate().mayBeAnother()) {
       return refused(match.refusal(old));
     }
     String changing = old == null ? null : DataDisks.changing(old);
