@@ -224,4 +224,23 @@ class ReplacedByHandTest extends GuestsFixture {
         .doesNotContain("may be");
     assertThat(value(100, "net0")).isEqualTo(CARD);
   }
+
+  @Test
+  void aRestoredVmKeepsItsUuidUnlessItIsUnique() {
+    api("POST", "qemu", "vmid=160", "name=db", "scsi0=local-lvm:1", "net0=virtio,bridge=vmbr0");
+    done("import", "160");
+    String uuid = value(160, "smbios1");
+    String generation = value(160, "vmgenid");
+    String backup = "archive=" + simulation.cluster().addBackup(160, "local", Duration.ZERO).id();
+
+    api("POST", "qemu", "vmid=160", backup, "force=1");
+    assertThat(value(160, "smbios1")).isEqualTo(uuid);
+    assertThat(value(160, "vmgenid")).isNotEqualTo(generation);
+    api("POST", "qemu", "vmid=160", backup, "force=1", "unique=1");
+    assertThat(value(160, "smbios1")).isNotEqualTo(uuid);
+    assertThat(said("plan")).doesNotContain("another guest");
+
+    api("DELETE", "qemu/160");
+    assertThat(said("plan")).doesNotContain("pivm rebuild");
+  }
 }

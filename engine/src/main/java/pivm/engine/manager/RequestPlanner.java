@@ -1,6 +1,5 @@
 package pivm.engine.manager;
 
-import pivm.engine.manager.pipeline.OwnGuestsOnly;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +23,7 @@ import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.TemporaryEntry;
 import pivm.engine.manager.pipeline.BackgroundObservation;
+import pivm.engine.manager.pipeline.OwnGuestsOnly;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -174,7 +174,11 @@ final class RequestPlanner {
     Pipeline.ReviewInput input = answers.with(new TreeSet<>());
     PlanningResult planned =
         pipeline
-            .with(firewall.of(request, sides).and(new OwnGuestsOnly(parts.context(), declared::guests)).and(names(request)))
+            .with(
+                firewall
+                    .of(request, sides)
+                    .and(new OwnGuestsOnly(parts.context(), declared::guests))
+                    .and(names(request)))
             .plan(
                 request.isSingleKind() ? NO_GUESTS : declared.guests(),
                 new Pipeline.Scope(

@@ -43,6 +43,9 @@ public final class IdentityReader {
   /** Times are in whole seconds, and the answer with a node's time takes a moment. */
   private static final Duration ROUNDING = Duration.ofSeconds(2);
 
+  /** A clock that is further behind doesn't show whether a destruction came before a sighting. */
+  private static final Duration MOST_SKEW = Duration.ofMinutes(5);
+
   private static final Pattern TYPES = Pattern.compile("(qm|vz)(destroy|create|restore)");
   private static final Pattern BACKUP =
       Pattern.compile("(?:vzdump-(?:qemu|lxc)-|\\b(?:vm|ct)/)(\\d+)[-/]\\d{4}");
@@ -83,21 +86,41 @@ public final class IdentityReader {
     ObservedGuest guest = seen.guest(vmid);
     return guest == null
         ? new Judgement(SameGuest.missing(vmid, seen), "")
-        : SameGuest.judge(earlier, guest, () -> tasks(vmid, earlier.seen()));
+        : SameGuest.judge(earlier, guest, () -> tasks(guest, earlier));
+  }
+
+  /**
+   * Returns the tasks since a guest was seen. Where no mark differs, only those count that came
+   * later even if the clocks disagree.
+   */
+  public GuestTasks tasks(ObservedGuest guest, GuestIdentity earlier) {
+    Instant since = earlier.seen();
+    GuestIdentity present = GuestIdentity.of(guest, null);
+    boolean alike =
+        !earlier.gone()
+            && !earlier.isMarked()
+            && (earlier.name().isEmpty()
+                || (!present.isMarked() && earlier.mayBeNamed(present.name())));
+    return alike && since != null && !wasDestroyed(guest.vmid(), since)
+        ? GuestTasks.NONE
+        : tasks(guest.vmid(), since);
   }
 
   /**
    * @param since by this machine's clock; null for all tasks
    */
   public GuestTasks tasks(int vmid, @Nullable Instant since) {
-    
+
     List<NodeTask> found = new ArrayList<>();
     String gap = logs().isEmpty() ? "no node's tasks can be read" : "";
     Instant here = Objects.requireNonNullElse(since, Instant.EPOCH);
     for (NodeLog log : logs()) {
       // Either clock may have been set since. No destruction may be missed, and the guest's own
       // creation must not count.
-      Instant earliest = since != null && log.ahead.isNegative() ? here.plus(log.ahead) : here;
+      Instant earliest =
+          since == null || log.ahead.plus(MOST_SKEW).isNegative()
+              ? Instant.EPOCH
+              : log.ahead.isNegative() ? here.plus(log.ahead) : here;
       Instant latest = (log.ahead.isNegative() ? here : here.plus(log.ahead)).plus(ROUNDING);
       log.tasks.stream()
           .filter(task -> task.vmid() == vmid)
@@ -116,13 +139,25 @@ public final class IdentityReader {
         found.stream().sorted(NodeTask.NEWEST_FIRST.reversed()).map(this::event).toList(), gap);
   }
 
-  /** True if a guest with this VMID was destroyed after a time, whichever clock is right. */
-public boolean wasDestroyed(int vmid, Instant since) {
-return logs().stream().anyMatch(log -> log.tasks.stream().anyMatch(task -> task.vmid() == vmid && task.upid().type().endsWith("destroy") && task.time().isAfter(since) && task.time().minus(log.ahead).isAfter(since))); }
+  /** True if a guest with this VMID was destroyed after a time of this machine's clock. */
+  public boolean wasDestroyed(int vmid, Instant since) {
+    return logs().stream()
+        .anyMatch(log ->
+            log.tasks.stream()
+                .anyMatch(task ->
+                    task.vmid() == vmid
+                        && task.upid().type().endsWith("destroy")
+                        && task.time().minus(log.ahead).isAfter(since)));
+  }
 
-private List<NodeLog> logs() { if (logs == null) { logs = ParallelReads.map(List.copyOf(seen.nodes().keySet()), this::read); } return logs; }
+  private List<NodeLog> logs() {
+    if (logs == null) {
+      logs = ParallelReads.map(List.copyOf(seen.nodes().keySet()), this::read);
+    }
+    return logs;
+  }
 
-private NodeLog read(String node) {
+  private NodeLog read(String node) {
     if (!seen.online(node)) {
       return new NodeLog(
           node,

@@ -105,7 +105,8 @@ record PlanWithFirewall(
                     new Comparison(
                         drafts.values().stream().map(draft -> draft.compared).toList(),
                         List.of())))),
-        whole.basis(), whole.guests());
+        whole.basis(),
+        whole.guests());
   }
 
   private Plan withSteps() {

@@ -9,7 +9,6 @@ import pivm.engine.model.identity.GuestTasks.Event;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -212,7 +211,9 @@ public final class SameGuest {
 
     String differences() {
       List<String> marks = differing();
-      return "its " + SpelledNumbers.list(marks) + (marks.size() == 1 ? " differs" : " differ");
+      return "its "
+          + String.join(", ", marks).replaceFirst(", ([^,]*)$", " and $1")
+          + (marks.size() == 1 ? " differs" : " differ");
     }
 
     Judgement doubt(String why) {

@@ -1,13 +1,10 @@
 package pivm.engine.manager.pipeline;
 
-import java.util.Objects;
-import pivm.proxmox.GuestType;
-import pivm.engine.model.plan.Plan;
-import pivm.engine.model.plan.Step;
-import pivm.engine.model.plan.Side;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -31,9 +28,13 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.Base;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Side;
+import pivm.engine.model.plan.Step;
 import pivm.engine.observe.IdentityReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Hold;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /** Gathers the evidence on the guests of entries and holds, and keeps a person's answers. */
@@ -89,20 +90,42 @@ public final class EntryIdentities {
   }
 
   /**
- * A new container may have been given both the old name and the old MAC address. So those don't
- * settle it for one that a plan would destroy, or that has changed in Proxmox and would be changed.
- */
-GuestMatches checked(GuestMatches matches, DesiredState all, Plan draft) {
-if (draft.steps().isEmpty()) { return matches; }
-Set<Integer> changed = draft.differences().stream().filter(one -> one.side() != Side.MANIFEST && !one.spared()).map(one -> one.about().address().vmid()).collect(Collectors.toSet());
-var found = new TreeMap<>(matches.entries());
-for (int vmid : draft.steps().stream().filter(step -> changed.contains(step.vmid()) || step.operation().destroysGuest()).map(Step::vmid).distinct().toList()) {
-GuestIdentity known = matches.isOwn(vmid) ? before.identity(vmid) : null;
-if (known != null && known.type() == GuestType.LXC && known.seen() != null && reader.wasDestroyed(vmid, known.seen())) {
-found.compute(vmid, (_, _) -> of(Objects.requireNonNull(all.guest(vmid)), known.asGone())); } }
-return new GuestMatches(found, Set.of(), matches.isMassLoss()); }
+   * A new container may have been given both the old name and the old MAC address. So those don't
+   * settle it for one that a plan would destroy, or that has changed in Proxmox and would be
+   * changed.
+   */
+  GuestMatches checked(GuestMatches matches, DesiredState all, Plan draft) {
+    if (draft.steps().isEmpty()) {
+      return matches;
+    }
+    Map<Integer, Boolean> onlyEdited =
+        draft.differences().stream()
+            .filter(one -> !one.spared())
+            .collect(
+                Collectors.toMap(
+                    one -> one.about().address().vmid(),
+                    one -> one.side() == Side.MANIFEST,
+                    Boolean::logicalAnd));
+    var found = new TreeMap<>(matches.entries());
+    for (int vmid :
+        draft.steps().stream()
+            .filter(step ->
+                !onlyEdited.getOrDefault(step.vmid(), false) || step.operation().destroysGuest())
+            .map(Step::vmid)
+            .distinct()
+            .toList()) {
+      GuestIdentity known = matches.isOwn(vmid) ? before.identity(vmid) : null;
+      if (known != null
+          && known.type() == GuestType.LXC
+          && known.seen() != null
+          && reader.wasDestroyed(vmid, known.seen())) {
+        found.compute(vmid, (_, _) -> of(Objects.requireNonNull(all.guest(vmid)), known.asGone()));
+      }
+    }
+    return new GuestMatches(found, Set.of(), matches.isMassLoss());
+  }
 
-private boolean isMassLoss(DesiredState all) {
+  private boolean isMassLoss(DesiredState all) {
     List<DesiredGuest> had =
         all.guests().stream()
             .filter(entry -> entry.power() != DesiredGuest.Power.ABSENT && hadGuest(entry))
@@ -131,14 +154,18 @@ private boolean isMassLoss(DesiredState all) {
   }
 
   /** Returns null if the entry's guest is yet to be created. */
-  public @Nullable GuestMatch of(DesiredGuest entry) { return of(entry, before.identity(entry.vmid())); }
+  public @Nullable GuestMatch of(DesiredGuest entry) {
+    return of(entry, before.identity(entry.vmid()));
+  }
 
-private @Nullable GuestMatch of(DesiredGuest entry, @Nullable GuestIdentity known) { int vmid = entry.vmid();
+  private @Nullable GuestMatch of(DesiredGuest entry, @Nullable GuestIdentity known) {
+    int vmid = entry.vmid();
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null) {
       return missing(entry, known);
     }
-    Supplier<GuestTasks> tasks = () -> reader.tasks(vmid, known == null ? null : known.seen());
+    Supplier<GuestTasks> tasks =
+        () -> known == null ? reader.tasks(vmid, null) : reader.tasks(guest, known);
     GuestMatch match = GuestMatch.of(entry, known, guest, tasks);
     if (match.fate() == Fate.UNSEEN || (match.fate().isSame() && match.hadGuest())) {
       return match;
@@ -146,7 +173,7 @@ private @Nullable GuestMatch of(DesiredGuest entry, @Nullable GuestIdentity know
     GuestIdentity declared = GuestIdentity.of(entry);
     GuestIdentity present = GuestIdentity.of(guest, null);
     if (match.hadGuest()) {
-      return isRecreated(entry, match.earlier(), guest, tasks)
+      return isRecreated(entry, match.earlier(), guest)
           ? new GuestMatch(vmid, Judgement.SAME, match.earlier().at(context.time().now()))
           : match;
     }
@@ -196,8 +223,7 @@ private @Nullable GuestMatch of(DesiredGuest entry, @Nullable GuestIdentity know
    * True if PIVM has made the guest from its entry. Another machine's journal can't be read, but
    * then the guest is just what the entry would create.
    */
-  private boolean isRecreated(
-      DesiredGuest entry, GuestIdentity known, ObservedGuest guest, Supplier<GuestTasks> tasks) {
+  private boolean isRecreated(DesiredGuest entry, GuestIdentity known, ObservedGuest guest) {
     GuestConfig config = guest.config();
     String name = GuestDiff.nameOf(guest);
     if (config == null
@@ -206,18 +232,8 @@ private @Nullable GuestMatch of(DesiredGuest entry, @Nullable GuestIdentity know
         || !(name.equalsIgnoreCase(entry.hostname()) || known.mayBeNamed(name))) {
       return false;
     }
-    Run.StepRecord step = history.creation(entry.vmid());
-    Instant sent = step == null ? null : step.intents().getLast().at();
-    if (step != null && sent != null && (known.seen() == null || sent.isAfter(known.seen()))) {
-      Instant made = VmidHistory.taskStart(step);
-      if (SameGuest.judge(
-              GuestIdentity.named(entry.type(), name).at(sent),
-              guest,
-              () -> made == null ? GuestTasks.UNREAD : tasks.get().after(made))
-          .fate()
-          .isSame()) {
-        return true;
-      }
+    if (isMadeHere(known, guest)) {
+      return true;
     }
     return entry.power() != DesiredGuest.Power.ABSENT
         && new GuestDiff(entry.compared(), config, seen, before, guest.running())
@@ -239,6 +255,25 @@ private @Nullable GuestMatch of(DesiredGuest entry, @Nullable GuestIdentity know
             })
             .toList(),
         all.promises());
+  }
+
+  private boolean isMadeHere(GuestIdentity known, ObservedGuest guest) {
+    Run.StepRecord step = history.creation(guest.vmid());
+    if (step == null) {
+      return false;
+    }
+    Instant sent = step.intents().getLast().at();
+    Instant made = VmidHistory.taskStart(step);
+    GuestTasks since =
+        made == null ? GuestTasks.UNREAD : reader.tasks(guest.vmid(), sent).after(made);
+    boolean unseenSince = known.seen() == null || sent.isAfter(known.seen());
+    boolean replacedHere =
+        reader.tasks(guest.vmid(), known.seen()).events().stream()
+            .anyMatch(one -> one.action() == GuestTasks.Action.DESTROY);
+    return (unseenSince || (replacedHere && since.gap().isEmpty()))
+        && SameGuest.judge(GuestIdentity.named(guest.type(), null).at(sent), guest, () -> since)
+            .fate()
+            .isSame();
   }
 
   /** Returns the VMIDs whose holds were set on earlier guests. */

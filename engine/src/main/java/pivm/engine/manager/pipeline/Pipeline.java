@@ -241,11 +241,9 @@ public final class Pipeline {
       throws InterruptedException {
     DesiredState desired = all.only(scope.guests());
     PlanOptions usual = scope.sides() == null ? options() : options(scope.sides());
+    var identities = new EntryIdentities(context, observed.inventory(), usual.before());
     GuestMatches matches =
-        scope.withGuests()
-            ? new EntryIdentities(context, observed.inventory(), usual.before())
-                .of(all, scope.guests())
-            : GuestMatches.NONE;
+        scope.withGuests() ? identities.of(all, scope.guests()) : GuestMatches.NONE;
     PlanOptions options =
         usual
             .with(matches)
@@ -261,16 +259,19 @@ public final class Pipeline {
                     : ImageOffers.NONE);
     Planner planner = planner(scope, observed.inventory());
     Planner.Draft draft = planner.draft(desired, observed.inventory(), options);
+    GuestMatches checked = identities.checked(matches, all, draft.plan());
     return planAndReview(
         all,
         observed,
         draft.needs(),
         inventory -> {
           Plan plan =
-              draft.needs().isEmpty() ? draft.plan() : planner.plan(desired, inventory, options);
+              draft.needs().isEmpty()
+                  ? draft.plan()
+                  : planner.plan(desired, inventory, options.with(checked));
           return new RunOptionSteps(scope.runOptions(), all, inventory)
               .in(scope.guests().isEmpty() ? plan : plan.ofSome())
-              .with(matches);
+              .with(checked);
         },
         input);
   }

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.OpenRequest;
@@ -98,21 +99,35 @@ public final class RunIdentities {
    */
   private Judgement judge(
       List<Run> runs, @Nullable GuestIdentity before, Instant begun, ObservedGuest guest) {
-    Run.StepRecord making =
+    List<Run.StepRecord> steps =
         runs.stream()
             .flatMap(run -> run.steps().stream())
-            .filter(step -> step.vmid() == guest.vmid() && VmidHistory.makesGuest(step))
-            .reduce((_, last) -> last)
-            .orElse(null);
-    Instant made = making == null ? Instant.MIN : VmidHistory.taskStart(making);
-    if (made == null || (before == null && runs.getLast().planned().isEmpty())) {
+            .filter(step -> step.vmid() == guest.vmid())
+            .toList();
+    Run.StepRecord making =
+        steps.reversed().stream().filter(VmidHistory::makesGuest).findFirst().orElse(null);
+    // The time of one of its own tasks doesn't depend on this machine's clock.
+    Instant own =
+        making != null
+            ? VmidHistory.taskStart(making)
+            : steps.stream()
+                .flatMap(step -> Stream.ofNullable(VmidHistory.taskStart(step)))
+                .findFirst()
+                .map(start -> start.minusSeconds(1))
+                .orElse(null);
+    if ((making != null && own == null) || (before == null && runs.getLast().planned().isEmpty())) {
       // Nothing tells the request's own tasks from those of others.
       return Judgement.UNSEEN;
     }
     GuestIdentity earlier =
         before == null || making != null ? GuestIdentity.named(guest.type(), null) : before;
     return SameGuest.judge(
-        earlier.at(begun), guest, () -> reader().tasks(guest.vmid(), begun).after(made));
+        earlier.at(begun),
+        guest,
+        () ->
+            own == null
+                ? reader().tasks(guest, earlier.at(begun))
+                : reader().tasks(guest.vmid(), begun).after(own));
   }
 
   private IdentityReader reader() {
