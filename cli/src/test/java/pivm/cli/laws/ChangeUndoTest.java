@@ -46,6 +46,7 @@ class ChangeUndoTest {
 
   @Test
   void eachSettingGetsItsOldValueWithoutAManifest() {
+    scene.prepare("export PIVM_SIMULATOR=");
     clicks.undoEach(Clicks.SETTINGS);
   }
 
@@ -174,6 +175,25 @@ class ChangeUndoTest {
     assertThat(scene.nodeOf("101")).isEqualTo("pve-1");
     assertThat(scene.dump().guest("101", "lxc.cgroup2.devices.allow")).isEmpty();
     assertThat(scene.dump().runs("101")).isTrue();
+  }
+
+  @Test
+  void aFolderThatKeepsChangesDoesNotAdoptAnUndoneOneAgain() {
+    scene.prepare(
+        "export PIVM_FOLDER_MANUAL_CHANGES=keep",
+        "pivm import 100 101",
+        "pivm import pools",
+        IN_SYNC);
+    Map<String, String> before = scene.manifestTexts();
+    String guest = clicks.make("pct set 101 --memory 384 --cpuunits 200");
+    String pool = clicks.make("pvesh set /pools --poolid laws --comment Other");
+    scene.prepare("pivm apply --yes");
+    assertThat(scene.manifestTexts().toString()).contains("384", "Other");
+
+    scene.prepare(UNDO + guest, UNDO + pool, IN_SYNC, "pivm apply --yes");
+
+    assertThat(scene.manifestTexts()).isEqualTo(before);
+    assertThat(scene.config("memory")).isEqualTo("256");
   }
 
   @Test
