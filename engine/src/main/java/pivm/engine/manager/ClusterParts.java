@@ -422,6 +422,7 @@ final class ClusterParts {
             !enforces
                 && Objects.requireNonNullElse(
                     choice.keeps(), FolderKeys.keeps(workspace.settings()))),
-        owed::contains);
+        owed::contains,
+        context.base().checkout() == null || !request.requested().commits().isEmpty());
   }
 }

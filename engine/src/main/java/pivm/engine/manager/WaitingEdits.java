@@ -129,8 +129,9 @@ public record WaitingEdits(ClusterManager manager) {
                         entry.compared(),
                         Objects.requireNonNull(seen.guest(vmid)).withConfig(config),
                         false,
+                        List.of(),
                         seen,
-                        options.with(new Sides(before, ManualChoice.USUAL, _ -> false)))),
+                        options.with(new Sides(before, ManualChoice.USUAL)))),
                 List.of());
         // Even a stopped container is compared as if it ran, which tells what needs a restart.
         fields.put(

@@ -23,7 +23,6 @@ import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.schema.NearestName;
-import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
@@ -120,7 +119,7 @@ public record ObjectReasons(
     return new ObjectReasons(
         name.toString(),
         (exists || listing.unread().isEmpty()) ? exists : null,
-        differences.changes().stream().map(Change::sentence).toList(),
+        differences.sentences(),
         fields,
         List.copyOf(unknown));
   }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -180,7 +181,12 @@ public final class GuestPlanner implements KindPlanner {
     }
     GuestDraft draft = draft(files.resolved(), observed, inventory, files.dropping(options));
     return new ComparedDraft(
-        creation -> files.added(draft.with(creation), options), draft.compared());
+        creation ->
+            files.added(
+                draft.with(creation),
+                options,
+                Objects.requireNonNullElse(draft.compared(), ComparedObject.NONE)),
+        draft.compared());
   }
 
   private static GuestDraft draft(
@@ -285,6 +291,9 @@ public final class GuestPlanner implements KindPlanner {
             full,
             observed,
             part == null && first.change() == null && first.obstacles().isEmpty(),
+            full.files().isEmpty()
+                ? List.of()
+                : new FilePlanner(full, observed, inventory).edited(options.files()),
             inventory,
             options);
     DesiredGuest entry =

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,12 +24,13 @@ public final class ComparedObject {
   public static final ComparedObject NONE =
       new ComparedObject(
           new ObjectValues("", Subject.plain(""), null, null),
-          Base.NONE,
+          Sides.NONE,
           ManualChoice.USUAL,
           FieldSelection.NONE);
 
   private final ObjectValues values;
   private final Agreement before;
+  private final boolean followsGit;
   private final @Nullable String line;
   private final List<Difference> differences = new ArrayList<>();
   private final List<Difference> kept = new ArrayList<>();
@@ -37,10 +39,11 @@ public final class ComparedObject {
   private final Set<String> waiting = new HashSet<>();
   private final Set<String> sent = new HashSet<>();
 
-  ComparedObject(ObjectValues values, Base base, ManualChoice choice, FieldSelection requested) {
+  ComparedObject(ObjectValues values, Sides sides, ManualChoice choice, FieldSelection requested) {
     this.values = values;
-    this.line = base.objects().get(values.key);
-    this.before = base.agreement(values);
+    this.followsGit = sides.followsGit();
+    this.line = sides.base().objects().get(values.key);
+    this.before = sides.base().agreement(values);
     for (Differing one : values.differing) {
       (one.handling() == Handling.WAITING ? waiting : open).addAll(one.paths());
       add(one, choice, requested);
@@ -62,7 +65,11 @@ public final class ComparedObject {
       for (String path : found.paths()) {
         if (asked == (requested.has(path) || !requested.parts(path).isEmpty())) {
           Side side = found.handling() == Handling.WAITING ? Side.MANIFEST : side(path);
-          bySide.computeIfAbsent(side, _ -> new ArrayList<>()).add(path);
+          bySide
+              .computeIfAbsent(
+                  side == Side.UNKNOWN && followsGit && !asked ? Side.PROXMOX : side,
+                  _ -> new ArrayList<>())
+              .add(path);
         }
       }
       bySide.forEach((side, paths) -> {
@@ -254,7 +261,7 @@ public final class ComparedObject {
       }
       fields.put(Difference.EXISTENCE, existence);
     } else {
-      fields.putAll(before.fields());
+      fields.putAll(values.own.contains(Difference.EXISTENCE) ? Map.of() : before.fields());
       fields.putIfAbsent(Difference.EXISTENCE, new Hashes("", existence.actual()));
     }
     return new Agreement(fields, new TreeSet<>());

@@ -76,9 +76,7 @@ public final class Comparison {
    * @param field null for the change as a whole
    */
   public Side side(Change change, @Nullable FieldChange field) {
-    if (field != null && FileRole.isCopy(field.path())) {
-      return Side.PROXMOX;
-    }
+
     List<Difference> own =
         differences(change.about().address()).stream()
             .filter(one ->
@@ -90,7 +88,10 @@ public final class Comparison {
     boolean stays = field != null && field.effect() == ChangeEffect.REPORTED;
     return side(own.stream().filter(one -> one.spared() == stays))
         .or(() -> side(own.stream()))
-        .orElse(change.action() == ChangeAction.GONE ? Side.PROXMOX : Side.MANIFEST);
+        .orElse(
+            change.action() == ChangeAction.GONE || (field != null && FileRole.isCopy(field.path()))
+                ? Side.PROXMOX
+                : Side.MANIFEST);
   }
 
   static Optional<Side> side(Stream<Difference> differences) {

@@ -113,7 +113,7 @@ public final class ObjectValues {
     pending.add(name);
   }
 
-  /** Names a field that PIVM's own unfinished work has changed. */
+  /** Names a difference that is the manifest's whatever the base says, such as unfinished work. */
   public void own(String path) {
     own.add(path);
   }

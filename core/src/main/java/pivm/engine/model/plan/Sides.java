@@ -10,12 +10,18 @@ import org.jspecify.annotations.Nullable;
  * @param choice null if the plan isn't made from this checkout's entries, so that nothing is
  *     compared with the base
  * @param owedStart true for a guest that PIVM has stopped, and has yet to start again
+ * @param followsGit true if a difference that no commit asks for is manual, even without a base
  */
-public record Sides(Base base, @Nullable ManualChoice choice, IntPredicate owedStart) {
-  public static final Sides NONE = new Sides(Base.NONE, null, _ -> false);
+public record Sides(
+    Base base, @Nullable ManualChoice choice, IntPredicate owedStart, boolean followsGit) {
+  public static final Sides NONE = new Sides(Base.NONE, null);
+
+  public Sides(Base base, @Nullable ManualChoice choice) {
+    this(base, choice, _ -> false, false);
+  }
 
   public Sides with(Base other) {
-    return new Sides(other, choice, owedStart);
+    return new Sides(other, choice, owedStart, followsGit);
   }
 
   /**
@@ -24,7 +30,7 @@ public record Sides(Base base, @Nullable ManualChoice choice, IntPredicate owedS
   public ComparedObject compare(Supplier<ObjectValues> values, FieldSelection requested) {
     return choice == null
         ? ComparedObject.NONE
-        : new ComparedObject(values.get(), base, choice, requested);
+        : new ComparedObject(values.get(), this, choice, requested);
   }
 
   /** True if an object that matches its entry has nothing new for the base. */

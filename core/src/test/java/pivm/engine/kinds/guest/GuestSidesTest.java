@@ -91,10 +91,7 @@ class GuestSidesTest {
             .plan(
                 entries,
                 seen,
-                PlanOptions.defaults()
-                    .with(new Sides(base, choice, _ -> false))
-                    .with(same)
-                    .with(fields))
+                PlanOptions.defaults().with(new Sides(base, choice)).with(same).with(fields))
             .with(same);
     base =
         new NextBase(base)

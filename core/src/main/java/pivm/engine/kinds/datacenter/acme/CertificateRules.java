@@ -203,4 +203,9 @@ final class CertificateRules implements CollectionRules {
               + " orders have failed within an hour, and more could reach the authority's rate limit; read their task logs, then wait, or run on the node: pvenode acme cert order");
     }
   }
+
+  @Override
+  public boolean isOutcome(String field) {
+    return field.equals("ordered");
+  }
 }

@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.OperationCalls;
@@ -58,7 +59,12 @@ public final class GuestSides {
   private final Map<String, String> actual;
   private final ObjectValues values;
 
-  private GuestSides(DesiredGuest entry, ObservedGuest guest, Inventory inventory, Sides sides) {
+  private GuestSides(
+      DesiredGuest entry,
+      ObservedGuest guest,
+      List<FieldChange> copies,
+      Inventory inventory,
+      Sides sides) {
     this.entry = entry;
     this.guest = guest;
     this.config = Objects.requireNonNull(guest.config());
@@ -66,25 +72,32 @@ public final class GuestSides {
     this.sides = sides;
     this.declared = declared(entry);
     this.actual = actual();
+    copies.forEach(one -> actual.put(one.path(), "edited"));
     this.values = new ObjectValues(Base.key(entry.vmid()), guest.asSubject(), declared, actual);
+    copies.forEach(values::differs);
   }
 
   /**
    * @param guest its configuration must have been read
    * @param matches true if a plan for the whole entry is known to be empty
+   * @param copies the files that somebody has edited on a node
    */
   public static ComparedObject compare(
       DesiredGuest entry,
       ObservedGuest guest,
       boolean matches,
+      List<FieldChange> copies,
       Inventory inventory,
       PlanOptions options) {
     Sides sides = options.sides();
     Stamp stamp = stamp(entry, guest);
-    return matches && sides.knows(Base.key(entry.vmid()), stamp)
+    return matches && copies.isEmpty() && sides.knows(Base.key(entry.vmid()), stamp)
         ? ComparedObject.NONE
         : sides.compare(
-            () -> new GuestSides(entry, guest, inventory, sides).values(matches).stamped(stamp),
+            () ->
+                new GuestSides(entry, guest, copies, inventory, sides)
+                    .values(matches)
+                    .stamped(stamp),
             requested(entry, options));
   }
 
@@ -112,6 +125,9 @@ public final class GuestSides {
                   && (entry.origin() instanceof Origin.Existing
                       || options.guests().of(entry.vmid()) != null)) {
                 values.assume(_ -> Side.PROXMOX);
+              } else if (!absent) {
+                // The base may be that of an earlier guest with this VMID.
+                values.own(Difference.EXISTENCE);
               }
               return absent ? values : values.enforced();
             },
@@ -260,10 +276,10 @@ public final class GuestSides {
     if (!inventory.cluster().ha().isKnown()) {
       keys.add("ha");
     }
-    String pool = Objects.toString(entry.pool(), "");
+    String pool = entry.pool();
     if (guest.pool() == null
-        && !pool.isEmpty()
-        && !inventory.rights().has("/pool/" + pool, "Pool.Audit")) {
+        && pool != null
+        && !inventory.rights().has(pool.isEmpty() ? "/pool" : "/pool/" + pool, "Pool.Audit")) {
       keys.add("pool");
     }
     return keys;
@@ -402,6 +418,9 @@ public final class GuestSides {
   private Side earlierSide(String path) {
     if (path.equals(Difference.EXISTENCE)) {
       return Side.MANIFEST;
+    }
+    if (FileRole.isCopy(path)) {
+      return Side.PROXMOX;
     }
     String key = DeclaredField.recorded(guest.type(), path);
     if (key.equals(GuestConfig.RAW) || path.startsWith(RULES)) {
