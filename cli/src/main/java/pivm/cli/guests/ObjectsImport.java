@@ -78,7 +78,8 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
                           named.contains(one) ? Adoption.Depth.VALUES : Adoption.Depth.NEW,
                           !all && !call.parsed().parameters().contains(ClusterCollections.EVERY),
                           newcomers,
-                          call.parsed().has("--minimal")))));
+                          call.parsed().has("--minimal"))),
+              inventory));
     }
     found.add(FirewallFiles.read(call, manager, inventory));
     found.stream()

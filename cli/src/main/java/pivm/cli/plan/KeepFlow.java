@@ -12,6 +12,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.keep.ProxmoxChange;
 import pivm.engine.kinds.keep.ProxmoxChange.Treatment;
@@ -32,6 +33,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
+import pivm.proxmox.ProxmoxException;
 
 /**
  * A person's apply in a folder that keeps: the plan's question also covers the changes in Proxmox.
@@ -48,6 +50,7 @@ public final class KeepFlow {
   private Request.Reconcile request;
   private boolean askedSides;
   private boolean replans;
+  private boolean incomplete;
   private ChangeSurvey.@Nullable Result survey;
   private KeepScreen screen;
   private ChangeAdoption.@Nullable Result adopted;
@@ -252,11 +255,19 @@ public final class KeepFlow {
   @Nullable PlanningResult after(ApplyOutcome outcome, RunResult run) throws InterruptedException {
     PlanningResult left = outcome.left();
     if (!run.interrupted() && !screen.toWrite().isEmpty()) {
-      left =
-          write(
-              outcome.prepared().planned().plan().differences().stream()
-                  .filter(one -> !one.spared())
-                  .toList());
+      try {
+        left =
+            write(
+                outcome.prepared().planned().plan().differences().stream()
+                    .filter(one -> !one.spared())
+                    .toList());
+      } catch (PivmException | ProxmoxException unread) {
+        // The run counts, so its result must still be told.
+        incomplete = true;
+        call.printReason(
+            "The changes in Proxmox may not have been written, so run pivm apply again: "
+                + String.valueOf(unread.getMessage()).replace("Nothing was changed.", ""));
+      }
     }
     return left == null || !leavesSome()
         ? left
@@ -272,6 +283,7 @@ public final class KeepFlow {
     ChangeAdoption.Result result =
         new ChangeAdoption(manager, request).write(screen.toWrite(), applied);
     adopted = result;
+    incomplete = !result.problems().isEmpty();
     if (!result.written().isEmpty()) {
       String done =
           "Wrote "
@@ -311,8 +323,7 @@ public final class KeepFlow {
               + REVERT
               + ".");
     }
-    return exit == ExitCode.DONE
-            && (screen.hasConflicts() || (adopted != null && !adopted.problems().isEmpty()))
+    return exit == ExitCode.DONE && (screen.hasConflicts() || incomplete)
         ? ExitCode.PARTLY_DONE
         : exit;
   }

@@ -18,6 +18,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.storage.StorageRows;
+import pivm.engine.workspace.SafeFile;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.call.SimRequest;
@@ -182,6 +183,47 @@ class KeepFlowTest {
     typed(ExitCode.DONE, "apply", yes());
     assertThat(text(ResourceKinds.NETWORK) + text(ResourceKinds.of(StorageRows.STORAGES)))
         .doesNotContain("vmbr7", "spare");
+    assertSettled();
+  }
+
+  @Test
+  void whatEntriesDeclareElsewhereFollowsToo() throws IOException {
+    SafeFile.write(
+        folder.resolve(ResourceKinds.NETWORK.path()),
+        "{\"nodes\": {\"pve-1\": {\"dns\": {\"search\": \"lab\", \"servers\": [\"10.0.0.1\"]}}}}");
+    proxmox("PUT /nodes/pve-1/dns search lab dns1 10.0.0.1");
+    proxmox("POST /cluster/ha/resources sid ct:101");
+    proxmox("POST /cluster/ha/resources sid ct:102");
+    proxmox(
+        "POST /cluster/ha/rules rule home type node-affinity nodes pve-1 resources ct:101,ct:102");
+    done("apply --yes");
+    done("guest set wiki ha.rules=home");
+    done("import ha");
+    assertThat(text(ResourceKinds.GUESTS)).contains("state:started", "home");
+    assertSettled();
+
+    proxmox("PUT /nodes/pve-1/dns search lab dns1 10.0.0.2 dns2 10.0.0.3");
+    proxmox("PUT /cluster/ha/rules/home type node-affinity resources ct:102");
+    done("apply --yes");
+
+    assertThat(text(ResourceKinds.GUESTS)).doesNotContain("home");
+    assertThat(text(ResourceKinds.NETWORK)).contains("10.0.0.2,10.0.0.3");
+    assertSettled();
+  }
+
+  @Test
+  void aGuestThatLeftItsJobOrWasShutDownWaitsForAnImport() throws IOException {
+    proxmox("POST /cluster/backup id nightly vmid 101,102 storage local schedule 2099-01-01");
+    done("guest set wiki backup_job=nightly");
+    done("import backup-jobs");
+    proxmox("PUT /cluster/backup/nightly vmid 102");
+    proxmox("POST /nodes/pve-1/lxc/102/status/shutdown");
+
+    assertThat(typed(ExitCode.DONE, "apply"))
+        .contains("pivm import backup-job/nightly", "pivm import 102");
+    typed(ExitCode.DONE, "import", yes());
+    assertThat(text(ResourceKinds.GUESTS)).contains("nightly", "stopped");
+    done("import backup-job/nightly");
     assertSettled();
   }
 

@@ -258,8 +258,9 @@ public final class CollectionImport {
     }
     DesiredObject with =
         CollectionReader.read(row, row.manifest(), edited.text()).value().entry(row, id);
-    DesiredObject without =
-        CollectionReader.read(row, row.manifest(), shared.text()).value().entry(row, id);
+    ReadManifest<DesiredObjects> shorter =
+        CollectionReader.read(row, row.manifest(), shared.text());
+    DesiredObject without = shorter.hasErrors() ? null : shorter.value().entry(row, id);
     if (with != null && without != null && with.settings().equals(without.settings())) {
       edited.unset(id, field);
     }

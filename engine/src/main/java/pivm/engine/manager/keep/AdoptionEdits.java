@@ -112,16 +112,10 @@ public record AdoptionEdits(ClusterManager manager, Inventory seen) {
   private List<ManifestChange> ofObject(ProxmoxChange change, boolean first) {
     ObjectName name = Objects.requireNonNull(UnappliedEdits.name(manager, change.difference()));
     ClusterCollection row = ClusterCollections.find(name.kind().word());
-    DesiredState guests = manager.declared().guests();
-    if (row != null
-        && row.guestEnd() instanceof Ownership owners
-        && owners.declares(name.id(), guests)) {
-      return List.of(
-          new ManifestChange.EditEntries(
-              owners.adopting(
-                  owners.naming(name.id(), guests).getFirst(),
-                  change.difference().field(),
-                  existing(row))));
+    List<ManifestChange> edits =
+        new ArrayList<>(List.of(new ManifestChange.EditEntries(ofGuestEnd(change))));
+    if (row != null && row.guestEnd().declares(name.id(), manager.declared().guests())) {
+      return edits;
     }
     if (change.isDeleted()) {
       return List.of(new ManifestChange.ForgetObject(name.kind().word(), name.id()));
@@ -138,10 +132,7 @@ public record AdoptionEdits(ClusterManager manager, Inventory seen) {
                           ",",
                           WordList.split(Objects.toString(change.difference().actual(), ""))))));
     }
-    List<ManifestChange> edits = new ArrayList<>();
-    if (row != null && row.guestEnd() instanceof Membership) {
-      edits.add(new ManifestChange.EditEntries(leaving(row, change)));
-    }
+
     // Guests can name an object that has no entry.
     if (first
         && (row == null
@@ -162,6 +153,21 @@ public record AdoptionEdits(ClusterManager manager, Inventory seen) {
       edits.addAll(found.changes());
     }
     return edits;
+  }
+
+  /** Returns the edits of the guests' entries that name or declare a changed object. */
+  List<EntryEdit> ofGuestEnd(ProxmoxChange change) {
+    ClusterCollection row = ClusterCollections.find(change.address().kind());
+    DesiredState guests = manager.declared().guests();
+    if (row != null
+        && row.guestEnd() instanceof Ownership owners
+        && owners.declares(change.id(), guests)) {
+      return owners.adopting(
+          owners.naming(change.id(), guests).getFirst(),
+          change.difference().field(),
+          existing(row));
+    }
+    return row != null && row.guestEnd() instanceof Membership ? leaving(row, change) : List.of();
   }
 
   /** Takes an object out of the entries of the guests that this change has taken out of it. */

@@ -1,5 +1,6 @@
 package pivm.engine.manager.keep;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,6 +23,7 @@ import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.memory.FieldSet;
 import pivm.engine.memory.ManifestVersion;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -133,7 +135,16 @@ public record UnappliedEdits(ClusterManager manager, List<Difference> difference
    * Limits an import to them. If the one object that it names was deleted in Proxmox, its entry
    * goes.
    */
-  public Adoption sparing(ObjectName object, Adoption found) {
+  public Adoption sparing(ObjectName object, Adoption found, Inventory seen) {
+    List<ManifestChange> changes = new ArrayList<>(rest().limit(found.changes()));
+    for (Difference one : differences) {
+      if (found.complete() && one.side() != Side.MANIFEST && isIn(object, one)) {
+        changes.add(
+            new ManifestChange.EditEntries(
+                new AdoptionEdits(manager, seen)
+                    .ofGuestEnd(ProxmoxChange.of(one, String.valueOf(name(manager, one))))));
+      }
+    }
     boolean deleted =
         found.complete()
             && !object.kind().equals(ResourceKinds.FIREWALL)
@@ -148,7 +159,7 @@ public record UnappliedEdits(ClusterManager manager, List<Difference> difference
         deleted ? List.of(object.id()) : found.ids(),
         deleted
             ? List.of(new ManifestChange.ForgetObject(object.kind().word(), object.id()))
-            : rest().limit(found.changes()),
+            : changes,
         found.text(),
         found.leftOut(),
         found.complete());

@@ -344,7 +344,8 @@ public final class EntryUpdate {
       return own;
     }
     DesiredGuest with = read(own).value().guest(guest.vmid());
-    DesiredGuest without = read(shared).value().guest(guest.vmid());
+    ReadManifest<DesiredState> shorter = read(shared);
+    DesiredGuest without = shorter.hasErrors() ? null : shorter.value().guest(guest.vmid());
     return with != null && without != null && with.declaresAs(without) ? shared : own;
   }
 
