@@ -41,7 +41,7 @@ final class ProxmoxArguments {
       case "guest backup" -> {
         take("mode", "snapshot");
         take("compress", "zstd");
-        flag("all", List.of("all"), List.of());
+        flag("all", List.of("*"), List.of());
       }
       case "guest restore" -> restore();
       case "storage add" -> {

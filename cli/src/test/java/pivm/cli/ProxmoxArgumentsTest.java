@@ -25,7 +25,7 @@ class ProxmoxArgumentsTest {
           guest remove | 101 --purge 0 |
           guest migrate | --online 101 pve-2 --with-local-disks | 101 pve-2
           guest move-disk | 100 scsi0 zfs --delete 0 | 100 scsi0 zfs
-          guest backup | --all --mode snapshot --compress zstd | all
+          guest backup | --all --mode snapshot --compress zstd | *
           guest backup | 101 --mode stop |
           snapshot | 100 old --vmstate 1 |
           guest restore | 101 pbs:backup/ct/101/t --force | 101 --backup pbs:backup/ct/101/t

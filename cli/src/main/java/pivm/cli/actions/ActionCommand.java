@@ -102,7 +102,8 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
                     "",
                     NetworkOptions.DEFAULT,
                     action.is(Action.Trait.MOVES_ALL_GUESTS)
-                        ? StayingOptions.choose(call, manager, targets.getFirst())
+                        ? StayingOptions.choose(
+                            call, manager, targets.getFirst(), action == Action.REBOOT_NODE)
                         : StayingGuests.NONE));
       } catch (IllegalArgumentException wrong) {
         throw call.parsed().usage("This can't be done: " + wrong.getMessage() + ".");

@@ -126,6 +126,11 @@ public final class GuestAddCommand implements Command {
 
   private ExitCode edit(CommandCall call, List<String> fields, SortedSet<Integer> vmids)
       throws IOException, InterruptedException {
+    List<ManifestChange> changes = new ArrayList<>();
+    if (!add && vmids.size() == 1) {
+      changes.addAll(new UndeclaredGuest(call, followed, vmids.first()).importFor(fields));
+    }
+    changes.addAll(changes(call, call.workspace(), fields, vmids));
     AllManifests before =
         !add && fields.stream().anyMatch(field -> field.startsWith("ha.rules="))
             ? EditFlow.manifests(call)
@@ -135,7 +140,7 @@ public final class GuestAddCommand implements Command {
             new Edit(add ? Edit.Verb.CREATE : Edit.Verb.CHANGE, Edit.GUEST, "", fields).on(vmids))
         .reporting(offered -> report(call, fields, vmids, before, offered))
         .save(
-            changes(call, call.workspace(), fields, vmids),
+            changes,
             "",
             "Next: " + call.parsed().lineOf("apply", call.parsed().parameters().subList(0, 1)));
   }

@@ -221,7 +221,7 @@ final class GuestsImport {
   }
 
   /** Returns the reason why a guest can't be imported now; null if it can. */
-  private static @Nullable String notNow(ObservedGuest guest) {
+  static @Nullable String notNow(ObservedGuest guest) {
     if (guest.isBeingCreated()) {
       return "it has the lock \""
           + guest.lock()

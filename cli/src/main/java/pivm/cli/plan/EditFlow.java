@@ -150,7 +150,16 @@ public final class EditFlow {
   public static ExitCode preview(CommandCall call, List<ManifestChange> changes, List<Edit> named)
       throws InterruptedException {
     try (var draft = new DraftedEdit(call.workspace())) {
-      Request request = draft.edit(changes, named, SelectedResources.network(call, false));
+      Request request =
+          draft.edit(
+              changes,
+              named,
+              SelectedResources.network(call, false),
+              wanted -> {
+                try (ClusterManager manager = call.manager()) {
+                  return manager.connection().observer().observe(wanted);
+                }
+              });
       draft
           .lines()
           .forEach(line -> call.printProgress(PrintableText.line(RedactedValue.ofText(line))));

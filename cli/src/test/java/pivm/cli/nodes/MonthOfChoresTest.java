@@ -85,6 +85,9 @@ class MonthOfChoresTest {
       create 130 --name test --scsi0 local-lvm:8
       template 130
       pveam download local alpine
+      set 102 --memory 256 --apply
+      vzdump --all
+      rehearse 102 --yes
       update 120
       """;
 

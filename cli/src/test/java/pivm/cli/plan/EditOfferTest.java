@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +23,7 @@ import pivm.simulator.shape.Shape;
 
 /** What a terminal asks about an edit, and which answers count. */
 class EditOfferTest {
-  private static final Terminal PERSON = new Terminal(true, true, true, 200, false, true, true);
+  private static final Terminal PERSON = new Terminal(true, true, true, 200, false, true, false);
 
   @TempDir Path folder;
   private Simulation simulation;
@@ -46,7 +49,10 @@ class EditOfferTest {
   private String type(String line, String answers, ExitCode exit) {
     var result =
         new InProcess(folder, InProcess.asPerson(folder, simulation).environment(), PERSON, answers)
-            .run(line.split(" "));
+            .run(
+                Stream.of(line.split(" "))
+                    .map(word -> word.replace('~', ' '))
+                    .toArray(String[]::new));
     assertThat(result.exit()).as(result.screen()).isEqualTo(exit);
     return result.screen();
   }
@@ -54,7 +60,8 @@ class EditOfferTest {
   private String value(int vmid, String key) {
     return simulation
         .cluster()
-        .with(cluster -> String.valueOf(cluster.findGuest(vmid).config().get(key)));
+        .with(cluster ->
+            String.valueOf(Objects.requireNonNull(cluster.findGuest(vmid)).config().get(key)));
   }
 
   @Test
@@ -92,5 +99,41 @@ class EditOfferTest {
     assertThat(type("set 101 state=absent", "y\nyes\n", ExitCode.DONE))
         .contains("That isn't enough here. Type wiki", "Declined");
     assertThat(value(101, "hostname")).isEqualTo("wiki");
+  }
+
+  @Test
+  void anUndeclaredGuestThatIsNamedIsImportedWithoutItsNotes() throws IOException {
+    simulation
+        .cluster()
+        .change(cluster ->
+            Objects.requireNonNull(cluster.findGuest(104))
+                .config()
+                .putAll(Map.of("description", "private")));
+    String before = Files.readString(manifest);
+    assertThat(script("guest set 104 cores=2").err()).contains("is not in any manifest");
+    assertThat(type("set vpn --cores 2 --dry-run", "", ExitCode.DONE)).contains("cores 1 → 2");
+    type("set vpn --cores many", "y\n", ExitCode.BAD_MANIFEST);
+    type("set node:pve-1 --cores 2", "y\n", ExitCode.WRONG_USAGE);
+    assertThat(manifest).hasContent(before);
+
+    assertThat(type("set vpn --cores 2", "y\n", ExitCode.DONE)).containsOnlyOnce("?");
+    assertThat(value(104, "cores")).isEqualTo("2");
+    assertThat(value(104, "description")).contains("private");
+    assertThat(manifest).content().contains("vpn").doesNotContain("private");
+    type("undo", "y\n", ExitCode.DONE);
+    assertThat(value(104, "cores")).isEqualTo("1");
+
+    type("resize 100 scsi0 +1G --apply", "", ExitCode.DONE);
+    type("firewall add docker IN~SSH(ACCEPT)", "y\n", ExitCode.DONE);
+    assertThat(script("plan").out()).contains("All 4 managed guests are in sync");
+  }
+
+  @Test
+  void onlyTheRawLinesThatChangeAreListed() throws IOException {
+    var root = InProcess.in(folder).with(InProcess.asNode(simulation, folder));
+    String lines = "lxc=[\"lxc.cgroup2.devices.allow: c 10:200 rwm\", \"lxc.cap.drop: mknod\"]";
+    assertThat(root.run("guest", "set", "104", lines, "restart=allowed", "--dry-run").out())
+        .contains("New raw line lxc.cap.drop", "Removed raw line lxc.mount.entry")
+        .doesNotContain("line lxc.cgroup2");
   }
 }

@@ -234,7 +234,7 @@ final class CopyRun {
     }
     var left = new TreeSet<>(CopyMark.connected(config));
     left.addAll(shared(config));
-    String raw = GuestCopy.rawOfHost(config);
+    String raw = member.type() == GuestType.LXC ? GuestCopy.rawOfHost(withRawLines()) : null;
     if (raw != null) {
       left.add(raw);
     }
@@ -250,8 +250,8 @@ final class CopyRun {
   /** Removes from a container's copy what no token can. The caller checks what is left. */
   private GuestConfig stripped() throws NotTried, IOException, InterruptedException {
     GuestConfig config = config();
-    if (GuestCopy.rawOfHost(config) != null) {
-      GuestConfig read = ConfigReading.ofContainer(context.proxmox(), copy.node(), member.copy());
+    GuestConfig read = withRawLines();
+    if (GuestCopy.rawOfHost(read) != null) {
       new RawLineWriter(shell)
           .write(copy.node(), member.copy(), read, GuestCopy.withoutHostMounts(read));
       config = config();
@@ -266,6 +266,11 @@ final class CopyRun {
             .within(Duration.ofMinutes(1))
             .needing(WriteAccess.SYSTEM));
     return config();
+  }
+
+  /** The observer's reading of a container may lack them. */
+  private GuestConfig withRawLines() {
+    return ConfigReading.ofContainer(context.proxmox(), copy.node(), member.copy());
   }
 
   private SortedSet<String> shared(GuestConfig config) {
