@@ -45,14 +45,14 @@ class LoginRightsTest extends LoginFixture {
   @Test
   void nobodyElseInTheSameFolderGetsThePersonsPrivileges() {
     logIn();
-    done(script("guest set wiki cores=3"));
-    assertThat(done(script("apply guests --yes", "PIVM_ACTOR=timer"))).contains("Verified");
     done(script("backup-job set nightly comment=all"));
 
     String personal = "PIVM_TOKEN=file:" + home.resolve(".config/pivm/personal-token");
     for (String other :
         List.of("PIVM_ACTOR=timer", "PIVM_ACTOR=assistant", "CLAUDECODE=1", "PIVM_ACTOR=cron")) {
-      assertThat(script("plan", other).toString()).as(other).contains("Sys.Modify");
+      assertThat(script(other.endsWith("timer") ? "nodes" : "plan", other).toString())
+          .as(other)
+          .contains(other.endsWith("timer") ? "need their own token" : "Sys.Modify");
       assertThat(script("apply --yes", other).exit()).isNotEqualTo(ExitCode.DONE);
       assertThat(script("logout", other).err()).contains("only a person");
       assertThat(script("nodes", other, personal, "PIVM_ENDPOINT=" + simulation.endpoint()).err())

@@ -35,7 +35,7 @@ class LogoutTest extends LoginFixture {
     assertThat(tokens()).hasSize(4);
 
     assertThat(done(script("logout"))).contains("it has other tokens");
-    assertThat(done(script("guest list", other, "PIVM_ACTOR=timer"))).contains("wiki");
+    assertThat(done(script("guest list", other, "PIVM_ACTOR=assistant"))).contains("wiki");
     done(script("logout", other));
     assertNothingIsLeft(before);
   }
@@ -82,7 +82,7 @@ class LogoutTest extends LoginFixture {
       left.set(0);
       if (again) {
         done(script(login()));
-        assertThat(done(script("guest list", "PIVM_ACTOR=timer"))).contains("wiki");
+        assertThat(done(script("guest list", "PIVM_ACTOR=assistant"))).contains("wiki");
       }
       done(script("logout --password env:PASSWORD"));
       assertNothingIsLeft(before);

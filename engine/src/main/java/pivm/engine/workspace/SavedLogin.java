@@ -48,36 +48,19 @@ public record SavedLogin(
   private static final Place PLACE = new Place("pivm login", 0, 0);
 
   /**
-   * Returns the part of the login that a workspace may use; null if there is none.
-   *
-   * <ul>
-   *   <li>Only a {@linkplain Workspace#personal person's workspace} gets the personal token.
-   *   <li>Installed timers get nothing, so that a login never sets them to work.
-   *   <li>The user's own script that calls itself a timer gets no ssh, and nothing if it has a
-   *       connection of its own.
-   * </ul>
+   * Returns the part of the login that a workspace may use; null if there is none. Only a
+   * {@linkplain Workspace#personal person's workspace} gets the personal token. Timers get nothing,
+   * so that a login never sets them to work.
    */
   static @Nullable SavedLogin usable(Workspace workspace) {
     LoginFiles files = LoginFiles.of(workspace);
-    String actor = workspace.environment().getOrDefault("PIVM_ACTOR", "");
-    boolean script = actor.equals("timer");
     if (files == null
         || "off".equals(workspace.environment().get(VARIABLE))
-        || (actor.startsWith("timer") && !script)) {
+        || workspace.environment().getOrDefault("PIVM_ACTOR", "").startsWith("timer")) {
       return null;
     }
     SavedLogin all = files.read(workspace);
-    if (all == null) {
-      return null;
-    }
-    SavedLogin limited = all.withTokens(all.token, null);
-    if (script) {
-      Settings own = ignoredIn(workspace).uncheckedSettings();
-      return own.text(SettingKeys.TOKEN) == null && own.text(SettingKeys.PMXCFS) == null
-          ? limited.withSsh(null)
-          : null;
-    }
-    return workspace.isPersonal() ? all : limited;
+    return all == null || workspace.isPersonal() ? all : all.withTokens(all.token, null);
   }
 
   public static Workspace ignoredIn(Workspace workspace) {
@@ -145,7 +128,7 @@ public record SavedLogin(
     }
     return workspace.isPersonal()
         ? "The last login didn't finish. To finish it: pivm login"
-        : "This login has no token for assistants, timers, scheduled plans and the web page. An administrator can create one: pivm setup --token-only";
+        : "This login has no token for assistants, scheduled plans and the web page. An administrator can create one: pivm setup --token-only";
   }
 
   public Endpoint node(Workspace workspace) {
