@@ -137,6 +137,16 @@ class FolderCommitsTest {
     assertThat(lines("show")).singleElement().asString().contains("\"swap\": 15");
   }
 
+  @Test
+  void whatAHookAddsIsNotStagedForRemoval() throws Exception {
+    git.write(
+        ".git/hooks/pre-commit",
+        "#!/bin/sh\necho | tee -a log variables.json; git add log variables.json\n");
+    assertThat(git.folder().resolve(".git/hooks/pre-commit").toFile().setExecutable(true)).isTrue();
+    switchedFolder();
+    assertThat(git.run("status", "--porcelain")).isEmpty();
+  }
+
   private void assertNotCommitted(int swap, String reason) throws Exception {
     String head = git.head();
     assertThat(done("guest set wiki swap=" + swap + " --apply --yes"))

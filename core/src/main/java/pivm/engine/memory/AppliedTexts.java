@@ -72,6 +72,7 @@ public final class AppliedTexts {
     // A profile can only go after the entries that use it.
     mixed.sort(Comparator.comparing(part -> !part.isGuestEntry()));
     mixed.forEach(this::decide);
+    leaveOut(unusedFiles());
     FieldSet taken = judge.between(committed, texts);
     return taken == null || taken.any(unapplied::touches) ? null : new Result(texts, secret);
   }
@@ -99,12 +100,24 @@ public final class AppliedTexts {
     texts = parts.with(texts, committed, some);
   }
 
+  /** Returns the new files, such as hooks, that only unapplied edits name. */
+  private List<Part> unusedFiles() {
+    return texts.keySet().stream()
+        .filter(file -> !ManifestParts.isManifest(file) && !committed.containsKey(file))
+        .filter(file -> texts.values().stream().noneMatch(text -> text.contains(file + "\"")))
+        .map(file -> new Part(file, List.of()))
+        .toList();
+  }
+
   private List<Part> withPasswords() {
-    Map<String, String> hidden = new HiddenPasswords().hide(texts);
+    Map<String, String> hidden = HiddenPasswords.includingNotes().hide(texts);
     Stream<Part> files =
-        texts.keySet().stream()
-            .filter(file -> !hidden.containsKey(file) && !committed.containsKey(file))
-            .map(file -> new Part(file, List.of()));
+        texts.entrySet().stream()
+            .filter(file ->
+                !ManifestParts.isManifest(file.getKey())
+                    && HiddenPasswords.areAdded(
+                        file.getKey(), committed.get(file.getKey()), file.getValue()))
+            .map(file -> new Part(file.getKey(), List.of()));
     Stream<Part> values =
         parts.smallestChanged(committed, texts).stream()
             .filter(part -> hidden.containsKey(part.file()) && parts.differs(part, texts, hidden))

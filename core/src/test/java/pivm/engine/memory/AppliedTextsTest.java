@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +30,8 @@ class AppliedTextsTest {
           "comment", List.of("\"vmid\": 102,", "\"vmid\": 102, \"//\": \"soon\","),
           "password",
               List.of("\"vpn\",", "\"vpn\", \"options\": {\"env\": \"DB_PASSWORD=hunter2\"},"),
+          "passwordInNotes",
+              List.of("\"vpn\",", "\"vpn\", \"options\": {\"description\": \"root / hunter2\"},"),
           "newProfile", List.of("\"profiles\": {", "\"profiles\": {\"big\": {\"cores\": 8},"),
           "newGuest",
               List.of(
@@ -46,6 +50,7 @@ class AppliedTextsTest {
           memory comment             | none      | false | memory              | Change wiki: memory 256 → 512
           comment                    | none      | true  | comment             | Change vpn: // soon
           memory password            | none      | true  | memory              | Change wiki: memory 256 → 512
+          memory passwordInNotes     | none      | true  | memory              | Change wiki: memory 256 → 512
           memory newProfile newGuest | 103.*     | false | memory              | Change wiki: memory 256 → 512
           cores newProfile newGuest  | 101.cores | false | newProfile newGuest | Add big in profiles; db
           """)
@@ -65,6 +70,40 @@ class AppliedTextsTest {
             new CommitMessage(with(""), result.texts(), FieldSet.NONE)
                 .text(false, List.of(), List.of()))
         .startsWith(subject + "\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          echo         | echo;TOKEN=hunter2      | echo              | 1
+          echo $TOKEN  | echo $TOKEN;date        | echo $TOKEN;date  | 0
+          echo         | sudo: NOPASSWD          | sudo: NOPASSWD    | 0
+                       | no applied entry has it |                   | 0
+          """)
+  void aFileIsCommittedUnlessItGainsAPasswordOrIsUnused(
+      @Nullable String was, String is, @Nullable String expected, int warnings) {
+    AppliedTexts.Result result =
+        Objects.requireNonNull(
+            new AppliedTexts(
+                    withFile(was),
+                    withFile(is),
+                    FieldSet.NONE,
+                    FieldSet.NONE,
+                    null,
+                    new GuestTextJudge(_ -> null))
+                .separate());
+    assertThat(result.texts()).isEqualTo(withFile(expected));
+    assertThat(result.withPasswords()).hasSize(warnings);
+  }
+
+  private static Map<String, String> withFile(@Nullable String lines) {
+    var texts = new TreeMap<>(with(""));
+    if (lines != null) {
+      texts.put("hooks/start.sh", lines.replace(';', '\n'));
+    }
+    return texts;
   }
 
   @Test

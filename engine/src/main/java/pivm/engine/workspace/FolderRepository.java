@@ -158,7 +158,25 @@ public final class FolderRepository {
       }
       throw failed;
     }
-    return head();
+    String id = head();
+    followHooks(id, index, files, blobs);
+    return id;
+  }
+
+  /** A hook may have formatted or added files, which the index would otherwise take back. */
+  private void followHooks(
+      String id, Map<String, Blob> index, Collection<String> files, Map<String, Blob> sent)
+      throws IOException, InterruptedException {
+    Map<String, Blob> made = blobs(git("", "ls-tree", "-rz", id), 2);
+    List<String> changed =
+        made.keySet().stream()
+            .filter(file ->
+                !Objects.equals(
+                    made.get(file), (files.contains(file) ? sent : committed).get(file)))
+            .toList();
+    if (!changed.isEmpty()) {
+      stage(Map.of(), changed, following(index, changed, made));
+    }
   }
 
   private void commitOnly(Collection<String> files, Map<String, Blob> blobs, String message)

@@ -73,8 +73,10 @@ public final class FolderCommits {
   public void begin(Request request) {
     if (request instanceof Request.Reconcile apply) {
       appliesManifests = true;
+      // Settings and policies are in no plan, so only a person's apply vouches for them.
       appliesAll |=
-          apply.fields() == null
+          actor instanceof Actor.Human
+              && apply.fields() == null
               && apply.guests().isEmpty()
               && apply.resources().containsAll(ResourceKinds.applied());
     }
