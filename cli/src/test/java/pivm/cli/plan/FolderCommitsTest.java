@@ -14,6 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import pivm.cli.InProcess;
 import pivm.cli.fixture.GitFolder;
 import pivm.engine.ExitCode;
+import pivm.engine.testing.SimulatedProxmox;
+import pivm.proxmox.ApiCall;
 import pivm.simulator.Simulation;
 import pivm.simulator.shape.Shape;
 
@@ -145,6 +147,42 @@ class FolderCommitsTest {
     assertThat(git.folder().resolve(".git/hooks/pre-commit").toFile().setExecutable(true)).isTrue();
     switchedFolder();
     assertThat(git.run("status", "--porcelain")).isEmpty();
+  }
+
+  @Test
+  void pendingValuesAndPartsOfValuesAreCommitted() throws Exception {
+    switchedFolder();
+    var root = new SimulatedProxmox(simulation.cluster(), null);
+    String wiki = "/nodes/pve-1/lxc/101/config";
+    String card = root.call(ApiCall.get(wiki)).asObject().text("net0");
+    root.call(ApiCall.put(wiki).with("net0", card + ",tag=7,firewall=1"));
+    root.call(ApiCall.put("/nodes/pve-1/qemu/106/config").with("cores", 3));
+    assertThat(pivm.run("apply", "--yes").screen()).containsIgnoringCase("committed as");
+    assertThat(git.run("show")).contains("tag=7", "\"cores\": 3").doesNotContain("firewall=1");
+    assertThat(git.run("status", "--porcelain")).isEmpty();
+
+    done("guest set wiki net0.tag=8");
+    done("guest set docker cores=1");
+    assertThat(pivm.run("guest set docker numa=1 --apply --yes".split(" ")).screen())
+        .contains("restart");
+    assertThat(git.run("log", "-1", "--format=%s"))
+        .contains("numa")
+        .doesNotContain("cores", "wiki");
+    assertThat(lines("diff")).hasSize(2);
+  }
+
+  @Test
+  void theFoldersOtherFilesAreCommittedWithoutSecrets() throws Exception {
+    switchedFolder();
+    done("cluster accept --yes");
+    git.write("recipients.txt", "# none yet\n");
+    done("config set setup.REPO_URL=https://anna:hunter2@git.invalid/lab");
+    assertThat(done("apply --yes")).contains("variables.json wasn't committed");
+    assertThat(git.run("status", "--porcelain").strip()).isEqualTo("M variables.json");
+    assertThat(git.run("ls-files")).contains("cluster/identity.json");
+    assertThat(done("guest set wiki description=password:hunter2 --apply --yes"))
+        .contains("101 wasn't committed");
+    assertThat(git.run("log", "-p")).doesNotContain("hunter2");
   }
 
   private void assertNotCommitted(int swap, String reason) throws Exception {

@@ -35,6 +35,11 @@ public final class HiddenPasswords {
 
   private static final Pattern FREE_TEXT = Pattern.compile("description|comments?|//.*");
 
+  /** A URL with a password, or with a long random word, as those of most webhooks have. */
+  private static final Pattern SECRET_URL =
+      Pattern.compile(
+          "://(?:[^/@\\s:\"]*:[^/@\\s\"]+@|[^\\s\"]*(?:\\w{20}|-\\p{XDigit}{12}|(?i:token|key|auth)=))[^\\s\"]*");
+
   private final boolean inNotes;
 
   /** The hidden values of the present manifests, by what stands for them. */
@@ -65,6 +70,18 @@ public final class HiddenPasswords {
     }
     Set<String> old = Set.copyOf(earlier.lines().toList());
     return text.lines().anyMatch(line -> !old.contains(line) && isSuspect(line));
+  }
+
+  /**
+   * True if a text has gained a URL that seems to hold a secret.
+   *
+   * @param earlier null if the file is new
+   */
+  public static boolean areInNewUrl(@Nullable String earlier, String text) {
+    return SECRET_URL
+        .matcher(text)
+        .results()
+        .anyMatch(url -> earlier == null || !earlier.contains(url.group()));
   }
 
   private static boolean isSuspect(String text) {

@@ -168,6 +168,12 @@ public final class ComparedObject {
     return !kept.isEmpty() || !postponed.isEmpty();
   }
 
+  /** Returns the differences whose declared values Proxmox has, and applies at the next restart. */
+  Stream<Difference> waiting() {
+    return differences.stream()
+        .filter(one -> waiting.containsAll(one.paths()) && Collections.disjoint(open, one.paths()));
+  }
+
   public boolean keeps(String path) {
     return kept.stream().anyMatch(one -> one.paths().contains(path));
   }

@@ -94,6 +94,11 @@ public final class Comparison {
                 : Side.MANIFEST);
   }
 
+  /** Returns the differences that only wait for a restart. */
+  public List<Difference> waiting() {
+    return objects.stream().flatMap(ComparedObject::waiting).toList();
+  }
+
   static Optional<Side> side(Stream<Difference> differences) {
     return differences.map(Difference::side).reduce(Side::and);
   }

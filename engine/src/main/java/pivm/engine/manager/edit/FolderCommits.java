@@ -19,9 +19,11 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.FolderBase;
+import pivm.engine.manager.identity.IdentityFile;
 import pivm.engine.memory.AppliedTexts;
 import pivm.engine.memory.CommitMessage;
 import pivm.engine.memory.FieldSet;
+import pivm.engine.memory.HiddenPasswords;
 import pivm.engine.memory.ManifestParts;
 import pivm.engine.memory.Run;
 import pivm.engine.model.settings.FolderKeys;
@@ -45,7 +47,11 @@ public final class FolderCommits {
   /** What a new folder has besides its manifests. It joins their first commit. */
   private static final Pattern INITIAL_FILE =
       Pattern.compile(
-          "\\.gitignore|(GEMINI|AGENTS)\\.md|\\w+/\\w+/proxmox_\\w+\\.sh|schemas/[^/]+\\.json|\\.vscode/settings\\.json");
+          "\\.gitignore|(GEMINI|AGENTS)\\.md|\\w+/\\w+/proxmox_\\w+\\.sh|\\.vscode/settings\\.json");
+
+  /** What PIVM's commands write besides manifests. It is committed when the settings are. */
+  private static final Pattern WRITTEN_FILE =
+      Pattern.compile(Pattern.quote(IdentityFile.PATH) + "|recipients\\.txt|schemas/[^/]+\\.json");
 
   private final Workspace workspace;
   private final Actor actor;
@@ -176,14 +182,22 @@ public final class FolderCommits {
     String message = new CommitMessage(committed, texts, verified).text(first, adoptions, runs);
     for (String file : changed) {
       Path path = folder.root().resolve(file);
-      // Settings that PIVM has accepted hold no secret.
       boolean settings = file.equals(SETTINGS) && path.equals(workspace.settingsFile());
       if (Files.isRegularFile(path)
-          && (settings
+          && (settings || WRITTEN_FILE.matcher(file).matches()
               ? first || appliesAll
               : first && INITIAL_FILE.matcher(file).matches() && !git.files().contains(file))) {
-        texts.put(file, Files.readString(path));
-        files.add(file);
+        String text = Files.readString(path);
+        // Apart from URLs, the settings only accept references to secrets.
+        if (settings && HiddenPasswords.areInNewUrl(git.text(file), text)) {
+          workspace.remark(
+              "warning: "
+                  + file
+                  + " wasn't committed, because a URL in it seems to hold a secret. Set that in the environment, or commit the file yourself.");
+        } else {
+          texts.put(file, text);
+          files.add(file);
+        }
       }
     }
     String id = files.isEmpty() ? null : git.commit(files, texts, message);
@@ -226,7 +240,7 @@ public final class FolderCommits {
             workspace.remark(
                 "warning: "
                     + PrintableText.line(part.words())
-                    + " wasn't committed, because it seems to hold a password. Use a secret in its place, or commit it yourself."));
+                    + " wasn't committed, because it seems to hold a password. Take that out or use a secret, or commit it yourself."));
     return result.texts();
   }
 

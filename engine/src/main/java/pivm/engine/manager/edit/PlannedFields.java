@@ -3,6 +3,7 @@ package pivm.engine.manager.edit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -140,18 +141,24 @@ public record PlannedFields(DeclaredResources declared) {
     return new Field(address.kind(), id.isEmpty() ? FieldSet.ANY : id, FieldSet.ANY);
   }
 
-  /** Returns the edits that aren't in effect, whether a plan would apply them or not. */
+  /**
+   * Returns the edits that Proxmox lacks, even as pending values, whether a plan would apply them
+   * or not.
+   */
   FieldSet openEdits(Plan plan) {
-    FieldSet manual = differing(plan, side -> side == Side.PROXMOX);
+    Set<Difference> waiting = Set.copyOf(plan.comparison().waiting());
+    Predicate<Difference> isOpen = one -> one.side() != Side.PROXMOX && !waiting.contains(one);
+    FieldSet others = differing(plan, isOpen.negate());
+    // Changes name whole keys, and differences name their parts.
     return unapplied(plan)
-        .only(one -> !manual.covers(one))
-        .and(differing(plan, side -> side != Side.PROXMOX));
+        .only(one -> one.isWhole() ? !others.covers(one) : !others.touches(one))
+        .and(differing(plan, isOpen));
   }
 
-  private FieldSet differing(Plan plan, Predicate<Side> sides) {
+  private FieldSet differing(Plan plan, Predicate<Difference> test) {
     List<Field> fields = new ArrayList<>();
     for (Difference one : plan.differences()) {
-      if (sides.test(one.side())) {
+      if (test.test(one)) {
         Field object = object(one.about().address());
         one.paths().forEach(path -> fields.add(new Field(object.kind(), object.id(), path)));
       }
