@@ -1,5 +1,6 @@
 package pivm.server;
 
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
@@ -95,6 +96,22 @@ class HistoryPageTest {
   }
 
   @Test
+void oldValuesAreRecordedWithoutAnOpenPageAndOnlyShownToThoseWhoSeeTheObject() throws Exception {
+  Visitor narrow = site.user("eva@pve", "/vms/100", "PVEAuditor");
+  site.recordChanges();
+  site.simulation.cluster().change(cluster -> {
+    Objects.requireNonNull(cluster.findGuest(100)).config().put("cpulimit", "2");
+    Objects.requireNonNull(cluster.findGuest(101)).config().put("cpulimit", "3");
+    cluster.options().put("keyboard", "fi");
+  });
+  site.recordChanges();
+  Visitor root = site.root();
+  site.await(() -> root.get("/history").body().contains("cpulimit none → 3"));
+  assertThat(root.get("/history").body()).contains("→ fi");
+  assertThat(narrow.get("/history").body()).contains("cpulimit none → 2").doesNotContain("→ 3", "→ fi");
+}
+
+@Test
   void whoAskedForAMergedProposalIsNamedAndFound() throws Exception {
     site.ranBefore(
         new Actor.Commit("3f2a91c", List.of("human:mara@pve")),

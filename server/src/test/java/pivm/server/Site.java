@@ -154,7 +154,9 @@ final class Site implements AutoCloseable {
     return SocketCaller.of(folder.resolve("s"), ClusterService.class);
   }
 
-  void checkSchedule() {
+  void recordChanges() throws InterruptedException { desk.recordChanges(); }
+
+void checkSchedule() {
     desk.checkSchedule();
   }
 

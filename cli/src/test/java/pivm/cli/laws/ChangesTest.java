@@ -1,5 +1,7 @@
 package pivm.cli.laws;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -250,4 +252,30 @@ class ChangesTest {
         .allSatisfy(
             text -> assertThat(text).contains("Changed before: ", "cpulimit none → 2 (change x"));
   }
+
+@Test
+void aNodesFilesAndItsApiAgreeAndAnIdleTimerReadsNoMore() {
+  scene.prepare("pct set 101 --description 'one two' --tags b,a", "qm set 100 --cipassword hunter2 --description three --cores 3", "alter raw-line 101 'lxc.cap.drop: sys_time'",
+      "pvesh create /cluster/ha/resources --sid vm:100", "pvesh set /nodes/pve-1/lxc/101/firewall/options --enable 1", "pvesh create /cluster/firewall/ipset --name office");
+  int known = observed("").size();
+  Map<String, String> timer = scene.environment("PIVM_ACTOR", "timer:pivm-drift");
+  var calls = new AtomicInteger();
+  Runnable check = () -> {
+    String files = Objects.requireNonNull(testbed.onNode(folder).get("PIVM_PROXMOX_PMXCFS"));
+    testbed.mirror();
+    scene.run(scene.manifests, timer, List.of("drift", "--pmxcfs", files));
+  };
+  check.run();
+  testbed.cluster().intercept((request, answer) -> {
+    calls.addAndGet(request.path().endsWith("/dns") ? 1 : 0);
+    return answer.apply(request);
+  });
+  check.run();
+  assertThat(calls).hasValue(0);
+  for (String limit : List.of("1", "2")) {
+    scene.prepare("pct set 120 --cpulimit " + limit);
+    check.run();
+  }
+  assertThat(observed("")).hasSize(known + 2);
+}
 }

@@ -189,21 +189,18 @@ public final class ClusterChanges {
     });
   }
 
-  /** Reads a small cluster again to explain a trouble, if there is a reading to compare with. */
-  private void readAgain(Inventory seen) {
-    if (seen.guests().size() <= FEW_GUESTS
-        && new ObservedStore(store.get()).fullReading() != null) {
-      quietly(this::readAll);
-    }
-    record();
-  }
+  /** Returns an object's changes up to now, newest first. */
+public List<ObservedChange> readAgain(ObjectKey object) {
+  return of(object, readAgain(List.of(object)).rights());
+}
 
-  /** Returns an object's changes, with the latest ones if the cluster is small. */
-  public List<ObservedChange> readAgain(ObjectKey object) {
-    Inventory seen = listed();
-    readAgain(seen);
-    return of(object, seen.rights());
-  }
+private Inventory readAgain(List<ObjectKey> objects) {
+  record();
+  Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>(objects.stream().filter(ObjectKey::isGuest).map(ObjectKey::vmid).toList())));
+  quietly(() -> new WholeCluster(connection).read(objects, seen));
+  record();
+  return seen;
+}
 
   /**
    * Reads everything if that is due, and looks up the authors of new changes before Proxmox's logs
@@ -282,12 +279,11 @@ public final class ClusterChanges {
   /** Adds to each trouble the change to its object that came just before it. */
   public List<ClusterHealth.Risk> explain(List<ClusterHealth.Risk> risks, Inventory seen) {
     var preceding = new PrecedingChanges(store.get(), seen, seen.rights(), Readings.now());
-    if (risks.stream()
-        .anyMatch(risk ->
-            (risk.cause().isBroken() || risk.cause() == ClusterHealth.Cause.WOULD_NOT_START)
-                && !preceding.objects(risk).isEmpty())) {
-      readAgain(seen);
-    }
+    List<ObjectKey> broken = risks.stream().filter(risk -> risk.cause().isBroken() || risk.cause() == ClusterHealth.Cause.WOULD_NOT_START)
+    .flatMap(risk -> preceding.objects(risk).stream()).distinct().limit(FEW_GUESTS).toList();
+if (!broken.isEmpty()) {
+  quietly(() -> readAgain(broken));
+}
     return preceding.addedTo(risks);
   }
 

@@ -1,5 +1,6 @@
 package pivm.engine.manager.observed;
 
+import pivm.engine.model.inventory.Address;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -67,15 +68,11 @@ record WholeCluster(ClusterConnection connection) {
                       .toList()));
     }
     List<FirewallScope> owners = new ArrayList<>(List.of(FirewallScope.CLUSTER));
-    var networks =
-        new NodeNetworks(
-            connection.proxmox(),
-            connection.shell(),
-            connection.hasRoot() && AccessState.ROOT.equals(connection.user()));
+    
     for (String node : seen.nodes().keySet().stream().filter(seen::online).toList()) {
       owners.add(FirewallScope.node(node));
       try {
-        readings.network(node, networks.read(node));
+        readNetwork(node);
       } catch (ProxmoxException failed) {
         gap("the network of " + node, failed).forEach(unread);
       }
@@ -100,7 +97,30 @@ record WholeCluster(ClusterConnection connection) {
     return seen;
   }
 
-  private static List<String> gaps(ClusterCollection row, CollectionReading reader) {
+  /** Only reads some objects other than guests. */
+void read(List<ObjectKey> objects, Inventory seen) throws InterruptedException {
+  Readings readings = Readings.of(connection);
+  var reader = new CollectionReading(connection.proxmox(), seen).telling(readings.objects());
+  for (ObjectKey object : objects) {
+    ClusterCollection row = ClusterCollections.find(object.kind());
+    FirewallScope owner = object.firewall();
+    if (row != null && !row.shape().needsShell()) {
+      reader.objects(row);
+    } else if (owner != null) {
+      readings.firewalls(FirewallReader.whole(connection.proxmox(), connection.observer(), seen, List.of(owner)).firewall());
+    } else if (object.kind().equals(Address.NETWORK)) {
+      readNetwork(object.id().split("/", 2)[0]);
+    }
+  }
+}
+
+/** Only a node's commands need a shell to tell whether changes are pending. */
+private void readNetwork(String node) throws InterruptedException {
+  boolean byShell = connection.hasRoot() && AccessState.ROOT.equals(connection.user());
+  Readings.of(connection).network(node, new NodeNetworks(connection.proxmox(), connection.shell(), byShell).read(node));
+}
+
+private static List<String> gaps(ClusterCollection row, CollectionReading reader) {
     try {
       return reader.objects(row).unread().entrySet().stream()
           .filter(one ->
