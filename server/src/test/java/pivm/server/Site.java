@@ -154,9 +154,11 @@ final class Site implements AutoCloseable {
     return SocketCaller.of(folder.resolve("s"), ClusterService.class);
   }
 
-  void recordChanges() throws InterruptedException { desk.recordChanges(); }
+  void recordChanges() throws InterruptedException {
+    desk.recordChanges();
+  }
 
-void checkSchedule() {
+  void checkSchedule() {
     desk.checkSchedule();
   }
 

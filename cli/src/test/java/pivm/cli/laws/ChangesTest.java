@@ -1,7 +1,5 @@
 package pivm.cli.laws;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,7 +10,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +26,7 @@ import pivm.engine.store.FileStores;
 import pivm.engine.store.observed.ObservedStore;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.api.call.SimResponse;
 
 /** {@code pivm changes} remembers what was changed in Proxmox, without any manifest. */
 class ChangesTest {
@@ -253,29 +257,73 @@ class ChangesTest {
             text -> assertThat(text).contains("Changed before: ", "cpulimit none → 2 (change x"));
   }
 
-@Test
-void aNodesFilesAndItsApiAgreeAndAnIdleTimerReadsNoMore() {
-  scene.prepare("pct set 101 --description 'one two' --tags b,a", "qm set 100 --cipassword hunter2 --description three --cores 3", "alter raw-line 101 'lxc.cap.drop: sys_time'",
-      "pvesh create /cluster/ha/resources --sid vm:100", "pvesh set /nodes/pve-1/lxc/101/firewall/options --enable 1", "pvesh create /cluster/firewall/ipset --name office");
-  int known = observed("").size();
-  Map<String, String> timer = scene.environment("PIVM_ACTOR", "timer:pivm-drift");
-  var calls = new AtomicInteger();
-  Runnable check = () -> {
-    String files = Objects.requireNonNull(testbed.onNode(folder).get("PIVM_PROXMOX_PMXCFS"));
-    testbed.mirror();
-    scene.run(scene.manifests, timer, List.of("drift", "--pmxcfs", files));
-  };
-  check.run();
-  testbed.cluster().intercept((request, answer) -> {
-    calls.addAndGet(request.path().endsWith("/dns") ? 1 : 0);
-    return answer.apply(request);
-  });
-  check.run();
-  assertThat(calls).hasValue(0);
-  for (String limit : List.of("1", "2")) {
-    scene.prepare("pct set 120 --cpulimit " + limit);
+  @Test
+  void aNodesFilesAndItsApiAgreeAndAnIdleTimerReadsNoMore() {
+    scene.prepare(
+        "pct set 101 --description 'one two' --tags b,a",
+        "qm set 100 --cipassword hunter2 --description three --cores 3",
+        "alter raw-line 101 'lxc.cap.drop: sys_time'",
+        "pvesh create /cluster/ha/resources --sid vm:100 --state ignored",
+        "pvesh set /nodes/pve-1/lxc/101/firewall/options --enable 1",
+        "pvesh create /cluster/firewall/ipset --name office");
+    int known = observed("").size();
+    Map<String, String> timer = scene.environment("PIVM_ACTOR", "timer:pivm-drift");
+    var calls = new AtomicInteger();
+    Runnable check =
+        () -> {
+          String files = Objects.requireNonNull(testbed.onNode(folder).get("PIVM_PROXMOX_PMXCFS"));
+          testbed.mirror();
+          scene.run(scene.manifests, timer, List.of("drift", "--pmxcfs", files));
+        };
     check.run();
+    testbed
+        .cluster()
+        .intercept((request, answer) -> {
+          calls.addAndGet(request.path().endsWith("/dns") ? 1 : 0);
+          return answer.apply(request);
+        });
+    check.run();
+    assertThat(calls).hasValue(0);
+    for (String limit : List.of("1", "2")) {
+      scene.prepare("pct set 120 --cpulimit " + limit);
+      check.run();
+    }
+    assertThat(observed("")).hasSize(known + 2);
   }
-  assertThat(observed("")).hasSize(known + 2);
-}
+
+  @Test
+  void aFailedReadIsNoChange() {
+    scene.prepare(
+        "pvesh create /cluster/ha/resources --sid vm:100 --state ignored",
+        "pvesh create /pools --poolid shop",
+        "pvesh set /pools --poolid shop --vms 101 --storage local",
+        "alter raw-line 101 'lxc.cap.drop: sys_time'",
+        "pvesh create /cluster/firewall/ipset --name office");
+    Set<String> paths = new ConcurrentSkipListSet<>();
+    var failing = new AtomicReference<>("");
+    testbed
+        .cluster()
+        .intercept((request, answer) -> {
+          paths.add(request.path());
+          return request.path().equals(failing.get())
+              ? SimResponse.empty(500, "it fails")
+              : answer.apply(request);
+        });
+    List<String> known = observed("");
+    for (String path :
+        paths.stream().filter(one -> !one.matches(".*(pve-[23]|/120/).*")).toList()) {
+      failing.set(path);
+      pivm("changes");
+    }
+    failing.set("");
+    assertThat(observed("")).isEqualTo(known);
+  }
+
+  @Test
+  void aDifferenceDatesFromItsRecord() {
+    scene.prepare("pivm import 101", "pct set 101 --memory 300");
+    String seen = rows("101").getFirst().text("seen", "").substring(0, "2026-11-25T16:00".length());
+    scene.prepare("alter wait 2");
+    assertThat(pivm("drift")).contains(seen);
+  }
 }

@@ -593,9 +593,11 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   }
 
   /** Records what has changed in Proxmox, without waiting for the next regular reading. */
-public void recordChanges() throws InterruptedException { watch.tick(); }
+  public void recordChanges() throws InterruptedException {
+    watch.tick();
+  }
 
-/** True while a run started from the web page is in progress or is being verified. */
+  /** True while a run started from the web page is in progress or is being verified. */
   public boolean isApplying() {
     return starter.isBusy();
   }

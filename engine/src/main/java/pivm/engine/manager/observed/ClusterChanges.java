@@ -18,6 +18,7 @@ import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.memory.observed.SightingComparison;
+import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
@@ -75,7 +76,7 @@ public final class ClusterChanges {
               () ->
                   new SightingComparison.Times(
                       taken.began(), taken.ended(), Readings.now(), afterRun),
-              new ReadEvidence(connection.proxmox(), store.get(), taken.inventory()));
+              new ReadEvidence(connection, store.get(), taken.inventory()));
     } catch (IOException | UncheckedIOException | ProxmoxException | PivmException failed) {
       // The next reading finds the same differences.
       unrecorded.accept(
@@ -190,17 +191,26 @@ public final class ClusterChanges {
   }
 
   /** Returns an object's changes up to now, newest first. */
-public List<ObservedChange> readAgain(ObjectKey object) {
-  return of(object, readAgain(List.of(object)).rights());
-}
+  public List<ObservedChange> readAgain(ObjectKey object) {
+    return of(object, readAgain(List.of(object)).rights());
+  }
 
-private Inventory readAgain(List<ObjectKey> objects) {
-  record();
-  Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>(objects.stream().filter(ObjectKey::isGuest).map(ObjectKey::vmid).toList())));
-  quietly(() -> new WholeCluster(connection).read(objects, seen));
-  record();
-  return seen;
-}
+  private Inventory readAgain(List<ObjectKey> objects) {
+    record();
+    Inventory seen =
+        connection
+            .observer()
+            .observe(
+                ObservationRequest.of(
+                    new TreeSet<>(
+                        objects.stream()
+                            .filter(ObjectKey::isGuest)
+                            .map(ObjectKey::vmid)
+                            .toList())));
+    quietly(() -> new WholeCluster(connection).read(objects, seen));
+    record();
+    return seen;
+  }
 
   /**
    * Reads everything if that is due, and looks up the authors of new changes before Proxmox's logs
@@ -223,6 +233,17 @@ private Inventory readAgain(List<ObjectKey> objects) {
 
   public void keepCurrent() {
     quietly(() -> keepCurrent(listed()));
+  }
+
+  /**
+   * Variant for the git agent. On a node it takes the drift timer's place. Elsewhere it may follow
+   * hundreds of clusters, so it only continues a record that somebody has begun.
+   */
+  public void continueRecord(Inventory seen) {
+    boolean installed = connection.files() != null && !AccessState.ROOT.equals(connection.user());
+    if (installed || new ObservedStore(store.get()).fullReading() != null) {
+      keepCurrent(seen);
+    }
   }
 
   private static boolean isOld(ObservedStore.@Nullable FullReading last) {
@@ -279,11 +300,17 @@ private Inventory readAgain(List<ObjectKey> objects) {
   /** Adds to each trouble the change to its object that came just before it. */
   public List<ClusterHealth.Risk> explain(List<ClusterHealth.Risk> risks, Inventory seen) {
     var preceding = new PrecedingChanges(store.get(), seen, seen.rights(), Readings.now());
-    List<ObjectKey> broken = risks.stream().filter(risk -> risk.cause().isBroken() || risk.cause() == ClusterHealth.Cause.WOULD_NOT_START)
-    .flatMap(risk -> preceding.objects(risk).stream()).distinct().limit(FEW_GUESTS).toList();
-if (!broken.isEmpty()) {
-  quietly(() -> readAgain(broken));
-}
+    List<ObjectKey> broken =
+        risks.stream()
+            .filter(risk ->
+                risk.cause().isBroken() || risk.cause() == ClusterHealth.Cause.WOULD_NOT_START)
+            .flatMap(risk -> preceding.objects(risk).stream())
+            .distinct()
+            .limit(FEW_GUESTS)
+            .toList();
+    if (!broken.isEmpty()) {
+      quietly(() -> readAgain(broken));
+    }
     return preceding.addedTo(risks);
   }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.OwnWrite;
@@ -23,11 +24,13 @@ import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.files.ClusterFilesystem;
 import pivm.proxmox.json.Json;
 
 /** Reads the journals, and asks Proxmox, only when a comparison needs it. */
 final class ReadEvidence implements SightingComparison.Evidence {
   private final Proxmox proxmox;
+  private final @Nullable ClusterFilesystem files;
   private final Store store;
   private final Inventory seen;
   private final Map<String, AccessRights> rights = new HashMap<>();
@@ -35,8 +38,9 @@ final class ReadEvidence implements SightingComparison.Evidence {
   private Instant writesSince = Instant.MAX;
   private @Nullable IdentityReader identities;
 
-  ReadEvidence(Proxmox proxmox, Store store, Inventory seen) {
-    this.proxmox = proxmox;
+  ReadEvidence(ClusterConnection connection, Store store, Inventory seen) {
+    this.proxmox = connection.proxmox();
+    this.files = connection.observer().files();
     this.store = store;
     this.seen = seen;
   }
@@ -65,6 +69,10 @@ final class ReadEvidence implements SightingComparison.Evidence {
   /** Proxmox omits a path with NoAccess from a user's permissions, so it seems to inherit them. */
   @Override
   public boolean wouldShow(ObjectKey object, Map<String, String> values) {
+    // A guest that migrates while the nodes' folders are listed may be in none of them.
+    if (files != null && object.isGuest() && files.guestFile(object.vmid()) != null) {
+      return false;
+    }
     RequiredPrivileges needed = object.toSee(values);
     return seen.rights().everything()
         || (needed.holds(seen.rights())

@@ -61,7 +61,7 @@ record TimelineReader(ClusterConnection connection, Store store, Inventory seen)
     var authors = new LoggedAuthors(foreign, elsewhere::made, Readings.now());
     List<ObservedChange> changes = kept(recorded, authors.addedTo(recorded), gaps);
     var earlier = new EarlierGuests(activity.entries(), changes, seen);
-    var sight = new ReadEvidence(connection.proxmox(), store, seen);
+    var sight = new ReadEvidence(connection, store, seen);
     boolean seesAll = new Visibility(seen.rights()).seesAllGuests();
     List<TimelineRow> rows = new ArrayList<>();
     for (ObservedChange change : changes) {

@@ -1,6 +1,5 @@
 package pivm.engine.manager.observed;
 
-import pivm.engine.model.inventory.Address;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,6 +21,7 @@ import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.model.access.AccessState;
 import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.firewall.FirewallState;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.observe.FirewallReader;
@@ -68,7 +68,7 @@ record WholeCluster(ClusterConnection connection) {
                       .toList()));
     }
     List<FirewallScope> owners = new ArrayList<>(List.of(FirewallScope.CLUSTER));
-    
+
     for (String node : seen.nodes().keySet().stream().filter(seen::online).toList()) {
       owners.add(FirewallScope.node(node));
       try {
@@ -98,29 +98,33 @@ record WholeCluster(ClusterConnection connection) {
   }
 
   /** Only reads some objects other than guests. */
-void read(List<ObjectKey> objects, Inventory seen) throws InterruptedException {
-  Readings readings = Readings.of(connection);
-  var reader = new CollectionReading(connection.proxmox(), seen).telling(readings.objects());
-  for (ObjectKey object : objects) {
-    ClusterCollection row = ClusterCollections.find(object.kind());
-    FirewallScope owner = object.firewall();
-    if (row != null && !row.shape().needsShell()) {
-      reader.objects(row);
-    } else if (owner != null) {
-      readings.firewalls(FirewallReader.whole(connection.proxmox(), connection.observer(), seen, List.of(owner)).firewall());
-    } else if (object.kind().equals(Address.NETWORK)) {
-      readNetwork(object.id().split("/", 2)[0]);
+  void read(List<ObjectKey> objects, Inventory seen) throws InterruptedException {
+    Readings readings = Readings.of(connection);
+    var reader = new CollectionReading(connection.proxmox(), seen).telling(readings.objects());
+    for (ObjectKey object : objects) {
+      ClusterCollection row = ClusterCollections.find(object.kind());
+      FirewallScope owner = object.firewall();
+      if (row != null && !row.shape().needsShell()) {
+        reader.objects(row);
+      } else if (owner != null) {
+        readings.firewalls(
+            FirewallReader.whole(connection.proxmox(), connection.observer(), seen, List.of(owner))
+                .firewall());
+      } else if (object.kind().equals(Address.NETWORK)) {
+        readNetwork(object.id().split("/", 2)[0]);
+      }
     }
   }
-}
 
-/** Only a node's commands need a shell to tell whether changes are pending. */
-private void readNetwork(String node) throws InterruptedException {
-  boolean byShell = connection.hasRoot() && AccessState.ROOT.equals(connection.user());
-  Readings.of(connection).network(node, new NodeNetworks(connection.proxmox(), connection.shell(), byShell).read(node));
-}
+  /** Only a node's commands need a shell to tell whether changes are pending. */
+  private void readNetwork(String node) throws InterruptedException {
+    boolean byShell = connection.hasRoot() && AccessState.ROOT.equals(connection.user());
+    Readings.of(connection)
+        .network(
+            node, new NodeNetworks(connection.proxmox(), connection.shell(), byShell).read(node));
+  }
 
-private static List<String> gaps(ClusterCollection row, CollectionReading reader) {
+  private static List<String> gaps(ClusterCollection row, CollectionReading reader) {
     try {
       return reader.objects(row).unread().entrySet().stream()
           .filter(one ->
