@@ -91,7 +91,8 @@ final class OperationEffects {
       case Operation.ConvertToTemplate _ -> guest(vmid, "template|" + DISKS);
       case Operation.SetPool _ -> guest(vmid, "pool");
       case Operation.SetHa _, Operation.RemoveHa _, Operation.JoinHaRule _ ->
-          guest(vmid, "ha\\..+|power|node").or(naming(vmid).and(kind(HaRows.RULES.word(), "")));
+          guest(vmid, "ha\\..+" + (call instanceof Operation.RemoveHa ? "" : "|power|node"))
+              .or(naming(vmid).and(kind(HaRows.RULES.word(), "")));
       case Operation.DeleteSnapshot _ -> guest(vmid, UNUSED);
       case Operation.TakeSnapshot _,
           Operation.Backup _,

@@ -32,6 +32,7 @@ public final class SightingComparison {
   private final Times times;
   private final Evidence evidence;
   private final List<ObservedChange> changes = new ArrayList<>();
+  private @Nullable List<String> justEnded;
   private boolean differs;
   private boolean outdated;
 
@@ -139,7 +140,12 @@ public final class SightingComparison {
           }
           if (before.values().equals(values.values())) {
             parts.put(
-                part, isLater(before.at()) || before.at().equals(values.at()) ? before : values);
+                part,
+                isLater(before.at())
+                    ? before
+                    : times.afterRun()
+                        ? includingRuns(values)
+                        : before.at().equals(values.at()) ? before : values);
           } else if (accepts(before.at())) {
             foreign.put(part, foreign(key, type(key, now), before, values));
             parts.put(part, includingRuns(values));
@@ -267,14 +273,15 @@ public final class SightingComparison {
   }
 
   private Values includingRuns(Values values) {
-    return new Values(
-        values.values(),
-        values.at(),
-        evidence.writes(values.at()).stream()
-            .filter(write -> write.until().equals(values.at()) && write.run().ended() != null)
-            .map(write -> write.run().id())
-            .distinct()
-            .toList());
+    if (justEnded == null) {
+      justEnded =
+          evidence.writes(times.began()).stream()
+              .filter(write -> write.until().equals(times.began()) && write.run().ended() != null)
+              .map(write -> write.run().id())
+              .distinct()
+              .toList();
+    }
+    return new Values(values.values(), values.at(), justEnded);
   }
 
   private void add(ObjectKey key, Known now, Instant after) {

@@ -24,7 +24,9 @@ import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ContainerImageOperation;
+import pivm.engine.model.operation.DrainOperation;
 import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
@@ -123,9 +125,15 @@ public final class ClusterChanges {
             Operation.Resize _,
             Operation.SetPool _,
             Operation.SetHa _,
+            Operation.RemoveHa _,
             ContainerImageOperation _ ->
             guests.add(step.operation().vmid());
-        case ObjectOperation _, FirewallOperation _, NetworkOperation _, CommitOperation _ ->
+        case ObjectOperation _,
+            FirewallOperation _,
+            NetworkOperation _,
+            CommitOperation _,
+            DrainOperation _,
+            MaintenanceOperation _ ->
             others = true;
         default -> {}
       }

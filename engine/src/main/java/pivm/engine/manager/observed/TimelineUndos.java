@@ -44,6 +44,10 @@ public record TimelineUndos(List<ObservedChange> fates, Map<String, String> undo
 
   public Json.Obj json(TimelineRow row) {
     Json.Builder form = row.json().toBuilder().putIfPresent("undone_by", undoneBy(row));
-    return (row.observed() == null ? form : form.put("undoable", isOpen(row))).build();
+    return (row.observed() == null
+            ? form
+            : form.put("undoable", isOpen(row))
+                .putIfPresent("why_not", ObservedUndo.of(row.observed(), fates).whyNot()))
+        .build();
   }
 }

@@ -61,7 +61,9 @@ public final class ObservedStore {
     var file = new LastSeenFile(folder.resolve("last"));
     var repeated = new RepeatedReadings(folder.resolve("same"));
     String salt = file.salt();
-    if (salt != null && repeated.repeat(sighting, salt, times.get().began())) {
+    if (salt != null
+        && !times.get().afterRun()
+        && repeated.repeat(sighting, salt, times.get().began())) {
       return true;
     }
     return inTurn(() -> {
