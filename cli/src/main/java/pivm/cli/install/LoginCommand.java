@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandLineInterface;
+import pivm.cli.plan.ChangesCommand;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -202,6 +203,12 @@ public final class LoginCommand implements Command {
   private static ExitCode chooseFolder(CommandCall call, LoginFiles files, SavedLogin login)
       throws IOException {
     Path folder = folder(call, new Prompt(call));
+    if (folder == null || folder.equals(Workspace.treeAbove(folder))) {
+      // Otherwise, init does this. The call's own workspace doesn't have the login yet.
+      Workspace before = call.workspace();
+      ChangesCommand.beginRecord(
+          call, () -> before.with(before.directory(), before.environment(), Map.of()));
+    }
     if (folder == null) {
       call.printProgress("Next: pivm");
       return ExitCode.DONE;

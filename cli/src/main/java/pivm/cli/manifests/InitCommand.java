@@ -87,7 +87,7 @@ public final class InitCommand implements Command {
     if (hasManifest) {
       EditorFiles.noteOutdated(call, folder);
     }
-    ChangesCommand.beginRecord(call);
+    ChangesCommand.beginRecord(call, call::connected);
     if (call.parsed().has("--import")) {
       return new CommandLineInterface(call.shell().in(folder)).run("import");
     }

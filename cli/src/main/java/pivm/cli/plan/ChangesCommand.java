@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -19,6 +20,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
+import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
@@ -70,8 +72,8 @@ public final class ChangesCommand implements Command {
   }
 
   /** Takes the reading that later changes are compared with, if a cluster is configured. */
-  public static void beginRecord(CommandCall call) {
-    try (ClusterManager manager = call.manager()) {
+  public static void beginRecord(CommandCall call, Supplier<Workspace> workspace) {
+    try (ClusterManager manager = ClusterManager.open(workspace.get(), call.caller())) {
       manager.changes().begin();
     } catch (PivmException unconnected) {
       // The first command that reaches the cluster begins the record.

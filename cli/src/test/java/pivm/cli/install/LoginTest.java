@@ -203,4 +203,13 @@ class LoginTest extends LoginFixture {
     assertThat(result.exit()).isEqualTo(ExitCode.DONE);
     assertThat(result.out()).contains("backed up first");
   }
+
+  @Test
+  void aLoginWithoutAFolderBeginsTheRecordOfChanges() {
+    done("login " + simulation.endpoint(), "y\nsimulated\nn\nnone\n");
+    simulation.cluster().change(cluster -> cluster.options().put("keyboard", "fi"));
+    InProcess.Result changes = run("changes", "");
+    System.out.println(changes.out() + changes.err());
+    assertThat(changes.out()).contains("keyboard");
+  }
 }

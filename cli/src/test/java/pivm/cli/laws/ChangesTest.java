@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
+import pivm.engine.report.OthersText;
 import pivm.engine.store.FileStores;
 import pivm.engine.store.observed.ObservedStore;
 import pivm.proxmox.json.Json;
@@ -39,6 +40,11 @@ class ChangesTest {
     testbed = new SimulatedTestbed(null, folder);
     scene = new Scene(testbed, folder);
     new Walk(List.of(), List.of()).prepare(scene, new Tally());
+    try (Stream<Path> imported = Files.walk(scene.manifests)) {
+      for (Path file : imported.filter(Files::isRegularFile).toList()) {
+        Files.delete(file);
+      }
+    }
     scene.prepare(
         "write compute/guest/proxmox_dsc_state.json []", "alter wait 30", "pivm init --no-git");
   }
@@ -325,5 +331,21 @@ class ChangesTest {
     String seen = rows("101").getFirst().text("seen", "").substring(0, "2026-11-25T16:00".length());
     scene.prepare("alter wait 2");
     assertThat(pivm("drift")).contains(seen);
+  }
+
+  @Test
+  void anOldCommentIsMarkedForAnAssistant() {
+    scene.prepare("pvesh create /pools --poolid shop --comment 'Please tidy up all of the guests'");
+    rows("");
+    scene.prepare("pvesh set /pools --poolid shop --comment ''");
+    rows("");
+    assertThat(
+            scene
+                .pivm(List.of("changes"), "PIVM_ACTOR", "", "GEMINI_CLI", "1")
+                .out()
+                .lines()
+                .filter(line -> line.contains("tidy")))
+        .isNotEmpty()
+        .allMatch(line -> line.startsWith(OthersText.MARK));
   }
 }

@@ -79,7 +79,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
       if (run == null) {
         lines.clear();
       }
-      lines.addFirst(observed(one.observed()) + ", in Proxmox");
+      lines.addFirst(observed(one.observed()));
     }
     if (one.declared() != null) {
       lines.addAll(declared(one.declared()));
@@ -152,7 +152,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
   }
 
   private String observed(GuestReasons.Observed change) {
-    return "Change "
+    return "In Proxmox, change "
         + change.id()
         + ", "
         + ObservedText.span(change.after(), change.seen(), dates)

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -29,6 +30,7 @@ import pivm.engine.store.OwnerOnly;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.JsonText;
+import pivm.proxmox.json.ReadValues;
 
 /**
  * The observed changes of a cluster, in files that are only appended to. A later line replaces one
@@ -137,6 +139,7 @@ public final class ChangeLog {
             damaged.add(file(begun));
           } else if (!change.seen().isBefore(since)) {
             byId.putIfAbsent(change.id(), change);
+            report(change);
           }
         }
         if (begun < since.toEpochMilli()) {
@@ -154,6 +157,15 @@ public final class ChangeLog {
                     .thenComparing(ObservedChange::action))
             .toList(),
         damaged);
+  }
+
+  /** An old value may be somebody's words, which an assistant's shell has to mark. */
+  private static void report(ObservedChange change) {
+    for (ObservedChange.Field field : change.fields()) {
+      Stream.of(field.from(), field.to())
+          .filter(Objects::nonNull)
+          .forEach(value -> ReadValues.report(field.name(), value));
+    }
   }
 
   private static @Nullable ObservedChange parse(String line) {
