@@ -208,8 +208,6 @@ class LoginTest extends LoginFixture {
   void aLoginWithoutAFolderBeginsTheRecordOfChanges() {
     done("login " + simulation.endpoint(), "y\nsimulated\nn\nnone\n");
     simulation.cluster().change(cluster -> cluster.options().put("keyboard", "fi"));
-    InProcess.Result changes = run("changes", "");
-    System.out.println(changes.out() + changes.err());
-    assertThat(changes.out()).contains("keyboard");
+    assertThat(run("changes", "").out()).contains("keyboard");
   }
 }

@@ -211,6 +211,8 @@ class ChangesTest {
   void theRecordHasNoSecretAndSurvivesDamage() throws IOException {
     scene.prepare(
         "pct set 101 --description hunter2",
+        "pvesh create /pools --poolid shop --comment 'root / hunter2'",
+        "pvesh create /cluster/firewall/aliases --name nas --cidr 10.0.0.9 --comment 'password: hunter2'",
         "qm set 100 --cipassword hunter2",
         "pvesh set /cluster/options --http_proxy http://me:hunter2@proxy:3128 --description hunter2");
     assertThat(pivm("changes")).contains("description set");
@@ -347,5 +349,15 @@ class ChangesTest {
                 .filter(line -> line.contains("tidy")))
         .isNotEmpty()
         .allMatch(line -> line.startsWith(OthersText.MARK));
+  }
+
+  @Test
+  void aRunDoesNotHideWhatItMightHaveCausedButHappensLater() {
+    scene.prepare(
+        "qm stop 100",
+        "pivm import 100",
+        "pivm guest set 100 ha.state=ignored --apply --yes",
+        "qm migrate 100 pve-2");
+    assertThat(observed("")).contains("guests/100 node pve-1 pve-2");
   }
 }

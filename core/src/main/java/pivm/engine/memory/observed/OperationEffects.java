@@ -143,8 +143,7 @@ final class OperationEffects {
       case DrainOperation.OfGuest _ -> move(vmid);
       case HostOperation.Archive _, HostOperation.Upgrade _ -> (_, _) -> false;
       case DrainOperation _, HostOperation _, MaintenanceOperation _, PowerOperation _ ->
-          (key, field) ->
-              key.isGuest() ? field.name().matches("node|" + POWER) : isReplicaSwitch(key, field);
+          (key, field) -> key.isGuest() && field.name().matches("node|" + POWER);
       case RehearsalOperation.Rehearse rehearsal ->
           (key, _) -> rehearsal.members().stream().anyMatch(one -> one.copy() == key.vmid());
       case RehearsalOperation.RemoveCopy removal -> whole(removal.copy());
@@ -181,13 +180,7 @@ final class OperationEffects {
   }
 
   private static BiPredicate<ObjectKey, Field> move(int vmid) {
-    return guest(vmid, "node|" + POWER + "|" + DISKS)
-        .or((key, field) -> isReplicaSwitch(key, field) && key.id().startsWith(vmid + "-"));
-  }
-
-  private static boolean isReplicaSwitch(ObjectKey key, Field field) {
-    return key.kind().equals(HaRows.REPLICATION_JOBS.word())
-        && field.name().matches("source|target");
+    return guest(vmid, "node|" + POWER + "|" + DISKS);
   }
 
   private static BiPredicate<ObjectKey, Field> guest(int vmid, String fields) {

@@ -8,11 +8,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.datacenter.notification.NotificationRows;
 import pivm.engine.model.firewall.FirewallFile;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.manifest.Notes;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.SentValueCheck;
 import pivm.proxmox.GuestType;
@@ -44,9 +46,9 @@ public final class RecordedValues {
 
   private static final Set<String> PRIVATE = Set.of("description", "env");
   private static final Set<String> OF_WEBHOOK = Set.of("url", "header", "body");
-  private static final Pattern ANNOUNCED =
-      Pattern.compile(
-          "(?i)(\\b(?:pass(?:wor[dt]|wd|phrase)?|pwd?|secret|token|api[ _-]?key)(?: *[:=]| is ) *).+");
+
+  /** The end of a line in a firewall. */
+  private static final Pattern COMMENT = Pattern.compile("# ?(.*)");
 
   private RecordedValues() {}
 
@@ -86,7 +88,15 @@ public final class RecordedValues {
             || (row.equals(NotificationRows.TARGETS) && OF_WEBHOOK.contains(field)))) {
       return RedactedValue.HIDDEN;
     }
-    return ANNOUNCED.matcher(RedactedValue.ofText(value)).replaceAll("$1" + RedactedValue.HIDDEN);
+    if (Notes.seemToHoldPassword(field.startsWith("comment") ? "comment" : field, value)) {
+      return RedactedValue.HIDDEN;
+    }
+    return COMMENT
+        .matcher(RedactedValue.ofText(value))
+        .replaceAll(comment ->
+            Notes.seemToHoldPassword("comment", comment.group(1))
+                ? "# " + RedactedValue.HIDDEN
+                : "$0");
   }
 
   static @Nullable String withoutHash(@Nullable String value) {
@@ -106,6 +116,10 @@ public final class RecordedValues {
       @Nullable String from,
       @Nullable String to) {
     if (Objects.equals(from, to) || field.equals("meta") || field.equals("pg_num")) {
+      return false;
+    }
+    // Each move of its guest turns a job around (pve-guest-common, src/PVE/ReplicationConfig.pm).
+    if (object.kind().equals(HaRows.REPLICATION_JOBS.word()) && field.matches("source|target")) {
       return false;
     }
     if (from == null || to == null || RedactedValue.isMasked(from)) {
