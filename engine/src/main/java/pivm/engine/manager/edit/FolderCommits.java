@@ -184,7 +184,7 @@ public final class FolderCommits {
       Path path = folder.root().resolve(file);
       boolean settings = file.equals(SETTINGS) && path.equals(workspace.settingsFile());
       if (Files.isRegularFile(path)
-          && (settings || WRITTEN_FILE.matcher(file).matches()
+          && ((settings || WRITTEN_FILE.matcher(file).matches())
               ? first || appliesAll
               : first && INITIAL_FILE.matcher(file).matches() && !git.files().contains(file))) {
         String text = Files.readString(path);
