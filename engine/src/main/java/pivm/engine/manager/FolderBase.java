@@ -86,6 +86,10 @@ public final class FolderBase {
    * Records where a plan has found no difference. A plan also works where nothing can be written.
    */
   public void record(PreparedPlan prepared) {
+    if (prepared.request() instanceof Request.Reconcile request
+        && store().isConfirmedBy(prepared.planned().plan(), kinds(request))) {
+      return;
+    }
     try {
       store().advance(next -> compared(next, prepared, false));
     } catch (UncheckedIOException | PivmException unwritable) {

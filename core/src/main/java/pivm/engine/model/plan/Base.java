@@ -46,7 +46,7 @@ public record Base(
   }
 
   public static String key(String kind, String id) {
-    return kind + "/" + id;
+    return String.join("/", kind, id);
   }
 
   public static String key(int vmid) {
@@ -73,6 +73,14 @@ public record Base(
 
   boolean knowsAll(String kind) {
     return kinds.contains(kind) || kinds.contains(EVERY_KIND);
+  }
+
+  /** True if a plan has found every object as it is recorded, which is the usual case. */
+  public boolean isConfirmedBy(Plan plan, Set<String> planned) {
+    return plan.comparison().objects().stream().allMatch(ComparedObject::isUnchanged)
+        && plan.comparison().keys().size() == objects.size()
+        && plan.guests().entries().size() == identities.size()
+        && (kinds.contains(EVERY_KIND) || kinds.containsAll(planned));
   }
 
   /** Returns the base for entries from another branch, of which it tells nothing. */

@@ -31,6 +31,7 @@ public final class ComparedObject {
   private final ObjectValues values;
   private final Agreement before;
   private final boolean followsGit;
+  private final boolean unchanged;
   private final @Nullable String line;
   private final List<Difference> differences = new ArrayList<>();
   private final List<Difference> kept = new ArrayList<>();
@@ -43,7 +44,9 @@ public final class ComparedObject {
     this.values = values;
     this.followsGit = sides.followsGit();
     this.line = sides.base().objects().get(values.key);
-    this.before = sides.base().agreement(values);
+    this.unchanged =
+        line != null && values.differing.isEmpty() && line.startsWith(values.stamp() + " ");
+    this.before = unchanged ? Agreement.NONE : sides.base().agreement(values);
     for (Differing one : values.differing) {
       (one.handling() == Handling.WAITING ? waiting : open).addAll(one.paths());
       add(one, choice, requested);
@@ -190,6 +193,10 @@ public final class ComparedObject {
     return FieldSelection.of(paths);
   }
 
+  boolean isUnchanged() {
+    return unchanged;
+  }
+
   String key() {
     return values.key;
   }
@@ -209,6 +216,9 @@ public final class ComparedObject {
    * @param applied true if the plan's steps for it have succeeded
    */
   String next(boolean applied) {
+    if (unchanged) {
+      return Objects.requireNonNull(line);
+    }
     if (values.existenceDiffers()) {
       return withExistence(applied).line("-");
     }
@@ -233,7 +243,7 @@ public final class ComparedObject {
       }
     }
     pending.retainAll(values.pending);
-    return new Agreement(fields, pending).line(values.differing.isEmpty() ? values.stamp : "-");
+    return new Agreement(fields, pending).line(values.stamp());
   }
 
   private Hashes next(String path, boolean applied) {

@@ -27,7 +27,7 @@ public final class ObjectValues {
   final Set<String> unread = new HashSet<>();
   final Set<String> pending = new HashSet<>();
   final Set<String> own = new HashSet<>();
-  String stamp = "-";
+  private @Nullable Stamp stamp;
   @Nullable Agreement assumed;
 
   /** What a plan for the whole entry does about a difference. */
@@ -120,7 +120,7 @@ public final class ObjectValues {
 
   /** Lets later plans skip the object for as long as it has this {@link Stamp}. */
   public ObjectValues stamped(Stamp values) {
-    stamp = values.text();
+    stamp = values;
     return this;
   }
 
@@ -151,6 +151,13 @@ public final class ObjectValues {
               });
         });
     assumed = new Agreement(fields, new TreeSet<>());
+  }
+
+  /** An object that differs has no stamp. */
+  String stamp() {
+    return !differing.isEmpty()
+        ? "-"
+        : (stamp != null ? stamp : new Stamp().add(declared).add(actual)).text();
   }
 
   boolean existenceDiffers() {

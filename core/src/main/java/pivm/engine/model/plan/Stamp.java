@@ -19,20 +19,21 @@ public final class Stamp {
   /** The map's order must be the same in every process. */
   public Stamp add(Map<String, ?> values) {
     for (Map.Entry<String, ?> one : values.entrySet()) {
-      add(one.getKey())
-          .add(
-              switch (one.getValue()) {
-                case String text -> text;
-                case Setting.Value value -> value.text();
-                case Setting.Secret secret ->
-                    secret.reference().toString() + secret.reference().version();
-                default -> "";
-              });
+      add(one.getKey()).add(textOf(one.getValue()));
     }
     return this;
   }
 
   String text() {
     return Long.toHexString(sum);
+  }
+
+  /** Linking a switch over types would take longer than a thousand stamps. */
+  private static String textOf(Object value) {
+    return value instanceof Setting.Value setting
+        ? setting.text()
+        : value instanceof Setting.Secret secret
+            ? secret.reference() + " " + secret.reference().version()
+            : value instanceof String text ? text : "";
   }
 }

@@ -94,6 +94,9 @@ final class BaseForm {
   }
 
   private static Set<String> words(List<Json> items) {
+    if (items.isEmpty()) {
+      return Set.of();
+    }
     var words = new HashSet<String>();
     for (Json item : items) {
       words.add(String.valueOf(item.asText()));

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Base.SharedGuest;
 import pivm.engine.model.plan.NextBase;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Checkout;
@@ -151,6 +152,12 @@ public final class BaseStore {
       }
     }
     change(change);
+  }
+
+  /** True if a plan has nothing to add to the base that was last read. */
+  public boolean isConfirmedBy(Plan plan, Set<String> kinds) {
+    Base last = stored;
+    return last != null && last.isConfirmedBy(plan, kinds);
   }
 
   private static Base changed(Base base, Consumer<NextBase> change) {
