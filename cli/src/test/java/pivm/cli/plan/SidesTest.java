@@ -199,6 +199,7 @@ class SidesTest extends GuestsFixture {
     run("apply --yes");
     inProxmox("PUT /nodes/pve-1/lxc/100/config memory 640");
     change(102, guest -> guest.config().put("memory", "640"));
+    git.run("commit", "-q", "--amend", "-m", "Reworded");
     git.run("pack-refs", "--all");
     String first = git.run("rev-list", "--max-parents=0", "HEAD").strip();
 

@@ -127,7 +127,9 @@ public final class Checkout {
     return Files.isRegularFile(file) ? Files.readString(file).strip() : "";
   }
 
-  /** True if a commit is known to be another one, or its descendant. */
+  /**
+   * True if a commit is known to be another one, its descendant, or the same under a new message.
+   */
   public boolean descends(String commit, String earlier) {
     return earlier.isEmpty()
         || earlier.equals(commit)
@@ -135,7 +137,13 @@ public final class Checkout {
             commit + earlier,
             both ->
                 both.matches("[0-9a-f]{80,}")
-                    && git("merge-base", earlier, commit).equals(earlier));
+                    && (git("merge-base", earlier, commit).equals(earlier)
+                        || hasSameFiles(commit, earlier)));
+  }
+
+  private boolean hasSameFiles(String commit, String other) {
+    List<String> trees = git("rev-parse", commit + ":./", other + ":./").lines().toList();
+    return trees.size() == 2 && trees.getFirst().equals(trees.getLast());
   }
 
   /** Returns an empty text if git fails. */
