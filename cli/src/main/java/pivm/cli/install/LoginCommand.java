@@ -229,6 +229,9 @@ public final class LoginCommand implements Command {
     }
     if (folder.equals(Workspace.treeAbove(folder)) && claim(call, folder, login)) {
       files.write(login.withManifests(folder));
+      if (!hadSettings) {
+        commitSettings(call, folder);
+      }
       call.printProgress("Outside of manifest folders, PIVM now uses " + folder + ".");
     }
     return exit;
@@ -338,5 +341,13 @@ public final class LoginCommand implements Command {
                 ? call.shell().environment().getOrDefault("HOME", ".") + path.substring(1)
                 : path)
         .normalize();
+  }
+
+  /** Says nothing, since the import has just told why git can't commit, if it can't. */
+  private static void commitSettings(CommandCall call, Path folder) {
+    try (ClusterManager manager =
+        new CommandCall(call.shell().in(folder).silent(), call.parsed()).manager()) {
+      manager.commits().commitAll();
+    }
   }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess;
+import pivm.cli.fixture.GitFolder;
 import pivm.cli.fixture.Typist;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.identity.IdentityFile;
@@ -209,5 +210,15 @@ class LoginTest extends LoginFixture {
     done("login " + simulation.endpoint(), "y\nsimulated\nn\nnone\n");
     simulation.cluster().change(cluster -> cluster.options().put("keyboard", "fi"));
     assertThat(run("changes", "").out()).contains("keyboard");
+  }
+
+  @Test
+  void theNewFolderIsCommittedWhole() throws Exception {
+    GitFolder git = GitFolder.in(home.resolve("proxmox"));
+    git.run("config", "user.name", "Anna");
+    git.run("config", "user.email", "anna@example.org");
+    logIn();
+    assertThat(git.run("status", "--porcelain")).isEmpty();
+    assertThat(git.run("ls-files")).contains("cluster/identity.json", "variables.json");
   }
 }

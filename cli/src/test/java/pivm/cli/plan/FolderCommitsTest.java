@@ -82,10 +82,10 @@ class FolderCommitsTest {
     assertThat(git.run("log", "--reverse", "--format=%s").lines())
         .containsExactly(
             "Add the manifests",
-            "Change wiki: cores 1 → 3",
-            "Change wiki: cores 3 → 1",
+            "Change wiki (101): cores 1 → 3",
+            "Change wiki (101): cores 3 → 1",
             "Add web in pools",
-            "Change nightly in backup-jobs: schedule 03:30");
+            "Change nightly in backup jobs: schedule 03:30");
   }
 
   @ParameterizedTest

@@ -2,21 +2,24 @@ package pivm.engine.memory;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.memory.ManifestParts.Part;
 import pivm.engine.text.JsonParts;
 import pivm.engine.text.JsonTree;
+import pivm.proxmox.config.RedactedValue;
 
 /** Describes the difference between two versions of the manifests, with a line for each entry. */
 public final class CommitMessage {
   private static final int LONGEST_SUBJECT = 72;
-  private static final int LONGEST_VALUE = 40;
+  private static final int LONGEST_VALUE = 100;
   private static final int MOST_LINES = 100;
 
   private final ManifestParts parts = new ManifestParts();
@@ -69,42 +72,37 @@ public final class CommitMessage {
     if (applied.isEmpty() && kept.isEmpty()) {
       return "Update the folder's settings and files";
     }
-    List<String> verbs = applied.stream().map(Line::verb).distinct().toList();
-    List<Function<List<Line>, String>> details =
-        List.of(
-            lines -> lines.stream().map(Line::object).collect(Collectors.joining("; ")),
-            lines -> lines.stream().map(Line::name).collect(Collectors.joining(", ")),
+    String subject = "";
+    for (Function<List<Line>, String> detail :
+        List.<Function<List<Line>, String>>of(
+            lines -> byVerb(lines, Line::object),
+            lines -> byVerb(lines, Line::name),
             lines ->
-                lines.getFirst().name()
-                    + (lines.size() > 1 ? " and " + (lines.size() - 1) + " more" : ""));
-    List<String> subjects =
-        details.stream()
-            .map(detail ->
-                (applied.isEmpty()
-                        ? ""
-                        : (verbs.size() == 1 ? verbs.getFirst() : "Change")
-                            + " "
-                            + detail.apply(applied))
-                    + (kept.isEmpty()
-                        ? ""
-                        : (applied.isEmpty() ? "From" : "; from")
-                            + " Proxmox: "
-                            + detail.apply(kept.stream().map(CommitMessage::asNoun).toList())))
-            .toList();
-    return subjects.stream()
-        .filter(one -> one.length() <= LONGEST_SUBJECT)
-        .findFirst()
-        .orElse(subjects.getLast());
+                byVerb(lines.subList(0, 1), Line::name)
+                    + (lines.size() > 1 ? ", and " + (lines.size() - 1) + " more" : ""))) {
+      subject =
+          (applied.isEmpty() ? "" : detail.apply(applied))
+              + (kept.isEmpty()
+                  ? ""
+                  : (applied.isEmpty() ? "" : "; ") + "from Proxmox: " + detail.apply(kept));
+      if (subject.length() <= LONGEST_SUBJECT) {
+        break;
+      }
+    }
+    return Character.toUpperCase(subject.charAt(0)) + subject.substring(1);
   }
 
-  private static Line asNoun(Line line) {
-    String state =
-        switch (line.verb()) {
-          case "Add" -> " added";
-          case "Remove" -> " removed";
-          default -> "";
-        };
-    return new Line(line.verb(), line.name() + state, line.fields());
+  private static String byVerb(List<Line> lines, Function<Line, String> words) {
+    return lines.stream()
+        .collect(
+            Collectors.groupingBy(
+                Line::verb,
+                LinkedHashMap::new,
+                Collectors.mapping(words, Collectors.joining(", "))))
+        .entrySet()
+        .stream()
+        .map(one -> one.getKey().toLowerCase(Locale.ROOT) + " " + one.getValue())
+        .collect(Collectors.joining("; "));
   }
 
   private static String section(String title, List<Line> lines) {
@@ -146,7 +144,10 @@ public final class CommitMessage {
               "Change",
               name(entry),
               own.fields().stream()
-                  .map(one -> (one.path() + " " + value(to, entry.child(one.path()))).strip())
+                  .map(one ->
+                      parts.has(to, entry.child(one.path()))
+                          ? field(entry, entry.child(one.path()))
+                          : one.path())
                   .collect(Collectors.joining(", ")));
     }
     return new Line(
@@ -162,13 +163,33 @@ public final class CommitMessage {
     String name =
         oneLine(String.join(".", field.path().subList(entry.path().size(), field.path().size())))
             .replaceFirst("^options\\.", "");
-    String was = value(from, field);
-    String now = value(to, field);
-    return !parts.has(to, field) || now.equals("null")
-        ? name + " removed"
-        : now.isEmpty() || now.equals(was)
-            ? name
-            : name + " " + (was.isEmpty() ? "" : was + " → ") + now;
+    List<String> was = items(tree(from, field));
+    List<String> now = items(tree(to, field));
+    String gone = was.stream().filter(one -> !now.contains(one)).collect(Collectors.joining(","));
+    String added = now.stream().filter(one -> !was.contains(one)).collect(Collectors.joining(","));
+    String change =
+        added.isEmpty()
+            ? (now.isEmpty() ? "removed" : gone.isEmpty() ? "" : "-" + gone)
+            : gone.isEmpty() ? (was.isEmpty() ? "" : "+") + added : gone + " → " + added;
+    return change.length() > LONGEST_VALUE || name.equals("description")
+        ? name
+        : ((name.equals(name(entry)) ? "" : name) + " " + oneLine(change)).strip();
+  }
+
+  /** Splits a list or a value with options, so that only what differs is named. */
+  private static List<String> items(@Nullable JsonTree value) {
+    return switch (value) {
+      case null -> List.of();
+      case JsonTree.Null _ -> List.of();
+      case JsonTree.Arr list ->
+          list.elements().stream().map(one -> String.join(" ", items(one))).toList();
+      case JsonTree.Obj object ->
+          object.members().stream()
+              .map(one -> one.name() + "=" + String.join(",", items(one.value())))
+              .toList();
+      case JsonTree.Text text -> List.of(RedactedValue.ofText(text.value()).split(","));
+      default -> List.of(value.describe());
+    };
   }
 
   private String name(Part entry) {
@@ -177,6 +198,7 @@ public final class CommitMessage {
           .flatMap(
               texts -> Stream.of("hostname", "name").map(key -> value(texts, entry.child(key))))
           .filter(name -> !name.isEmpty())
+          .map(name -> name + " (" + entry.words() + ")")
           .findFirst()
           .orElse("guest " + entry.words());
     }
@@ -191,20 +213,20 @@ public final class CommitMessage {
             ? file
             : entry.path().getLast()
                 + " in "
-                + (entry.path().getFirst().equals("profiles") ? "profiles" : file));
+                + (entry.path().size() > 1
+                    ? String.join(" ", entry.path().subList(0, entry.path().size() - 1))
+                        .replace('_', ' ')
+                    : file));
   }
 
-  /** Returns an empty text for a value that is missing, long or composite. */
+  /** Returns an empty text for a value that is missing. */
   private String value(Map<String, String> texts, Part part) {
+    return oneLine(String.join(",", items(tree(texts, part))));
+  }
+
+  private @Nullable JsonTree tree(Map<String, String> texts, Part part) {
     JsonParts found = parts.at(texts, part);
-    JsonTree tree = found == null ? null : found.value();
-    String text =
-        switch (tree) {
-          case null -> null;
-          case JsonTree.Flag _, JsonTree.Null _ -> tree.describe();
-          default -> tree.scalar();
-        };
-    return text == null || text.length() > LONGEST_VALUE ? "" : oneLine(text);
+    return found == null ? null : found.value();
   }
 
   private static String oneLine(String text) {

@@ -43,16 +43,16 @@ class AppliedTextsTest {
       delimiter = '|',
       textBlock =
           """
-          memory cores               | 101.cores | false | memory              | Change wiki: memory 256 → 512
-          memory cores               | none      | false | memory cores        | Change wiki: memory 256 → 512, cores 1 → 2
-          memory profile             | 102.swap  | true  | memory              | Change wiki: memory 256 → 512
+          memory cores               | 101.cores | false | memory              | Change wiki (101): memory 256 → 512
+          memory cores               | none      | false | memory cores        | Change wiki (101): memory 256 → 512, cores 1 → 2
+          memory profile             | 102.swap  | true  | memory              | Change wiki (101): memory 256 → 512
           profile                    | none      | false | profile             | Change small in profiles: swap 64 → 32
-          memory comment             | none      | false | memory              | Change wiki: memory 256 → 512
-          comment                    | none      | true  | comment             | Change vpn: // soon
-          memory password            | none      | true  | memory              | Change wiki: memory 256 → 512
-          memory passwordInNotes     | none      | true  | memory              | Change wiki: memory 256 → 512
-          memory newProfile newGuest | 103.*     | false | memory              | Change wiki: memory 256 → 512
-          cores newProfile newGuest  | 101.cores | false | newProfile newGuest | Add big in profiles; db
+          memory comment             | none      | false | memory              | Change wiki (101): memory 256 → 512
+          comment                    | none      | true  | comment             | Change vpn (102): // soon
+          memory password            | none      | true  | memory              | Change wiki (101): memory 256 → 512
+          memory passwordInNotes     | none      | true  | memory              | Change wiki (101): memory 256 → 512
+          memory newProfile newGuest | 103.*     | false | memory              | Change wiki (101): memory 256 → 512
+          cores newProfile newGuest  | 101.cores | false | newProfile newGuest | Add big in profiles, db (103)
           """)
   void onlyWhatIsInEffectIsCommitted(
       String edits, String waiting, boolean all, String expected, String subject) {
@@ -114,13 +114,13 @@ class AppliedTextsTest {
                 .text(false, List.of(adoption), List.of("1a2b")))
         .isEqualTo(
             """
-            Change wiki: cores 1 → 2; from Proxmox: wiki: memory 256 → 512
+            Change wiki (101); from Proxmox: change wiki (101)
 
             Applied:
-            - Change wiki: cores 1 → 2
+            - Change wiki (101): cores 1 → 2
 
             From Proxmox:
-            - Change wiki: memory 256 → 512
+            - Change wiki (101): memory 256 → 512
 
             PIVM-Run: 1a2b
             """);
@@ -133,5 +133,25 @@ class AppliedTextsTest {
       text = text.replace(edit.getFirst(), edit.getLast());
     }
     return Map.of(GuestTextJudge.FILE, text);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          access      | {"users": [%s]}                                   | ''  | {"id": "sam@pve"} | Add sam@pve in users
+          backup-jobs | {"backup_jobs": [{"id": "nightly", "vmid": [%s]}]} | 100 | 100, 108          | Change nightly in backup jobs: vmid +108
+          permissions | {"permissions": [%s]}                             | ''  | {"path": "/", "user": "sam@pve"} | Change permissions: path=/ user=sam@pve
+          """)
+  void theMessageNamesOtherKinds(String name, String text, String was, String now, String subject) {
+    String file = "cluster/" + name + ".json";
+    assertThat(
+            new CommitMessage(
+                    Map.of(file, text.replace("%s", was)),
+                    Map.of(file, text.replace("%s", now)),
+                    FieldSet.NONE)
+                .text(false, List.of(), List.of()))
+        .startsWith(subject + "\n");
   }
 }

@@ -89,6 +89,12 @@ public final class FolderCommits {
     untouched = untouched == null ? texts() : untouched;
   }
 
+  /** Commits all that is in effect, with the settings, as a plain apply does. */
+  public void commitAll() {
+    begin(Request.Reconcile.usual());
+    commit();
+  }
+
   /** Notes a request's result. */
   public void end(ApplyOutcome outcome, DeclaredResources declared) {
     RunResult run = outcome.run();
@@ -241,6 +247,11 @@ public final class FolderCommits {
                 "warning: "
                     + PrintableText.line(part.words())
                     + " wasn't committed, because it seems to hold a password. Take that out or use a secret, or commit it yourself."));
+    FieldSet left = judge.between(result.texts(), now);
+    if (result.withPasswords().isEmpty() && left != null && left.any(verified::covers)) {
+      workspace.remark(
+          "note: some of this is only committed with the unapplied edits in the same entry, list or profile.");
+    }
     return result.texts();
   }
 
