@@ -209,7 +209,11 @@ public final class DriftCommand implements Command {
                           ? "pivm gitops reset "
                           : keeps ? "pivm apply --revert " : "pivm apply ")
                       + change.vmid(),
-              watched ? "pivm gitops update " + change.vmid() : set + field.from(),
+              watched
+                  ? "pivm gitops update " + change.vmid()
+                  : field.path().equals("node")
+                      ? set + field.from()
+                      : "pivm import " + change.vmid(),
               (watched
                       ? "pivm gitops ignore " + change.vmid() + " " + field.path()
                       : "pivm guest set "
@@ -217,13 +221,28 @@ public final class DriftCommand implements Command {
                           + " ignore="
                           + ignored(planned.desired().guest(change.vmid()), name))
                   + "     no longer compared");
+          if (!watched && changedInProxmox(plan) > 1) {
+            call.printProgress("Declare all    pivm import     at a terminal");
+          }
           return;
         }
       }
     }
     if (!plan.changes().isEmpty()) {
       call.printProgress("\nNext: pivm plan     shows what an apply would change");
+      if (!watched && changedInProxmox(plan) > 0) {
+        call.printProgress(
+            "      pivm import     at a terminal, offers to keep the changes in Proxmox");
+      }
     }
+  }
+
+  private static long changedInProxmox(Plan plan) {
+    return plan.differences().stream()
+        .filter(one -> one.side() == Side.PROXMOX)
+        .map(Difference::about)
+        .distinct()
+        .count();
   }
 
   /** Returns the fields that the entry already ignores, plus one more. */

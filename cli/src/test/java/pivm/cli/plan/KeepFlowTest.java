@@ -228,6 +228,19 @@ class KeepFlowTest {
   }
 
   @Test
+  void theFirstPermissionIsReportedUntilItIsImported() throws IOException {
+    proxmox("POST /access/users userid eva@pve");
+    done("import users");
+    SafeFile.write(folder.resolve("cluster/permissions.json"), "{\"promises\": []}");
+    proxmox("PUT /access/acl path /vms/101 users eva@pve roles PVEVMUser");
+
+    done("apply --yes");
+    assertThat(done("apply --yes")).contains("pivm import permission/eva@pve:/vms/101");
+    done("import permission/eva@pve:/vms/101");
+    assertThat(done("apply --yes")).doesNotContain("eva@pve");
+  }
+
+  @Test
   void eachConflictCanHaveItsOwnAnswer() throws IOException {
     done("guest set wiki cores=2 memory=320");
     proxmox("PUT " + WIKI + "/config cores 3 memory 448");

@@ -21,6 +21,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.access.AccessRows;
 import pivm.engine.kinds.datacenter.access.PermissionRows;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
 import pivm.engine.kinds.guest.compare.GuestValues;
@@ -134,6 +135,14 @@ public final class ChangeSurvey {
     ClusterCollections.featured().forEach(row -> kinds.add(ResourceKinds.of(row)));
     if (!manager.declared().ifValid(ResourceKinds.NETWORK).isEmpty()) {
       kinds.add(ResourceKinds.NETWORK);
+    }
+    // Whoever declares access wants to hear of the first permission too.
+    if (AccessRows.FAMILY.rows().stream()
+        .anyMatch(row -> !manager.declared().ifValid(ResourceKinds.of(row)).isEmpty())) {
+      PermissionRows.FAMILY.rows().stream()
+          .map(ResourceKinds::of)
+          .filter(kind -> manager.declared().ifValid(kind).isEmpty())
+          .forEach(kinds::add);
     }
     return kinds;
   }
@@ -365,6 +374,15 @@ public final class ChangeSurvey {
         recent.last(
             change.address(),
             KeepRules.isPower(change) ? GuestValues.POWER : change.difference().field());
+    // The record leaves out what PIVM has done on this machine, such as from another checkout.
+    if (last == null
+        && change.address().isGuest()
+        && !change.isConflict()
+        && !change.isNew()
+        && !change.isDeleted()
+        && !KeepRules.isPower(change)) {
+      return change.from(new ProxmoxChange.Source(null, "outside this folder"));
+    }
     if (last == null || change.isDeleted() != (last.action() == ObservedChange.Action.REMOVED)) {
       return change;
     }
