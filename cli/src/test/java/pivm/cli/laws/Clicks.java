@@ -28,7 +28,7 @@ final class Clicks {
       pct stop {ct}
       qm set {vm} --cores 2
       qm set {vm} --name renamed
-      qm set {vm} --net0 virtio,bridge=vmbr0,tag=7
+      qm set {vm} --net0 virtio,bridge=vmbr0,link_down=1
       qm set {vm} --delete ostype
       qm set {vm} --delete scsi0
       pvesh set /pools --poolid laws --vms {vm}
