@@ -101,12 +101,8 @@ public final class ImportCommand implements Command {
       GuestManifests.of(call.workspace()).main();
     }
     try (ClusterManager manager = call.manager()) {
-      boolean plain =
-          call.parsed().parameters().isEmpty()
-              && terraform == null
-              && !call.output().json()
-              && Stream.of(ObjectsImport.ALL, "--minimal", "--print").noneMatch(call.parsed()::has);
-      if (!plain
+      if (!isPlain(call)
+          || call.output().json()
           || !(new Prompt(call).present() || call.parsed().has("--yes"))
           || declaresNothing(manager)
           || !KeepFlow.mayWrite(manager)) {
@@ -127,7 +123,13 @@ public final class ImportCommand implements Command {
     }
   }
 
-  private static boolean declaresNothing(ClusterManager manager) {
+  static boolean isPlain(CommandCall call) {
+    return call.parsed().parameters().isEmpty()
+        && call.parsed().given(TerraformHandover.OPTION) == null
+        && Stream.of(ObjectsImport.ALL, "--minimal", "--print").noneMatch(call.parsed()::has);
+  }
+
+  static boolean declaresNothing(ClusterManager manager) {
     return manager.declared().guests().guests().isEmpty()
         && ResourceKinds.COLLECTIONS.stream()
             .allMatch(kind -> manager.declared().ifValid(kind).isEmpty());

@@ -10,11 +10,13 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.keep.ChangeSurvey;
 import pivm.engine.manager.keep.UnappliedEdits;
 import pivm.engine.manager.kind.Adoption;
 import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.report.PrintableText;
 
 /**
@@ -37,6 +39,17 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
       }
     }
     return new ObjectsImport(call, named, guests);
+  }
+
+  /**
+   * A folder that keeps begins with the storages, pools and backup jobs, so that their changes
+   * show.
+   */
+  private boolean beginsKeeping(ClusterManager manager) {
+    return FolderKeys.keeps(call.settings())
+        && ImportCommand.isPlain(call)
+        && ImportCommand.declaresNothing(manager)
+        && ChangeSurvey.isPossible(manager);
   }
 
   /** True if the command also applies to guests. */
@@ -62,6 +75,11 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
                 ? SelectedResources.objects(manager, ClusterCollections.EVERY)
                 : List.<ObjectName>of());
     selected.addAll(named);
+    if (beginsKeeping(manager)) {
+      ClusterCollections.featured().stream()
+          .filter(row -> row.toSee().holds(inventory.rights()))
+          .forEach(row -> selected.add(new ObjectName(ResourceKinds.of(row), "")));
+    }
     List<Adoption> found = new ArrayList<>();
     for (ObjectName one : selected) {
       String id =

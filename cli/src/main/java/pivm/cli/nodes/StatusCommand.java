@@ -292,6 +292,9 @@ public final class StatusCommand implements Command {
     if (!report.isEmpty() || !report.waiting().isEmpty() || !report.coverage().complete()) {
       return "pivm plan";
     }
+    if (!planned.plan().comparison().kept().isEmpty()) {
+      return "pivm apply     offers to keep what has changed in Proxmox";
+    }
     if (!risks.isEmpty()) {
       String growth = growth(planned);
       boolean others = risks.stream().anyMatch(one -> one.cause() != ClusterHealth.Cause.DISK_FULL);

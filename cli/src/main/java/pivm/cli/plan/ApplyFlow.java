@@ -771,7 +771,7 @@ public final class ApplyFlow implements ApplyClient {
               ? delayed.text()
               : result.count(StepStatus.FAILED) > 0
                   ? "The configuration is as asked, although a step failed."
-                  : "Verified: "
+                  : (keep == null ? "Verified: " : keep.verified())
                       + (partial || request.isPartial()
                           ? (brief && request instanceof Request.Reconcile && isReversible()
                               ? "in effect. To go back: pivm undo"

@@ -154,9 +154,7 @@ public final class KeepFlow {
                         ? one.resolved()
                         : one)
                 .toList(),
-            asks
-                ? Set.of(Treatment.KEEP, Treatment.OFFER, Treatment.IMPORT)
-                : Set.of(Treatment.KEEP));
+            asks ? KeepScreen.AFTER_QUESTION : Set.of(Treatment.KEEP));
     ExitCode exit =
         call.printUnread(
             planned.plan().coverage().completeForApply()
@@ -272,6 +270,12 @@ public final class KeepFlow {
     return left == null || !leavesSome()
         ? left
         : new KeepScreen(call, screen.changes(), Set.of()).edits(left);
+  }
+
+  /** Commits, and returns the beginning of a verified run's last line. */
+  String verified() {
+    String id = manager.commits().commit();
+    return id == null ? "Verified: " : "Verified, and committed as " + id + ": ";
   }
 
   private boolean confirm() {

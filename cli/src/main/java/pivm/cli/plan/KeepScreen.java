@@ -1,10 +1,12 @@
 package pivm.cli.plan;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.kinds.keep.ProxmoxChange;
@@ -15,6 +17,8 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
@@ -78,20 +82,38 @@ record KeepScreen(CommandCall call, List<ProxmoxChange> changes, Set<Treatment> 
     Plan spared =
         (listed.isEmpty() ? whole : whole.only(one -> !listed.contains(one))).withoutSpared();
     Plan rest =
-        spared.withChanges(spared.changes().stream().filter(one -> !isListed(one)).toList());
+        spared.withChanges(
+            spared.changes().stream().flatMap(one -> Stream.ofNullable(unlisted(one))).toList());
     ReviewRequest review = planned.request().withPlan(rest);
     return planned.withReview(review, Rails.review(review));
   }
 
-  private boolean isListed(Change change) {
-    return change.action() == ChangeAction.REPORT
-        && change.reports()
-        && change.fields().stream()
-            .allMatch(field ->
-                changes.stream()
+  /**
+   * Takes the listed fields out of a change, unless the plan acts on them; null if none is left.
+   */
+  private @Nullable Change unlisted(Change change) {
+    boolean idle =
+        change.action() == ChangeAction.REPORT || change.action() == ChangeAction.PENDING;
+    List<FieldChange> rest = new ArrayList<>(change.fields());
+    boolean shorter =
+        rest.removeIf(field ->
+            (idle || field.effect() == ChangeEffect.REPORTED)
+                && changes.stream()
                     .anyMatch(one ->
                         one.address().equals(change.about().address())
                             && one.difference().concerns(field.path())));
+    return shorter && idle && rest.isEmpty()
+        ? null
+        : new Change(
+            change.kind(),
+            change.about(),
+            change.node(),
+            change.action(),
+            change.reason(),
+            rest,
+            change.notes(),
+            change.marked(),
+            change.facts());
   }
 
   /**

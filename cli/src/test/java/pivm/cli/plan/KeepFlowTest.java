@@ -106,6 +106,7 @@ class KeepFlowTest {
     done("guest set wiki backup_job=nightly");
     done("import backup-jobs");
     done("guest set vpn cores=2");
+    simulation.cluster().addBackup(101, "local", Duration.ofHours(7));
     proxmox("DELETE " + WIKI + " force 1");
     proxmox("POST /nodes/pve-1/qemu vmid 101 name photos description mine");
 
@@ -135,7 +136,9 @@ class KeepFlowTest {
     proxmox("PUT /nodes/pve-1/lxc/102/config memory 448");
 
     assertThat(typed(ExitCode.PARTLY_DONE, "import wiki vpn")).contains("guest forget 101", "448");
-    assertThat(typed(ExitCode.DONE, "apply", yes())).doesNotContain("left as it is");
+    assertThat(typed(ExitCode.DONE, "apply", yes()))
+        .contains("goes from the backup job nightly", "no backup")
+        .doesNotContain("left as it is");
 
     assertThat(text(ResourceKinds.BACKUP_JOBS)).doesNotContain("101");
     assertSettled();
@@ -212,16 +215,15 @@ class KeepFlowTest {
   }
 
   @Test
-  void aGuestThatLeftItsJobOrWasShutDownWaitsForAnImport() throws IOException {
+  void aGuestThatLeftItsJobOrWasShutDownIsNotKeptUnasked() throws IOException {
     proxmox("POST /cluster/backup id nightly vmid 101,102 storage local schedule 2099-01-01");
     done("guest set wiki backup_job=nightly");
     done("import backup-jobs");
     proxmox("PUT /cluster/backup/nightly vmid 102");
     proxmox("POST /nodes/pve-1/lxc/102/status/shutdown");
 
-    assertThat(typed(ExitCode.DONE, "apply"))
-        .contains("pivm import backup-job/nightly", "pivm import 102");
-    typed(ExitCode.DONE, "import", yes());
+    assertThat(done("apply --yes")).contains("pivm import 102 backup-job/nightly");
+    typed(ExitCode.DONE, "apply", yes());
     assertThat(text(ResourceKinds.GUESTS)).contains("nightly", "stopped");
     done("import backup-job/nightly");
     assertSettled();
@@ -238,6 +240,31 @@ class KeepFlowTest {
     assertThat(done("apply --yes")).contains("pivm import permission/eva@pve:/vms/101");
     done("import permission/eva@pve:/vms/101");
     assertThat(done("apply --yes")).doesNotContain("eva@pve");
+  }
+
+  @Test
+  void whatNoEntryDeclaresYetIsSeenToo() throws IOException {
+    done("guest add 130 type=vm hostname=blog memory=128 storage=local-lvm:1 state=running");
+    proxmox("POST /cluster/backup id nightly vmid 101 storage local schedule 2099-01-01");
+    done("apply --yes");
+    proxmox("PUT /nodes/pve-1/qemu/130/config onboot 1 vga qxl description private");
+    proxmox("PUT /cluster/backup/nightly prune-backups keep-daily=1 compress zstd");
+    proxmox("PUT /storage/local max-protected-backups 7");
+    simulation.cluster().addRawLine(102, "lxc.cgroup2.devices.allow: c 10:200 rwm");
+
+    assertThat(done("apply --yes"))
+        .contains("keep-daily=1", "10:200")
+        .doesNotContain("private", "waits");
+    assertThat(
+            text(ResourceKinds.GUESTS)
+                + text(ResourceKinds.BACKUP_JOBS)
+                + text(ResourceKinds.of(StorageRows.STORAGES)))
+        .contains("onboot:1", "qxl", "zstd", "max-protected-backups:7")
+        .doesNotContain("keep-daily", "10:200");
+
+    done("import vpn backup-job/nightly");
+    assertThat(text(ResourceKinds.GUESTS) + text(ResourceKinds.BACKUP_JOBS))
+        .contains("keep-daily", "10:200");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Notes;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
@@ -208,6 +209,18 @@ public final class CollectionImport {
       SortedMap<String, String> values = row.values(entry);
       values.putAll(row.rules().implied(object.id(), values));
       ImportedFields.OfObject adopted = fields.of(row.kind(), entry.text("id", ""));
+      for (String name :
+          adopted.completes() && edited.has(object.id())
+              ? plainValues(row, object.id(), row.values(declarable(entry))).keySet()
+              : Set.<String>of()) {
+        if (entry.has(name)
+            && adopted.takes(name)
+            && !object.settings().containsKey(name)
+            && !object.ignored().contains(name)
+            && !added.contains(entry)) {
+          edited.set(object.id(), name, entry.get(name));
+        }
+      }
       for (var setting : object.without(row, object.ignored()).settings().entrySet()) {
         if (!adopted.takes(setting.getKey())) {
           continue;
@@ -264,6 +277,26 @@ public final class CollectionImport {
     if (with != null && without != null && with.settings().equals(without.settings())) {
       edited.unset(id, field);
     }
+  }
+
+  /**
+   * Returns the values that can join an entry: no secrets, defaults, or members that guests may
+   * declare.
+   */
+  public static SortedMap<String, String> plainValues(
+      ClusterCollection row, String id, Map<String, String> all) {
+    var values = new TreeMap<>(all);
+    row.rules().dropDerived(id, values);
+    values
+        .entrySet()
+        .removeIf(one ->
+            !row.fields().containsKey(one.getKey())
+                || row.isSecret(one.getKey())
+                || one.getValue().equals(row.field(one.getKey()).unset())
+                || Notes.seemToHoldPassword(one.getKey(), one.getValue())
+                || (row.guestEnd() instanceof Membership members
+                    && members.field().equals(one.getKey())));
+    return values;
   }
 
   private static Json.Obj declarable(Json.Obj entry) {

@@ -64,7 +64,7 @@ public record KeepRules(
     }
     if (isPower(change) && !guest.template()) {
       return guest.running() || change.origin().user() != null
-          ? change.with(Treatment.IMPORT, "")
+          ? change.with(Treatment.OFFER, "")
           : change.with(Treatment.BY_NAME, "stopped, cause unknown");
     }
     if (change.key().equals("node") && (guest.byHa() || entry.pinned())) {

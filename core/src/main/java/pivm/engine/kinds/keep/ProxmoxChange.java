@@ -23,10 +23,9 @@ public record ProxmoxChange(
   public enum Treatment {
     /** With any apply by a person. */
     KEEP,
-    /** Only after a question, because an entry is lost. */
+    /** Only after a question, because an entry is lost, or it may not be meant to last. */
     OFFER,
-    /** Only with an import, since nothing shows that it is meant to last. */
-    IMPORT,
+
     /**
      * Only with an import that names its object, since it may be an intruder's or hold a secret.
      */

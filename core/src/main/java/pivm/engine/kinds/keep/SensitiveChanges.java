@@ -152,6 +152,8 @@ public final class SensitiveChanges {
       return HOOK;
     }
     return key.matches("args|(dev|virtiofs)\\d+")
+            || (key.startsWith("hostpci") && !value.contains("mapping="))
+            || (key.equals("features") && value.contains("mount="))
             || (key.equals(GuestConfig.RAW) && !RawLines.own(value).isEmpty())
             || (GuestDisk.isDisk(type, key) && GuestDisk.read(type, key, value).isPath())
         ? NODE

@@ -23,6 +23,7 @@ import pivm.engine.model.plan.Side;
 import pivm.engine.report.LineWrapper;
 import pivm.engine.report.OutputMedium;
 import pivm.engine.report.PrintableText;
+import pivm.proxmox.command.NodeCommand;
 
 /**
  * Formats the changes in Proxmox that a plan leaves alone.
@@ -56,7 +57,8 @@ public record KeptText(
         + section(
             "Changed in Proxmox, and left as it is",
             "!",
-            written.negate().and(one -> !one.isConflict()));
+            written.negate().and(one -> !one.isConflict()))
+        + advice();
   }
 
   private String section(String title, String sign, Predicate<ProxmoxChange> belongs) {
@@ -84,7 +86,11 @@ public record KeptText(
           "  " + sign + " " + name + " ".repeat(Math.max(0, width - name.length()) + 2),
           hanging,
           own.stream().map(this::words).distinct().collect(Collectors.joining(", ")) + origin(own));
-      Stream.concat(own.stream().map(ProxmoxChange::remark), own.stream().map(this::advice))
+      Stream.concat(
+              own.stream().map(ProxmoxChange::remark),
+              own.stream()
+                  .filter(one -> isLeft(one) && isDeletedGuest(one))
+                  .map(one -> "to remove its entry: pivm guest forget " + one.name()))
           .filter(one -> !one.isEmpty())
           .distinct()
           .forEach(one ->
@@ -156,17 +162,23 @@ public record KeptText(
     return words.isEmpty() ? "" : " (" + String.join(", ", words) + ")";
   }
 
-  private String advice(ProxmoxChange change) {
-    if (written.test(change)
-        || change.treatment() == Treatment.LEAVE
-        || (change.isConflict() && change.treatment() == Treatment.KEEP)) {
-      return "";
-    }
-    return change.isDeleted() && change.address().isGuest()
-        ? "to remove its entry: pivm guest forget " + change.name()
-        : "to keep it: pivm import "
-            + (change.name().matches("[\\w@:/.-]+")
-                ? change.name()
-                : "'" + change.name().replace("'", "'\\''") + "'");
+  private boolean isLeft(ProxmoxChange change) {
+    return !written.test(change)
+        && change.treatment() != Treatment.LEAVE
+        && !(change.isConflict() && change.treatment() == Treatment.KEEP);
+  }
+
+  private static boolean isDeletedGuest(ProxmoxChange change) {
+    return change.isDeleted() && change.address().isGuest();
+  }
+
+  private String advice() {
+    String names =
+        changes.stream()
+            .filter(one -> isLeft(one) && !isDeletedGuest(one))
+            .map(one -> NodeCommand.quoted(one.name()))
+            .distinct()
+            .collect(Collectors.joining(" "));
+    return names.isEmpty() ? "" : "  To keep that: pivm import " + PrintableText.line(names) + "\n";
   }
 }

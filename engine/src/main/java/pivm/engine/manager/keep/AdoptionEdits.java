@@ -66,7 +66,8 @@ public record AdoptionEdits(ClusterManager manager, Inventory seen) {
                         ? FieldSelection.ALL
                         : FieldSelection.of(
                             one.paths().stream().map(FieldSelection::key).toList())),
-            UnappliedEdits.fields(manager, others, one -> FieldSelection.of(one.paths())))
+            UnappliedEdits.fields(manager, others, one -> FieldSelection.of(one.paths())),
+            true)
         .withoutNotes(added)
         .limit(edits);
   }

@@ -9,15 +9,19 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -41,17 +45,23 @@ import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.RawLines;
+import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Difference;
+import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Side;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Hold;
+import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.request.Request;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.RedactedValue;
 
 /**
  * Finds the changes in Proxmox that a plan leaves alone, and the objects that are new there. It
@@ -69,6 +79,9 @@ public final class ChangeSurvey {
       Inventory inventory,
       Map<String, List<String>> familiar) {}
 
+  /** On a larger cluster, a plan doesn't read every guest again to look for new raw lines. */
+  private static final int MOST_READ_AGAIN = 100;
+
   private final ClusterManager manager;
   private final Request.Reconcile request;
   private final PlanningResult planned;
@@ -80,6 +93,7 @@ public final class ChangeSurvey {
   private final Map<String, List<String>> familiar = new HashMap<>();
   private final List<ProxmoxChange> changes = new ArrayList<>();
   private Inventory inventory;
+  private @Nullable Inventory complete;
   private @Nullable Timeline recent;
 
   private ChangeSurvey(
@@ -120,11 +134,21 @@ public final class ChangeSurvey {
     Set<String> noted = offers.read().known().keySet();
     Map<String, List<String>> ids = new HashMap<>();
     for (ResourceKind<?> kind : watched(manager)) {
-      ObjectListing listing = noted.contains(kind.word()) ? null : read(manager, kind, seen);
-      if (listing != null && listing.unread().isEmpty()) {
+      ObjectListing listing = read(manager, kind, seen);
+      ClusterCollection row = ClusterCollections.find(kind.word());
+      if (listing.unread().isEmpty()) {
         ids.put(kind.word(), List.copyOf(listing.existing().keySet()));
+        if (row != null) {
+          listing
+              .existing()
+              .forEach((id, values) -> {
+                var fields = new AddedFields(row, id, values);
+                ids.put(fields.key(), fields.marks(List.of()));
+              });
+        }
       }
     }
+    ids.keySet().removeAll(noted);
     offers.note(new Result(List.of(), List.of(), seen, ids), List.of(), List.of());
     OfferLog.noteDeclared(manager);
   }
@@ -195,12 +219,15 @@ public final class ChangeSurvey {
     differences.stream()
         .filter(one -> one.spared() && one.side() != Side.MANIFEST)
         .forEach(this::add);
+    if (request.resources().contains(ResourceKinds.GUESTS)) {
+      addRawLines();
+    }
     // Other manifests than the named ones may declare what seems new.
     boolean seesAll =
         manager.workspace().option("--manifest") == null
             || Files.isDirectory(manager.workspace().selectedManifests());
     if (request.guests().isEmpty() && request.resources().contains(ResourceKinds.GUESTS)) {
-      rules.deletedGuests().forEach(one -> changes.add(dated(one)));
+      rules.deletedGuests().forEach(one -> changes.add(dated(explained(one))));
       if (seesAll) {
         addNewGuests();
       }
@@ -283,6 +310,83 @@ public final class ChangeSurvey {
         : rules.ofObject(change, Map.of());
   }
 
+  private Inventory withRawLines() {
+    if (complete == null) {
+      complete = manager.connection().observer().observe(ObservationRequest.everything());
+    }
+    return complete;
+  }
+
+  private void addRawLines() {
+    for (DesiredGuest entry : planned.desired().only(request.guests()).guests()) {
+      if (RawLines.lacks(entry) && planned.plan().guests().isOwn(entry.vmid())) {
+        ObservedGuest guest =
+            (again || inventory.guests().size() <= MOST_READ_AGAIN ? withRawLines() : inventory)
+                .guest(entry.vmid());
+        String lines = guest == null ? null : RawLines.undeclared(entry, guest);
+        if (guest != null && lines != null) {
+          add(
+              new Difference(
+                  guest.asSubject(),
+                  GuestConfig.RAW,
+                  RedactedValue.of(GuestConfig.RAW, lines),
+                  null,
+                  Side.PROXMOX,
+                  true,
+                  List.of(GuestConfig.RAW)));
+        }
+      }
+    }
+  }
+
+  /**
+   * Only points to a restore if there may be a backup, and names the jobs whose entries lose the
+   * guest.
+   */
+  private ProxmoxChange explained(ProxmoxChange deleted) {
+    int vmid = deleted.address().vmid();
+    var storages = new TreeMap<String, SortedSet<String>>();
+    inventory.nodes().keySet().stream()
+        .filter(inventory::online)
+        .forEach(node ->
+            storages.put(
+                node,
+                inventory.storages().values().stream()
+                    .filter(one -> one.onNode(node) && one.content().contains("backup"))
+                    .map(Storage::id)
+                    .collect(Collectors.toCollection(TreeSet::new))));
+    Inventory read =
+        manager
+            .connection()
+            .observer()
+            .details(
+                inventory, PlanningNeeds.listed(storages).ofGuests(new TreeSet<>(Set.of(vmid))));
+    List<String> clauses = new ArrayList<>();
+    manager
+        .declared()
+        .ifValid(ResourceKinds.BACKUP_JOBS)
+        .objects()
+        .forEach((id, job) -> {
+          Map<String, String> values =
+              listing(ResourceKinds.BACKUP_JOBS).existing().getOrDefault(id, new TreeMap<>());
+          if (Stream.of("vmid", "exclude")
+              .anyMatch(list ->
+                  CollectionField.words(job.value(list)).contains(deleted.name())
+                      && !CollectionField.words(values.get(list)).contains(deleted.name()))) {
+            clauses.add("it also goes from the backup job " + id);
+          }
+        });
+    boolean moved = Objects.requireNonNull(planned.plan().guests().of(vmid)).elsewhere() != null;
+    clauses.add(
+        moved
+                || storages.size() < inventory.nodes().size()
+                || !read.unknown().isEmpty()
+                || KnownBackups.of(vmid, read).findAny().isPresent()
+            ? deleted.remark()
+            : "no backup of it was found");
+    return deleted.with(deleted.treatment(), String.join("; ", clauses));
+  }
+
   private void addNewGuests() {
     var vmids = new TreeSet<Integer>();
     Set<Integer> deleted =
@@ -301,9 +405,7 @@ public final class ChangeSurvey {
     if (vmids.isEmpty()) {
       return;
     }
-    // Only a reading of everything has the raw lines.
-    Inventory whole =
-        manager.connection().observer().observe(new ObservationRequest(vmids, true, null));
+    Inventory whole = withRawLines();
     var guests = new TreeMap<>(inventory.guests());
     for (int vmid : vmids) {
       ObservedGuest guest = whole.guest(vmid);
@@ -331,6 +433,19 @@ public final class ChangeSurvey {
         .existing()
         .forEach((id, values) -> {
           String name = new ObjectName(kind, id).toString();
+          if (row != null && !row.rules().isOwn(id)) {
+            var fields = new AddedFields(row, id, values);
+            List<Difference> added =
+                fields.since(
+                    log.known().get(fields.key()),
+                    manager.declared().ifValid(ResourceKinds.of(row)).entry(row, id));
+            added.stream()
+                .filter(one ->
+                    planned.plan().comparison().differences(one.about().address()).stream()
+                        .noneMatch(other -> other.concerns(one.field())))
+                .forEach(this::add);
+            familiar.put(fields.key(), fields.marks(added));
+          }
           if (changes.stream().anyMatch(one -> one.isNew() && one.name().equals(name))
               || (row == null ? "eth".equals(values.get("type")) : row.rules().isOwn(id))) {
             return;

@@ -154,7 +154,10 @@ public final class OfferLog {
             known.merge(
                 kind,
                 more,
-                (old, _) -> Stream.concat(old.stream(), more.stream()).distinct().toList()));
+                (old, _) ->
+                    kind.startsWith(AddedFields.PREFIX)
+                        ? more
+                        : Stream.concat(old.stream(), more.stream()).distinct().toList()));
         known.computeIfPresent(
             Address.GUESTS, (_, all) -> all.stream().filter(goneGuest.negate()).toList());
         return RecordCodec.COMMON.write(

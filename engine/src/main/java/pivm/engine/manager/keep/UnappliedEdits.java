@@ -128,7 +128,9 @@ public record UnappliedEdits(ClusterManager manager, List<Difference> difference
   /** Returns all other fields. */
   public ImportedFields rest() {
     return new ImportedFields(
-        RequestedFields.ALL, fields(manager, edits(), one -> FieldSelection.of(one.paths())));
+        RequestedFields.ALL,
+        fields(manager, edits(), one -> FieldSelection.of(one.paths())),
+        FolderKeys.keeps(manager.workspace().settings()));
   }
 
   /**

@@ -22,6 +22,7 @@ import pivm.engine.kinds.guest.compare.PartialValue;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -247,6 +248,10 @@ public final class EntryUpdate {
       fields.add(new FieldChange("node", guest.node(), entry.node(), ChangeEffect.NONE, ""));
     }
     if (entry.others() != DesiredGuest.Others.IGNORE) {
+      String raw = adopted.completes() ? RawLines.undeclared(entry, guest) : null;
+      if (raw != null) {
+        fields.add(new FieldChange(GuestConfig.RAW, raw, null, ChangeEffect.NONE, ""));
+      }
       if (entry.pool() == null && guest.pool() != null) {
         fields.add(new FieldChange("pool", guest.pool(), null, ChangeEffect.NONE, ""));
       }

@@ -23,14 +23,15 @@ import pivm.engine.model.plan.RequestedFields;
  * @param wanted whole keys
  * @param kept the keys and parts among them that keep their declared values, such as unapplied
  *     edits
+ * @param completes true to also take the raw lines and the objects' fields that no entry has yet
  */
-public record ImportedFields(RequestedFields wanted, RequestedFields kept) {
+public record ImportedFields(RequestedFields wanted, RequestedFields kept, boolean completes) {
   public static final ImportedFields ALL =
-      new ImportedFields(RequestedFields.ALL, RequestedFields.NONE);
+      new ImportedFields(RequestedFields.ALL, RequestedFields.NONE, false);
 
   /** The same for one object. */
-  public record OfObject(FieldSelection wanted, FieldSelection kept) {
-    public static final OfObject ALL = new OfObject(FieldSelection.ALL, FieldSelection.NONE);
+  public record OfObject(FieldSelection wanted, FieldSelection kept, boolean completes) {
+    public static final OfObject ALL = new OfObject(FieldSelection.ALL, FieldSelection.NONE, false);
 
     /** True if a key or part is taken, apart from the parts of it that are kept. */
     public boolean takes(String path) {
@@ -39,7 +40,7 @@ public record ImportedFields(RequestedFields wanted, RequestedFields kept) {
   }
 
   public OfObject of(ObjectKind kind, String id) {
-    return new OfObject(wanted.of(kind, id), kept.of(kind, id));
+    return new OfObject(wanted.of(kind, id), kept.of(kind, id), completes);
   }
 
   public OfObject ofGuest(int vmid) {
@@ -50,7 +51,8 @@ public record ImportedFields(RequestedFields wanted, RequestedFields kept) {
   public ImportedFields withoutNotes(Collection<Integer> vmids) {
     var notes = new TreeMap<String, FieldSelection>();
     vmids.forEach(vmid -> notes.put(vmid.toString(), FieldSelection.of(List.of(Notes.KEY))));
-    return new ImportedFields(wanted, kept.and(RequestedFields.of(ObjectKind.GUESTS, notes)));
+    return new ImportedFields(
+        wanted, kept.and(RequestedFields.of(ObjectKind.GUESTS, notes)), completes);
   }
 
   /** Cuts the edits of an import down to these fields. */

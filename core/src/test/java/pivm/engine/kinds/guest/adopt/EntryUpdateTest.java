@@ -46,7 +46,7 @@ final class EntryUpdateTest {
     Inventory seen = world.inventory();
     var fields =
         new ImportedFields.OfObject(
-            FieldSelection.of(List.of(wanted)), FieldSelection.of(List.of(kept)));
+            FieldSelection.of(List.of(wanted)), FieldSelection.of(List.of(kept)), false);
 
     EntryUpdate.Result result =
         new EntryUpdate(
