@@ -167,7 +167,6 @@ final class GuessedCommand {
    */
   @Nullable List<String> byNames(List<String> typed, Function<List<String>, String> kinds) {
     if (leading(typed) < 2
-        || synonyms.isNoun(typed.get(1))
         || synonyms.rules().stream()
             .noneMatch(rule -> rule.startsWith(List.of(NAMED, typed.getFirst())))) {
       return null;
@@ -176,7 +175,8 @@ final class GuessedCommand {
     List<String> names = typed.subList(1, leading(typed));
     // A line that has a meaning keeps it, unless that takes a node for a guest.
     if (usual != null
-        && (synonyms.isNoun(typed.getFirst()) || names.getFirst().matches("\\d.*|.*:.*"))) {
+        && (typed.stream().limit(2).anyMatch(synonyms::isNoun)
+            || names.getFirst().matches("\\d.*|.*:.*"))) {
       return null;
     }
     var line = new ArrayList<>(List.of(NAMED, typed.getFirst(), kinds.apply(names)));

@@ -19,7 +19,7 @@ final class ProxmoxArguments {
     words = new ArrayList<>(typed);
   }
 
-  /** Leaves the arguments as they are if they are valid for the command. */
+  /** Arguments that are valid for the command keep their meaning. */
   static List<String> translate(String command, List<String> typed) {
     var line = new ProxmoxArguments(typed);
     line.rewrite(command);

@@ -136,4 +136,28 @@ class EditOfferTest {
         .contains("New raw line lxc.cap.drop", "Removed raw line lxc.mount.entry")
         .doesNotContain("line lxc.cgroup2");
   }
+
+  @Test
+  void aListTakesAndLosesSingleWords() {
+    assertThat(type("backup-job set nightly vmid=+101", "", ExitCode.WRONG_USAGE))
+        .contains("may stand for all");
+    type("backup-job add weekly schedule=sun storage=tank vmid=100,101", "y\n", ExitCode.DONE);
+    assertThat(type("backup-job set weekly vmid=+102,103,-100", "", ExitCode.DONE))
+        .contains("100,101 → 101,102,103");
+    assertThat(type("backup-job set weekly vmid=+104", "", ExitCode.WRONG_USAGE))
+        .contains("but \"100,101\" in Proxmox");
+    assertThat(type("storage set tank content=+iso", "y\n", ExitCode.DONE))
+        .contains("backup → backup,iso");
+  }
+
+  @Test
+  void aFailedCreationLeavesItsVmidAndASizeNeedsNoStorage() throws IOException {
+    SafeFile.write(manifest, "{\"defaults\": {\"storage\": \"local-lvm\"}, \"guests\": []}");
+    type("add git --image debian-13 cores=many", "", ExitCode.BAD_MANIFEST);
+    type("add git --image debian-13 rootfs.size=2G", "", ExitCode.DONE);
+    assertThat(value(107, "rootfs")).isEqualTo("local-lvm:vm-107-disk-0,size=2G");
+    // The guest's name is also a noun of PIVM's commands.
+    assertThat(type("vzdump git --dry-run", "", ExitCode.DONE)).contains("backup to tank");
+    assertThat(type("backup git --dry-run", "", ExitCode.DONE)).contains("backup to tank");
+  }
 }

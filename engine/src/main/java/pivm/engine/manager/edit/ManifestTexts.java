@@ -426,7 +426,9 @@ public final class ManifestTexts {
           return EntryFields.set(
               ManifestEditor.add(text, added.entry()),
               vmid,
-              Stream.concat(kept.stream(), fields.stream()).toList());
+              source == null
+                  ? NewGuestDefaults.in(text).withStorage(fields)
+                  : Stream.concat(kept.stream(), fields.stream()).toList());
         });
     entries.complete(vmid, fields, source);
   }
