@@ -297,6 +297,9 @@ public final class ApplyFlow implements ApplyClient {
             || new PrivilegeOffer(call, manager).make(outcome().prepared().planned().reviewed()))) {
       exit = applied();
     }
+    if (exit == ExitCode.DONE && begun && request instanceof Request.Reconcile) {
+      new CopyExpiry(call, manager).noteNewSnapshots(outcome().prepared().planned());
+    }
     new WayBackOffer(call, manager).make(outcome(), off);
     RunResult run = outcome().run();
     if (manager.context().actor() instanceof Actor.Timer
@@ -601,7 +604,7 @@ public final class ApplyFlow implements ApplyClient {
   /** None of the changes needs its own approval, so one question covers the whole plan. */
   private PlanDecision start(PlanningResult planned) {
     var prompt = new Prompt(call).afterBriefPlan(brief);
-    if (offered && asTyped && !prompt.yes(EditOffer.QUESTION)) {
+    if (offered && asTyped && !EditOffer.isAccepted(call)) {
       return leave(ExitCode.UNCONFIRMED);
     }
     if (planned.answered() || !asks || asTyped) {

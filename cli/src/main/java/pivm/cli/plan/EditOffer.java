@@ -1,11 +1,13 @@
 package pivm.cli.plan;
 
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.CommandLineInterface;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
-import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -15,6 +17,7 @@ import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.order.DraftedEdit;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
@@ -30,9 +33,7 @@ import pivm.proxmox.ProxmoxException;
 public record EditOffer(CommandCall call, Request.Reconcile request) {
   static final String NO_APPLY = "--no-apply";
 
-  /** For a plan that does what was typed, and nothing more. */
-  static final String QUESTION =
-      "With " + CommandOptions.APPLY + ", PIVM wouldn't ask. Apply this?";
+  private static final String ALWAYS = "always";
 
   /** True if a person reads the output, and no option suggests a script. */
   public static boolean isAttended(CommandCall call) {
@@ -102,5 +103,26 @@ public record EditOffer(CommandCall call, Request.Reconcile request) {
     String typed =
         written.files().isEmpty() ? null : new Prompt(call).answer("Take the edit back? [Y/n] ");
     return typed != null && (typed.isEmpty() || Prompt.isYes(typed)) && written.undo().isEmpty();
+  }
+
+  /** Asks about a plan that does what was typed, and nothing more. */
+  static boolean isAccepted(CommandCall call) {
+    if (call.settings().flag(FolderKeys.APPLY_EDITS)) {
+      return true;
+    }
+    String typed =
+        new Prompt(call)
+            .answer(
+                "Answer \""
+                    + ALWAYS
+                    + "\" to apply such edits at once from now on.\nApply this? [y/N] ");
+    if (!ALWAYS.equalsIgnoreCase(typed)) {
+      return Prompt.isYes(typed);
+    }
+    var line = new ArrayList<>(List.of("config", "set", FolderKeys.APPLY_EDITS.path(), "true"));
+    Stream.ofNullable(call.parsed().given("--variables"))
+        .forEach(file -> line.add("--variables=" + file));
+    new CommandLineInterface(call.shell()).run(line.toArray(String[]::new));
+    return true;
   }
 }

@@ -289,7 +289,7 @@ public final class Prompt {
   private String words(Question question, ReviewRequest request) {
     return backupTerms(question, request)
         + (backsUp(question, request) && !call.parsed().has(BACKUP_FIRST)
-            ? "\nTo skip that, answer \"" + question.word() + NO_BACKUP + "\"."
+            ? "\nTo skip this new backup, answer \"" + question.word() + NO_BACKUP + "\"."
             : "")
         + "\nType "
         + question.word()

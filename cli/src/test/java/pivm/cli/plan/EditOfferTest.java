@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.cli.InProcess;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
+import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
@@ -153,11 +154,25 @@ class EditOfferTest {
   @Test
   void aFailedCreationLeavesItsVmidAndASizeNeedsNoStorage() throws IOException {
     SafeFile.write(manifest, "{\"defaults\": {\"storage\": \"local-lvm\"}, \"guests\": []}");
-    type("add git --image debian-13 cores=many", "", ExitCode.BAD_MANIFEST);
-    type("add git --image debian-13 rootfs.size=2G", "", ExitCode.DONE);
+    SafeFile.write(folder.resolve("variables.json"), "{\"rails\": {\"ramBasis\": \"used\"}}");
+    type("guest add git --image debian-13 cores=many", "", ExitCode.BAD_MANIFEST);
+    type("guest add git --image debian-13 rootfs.size=2G", "", ExitCode.DONE);
     assertThat(value(107, "rootfs")).isEqualTo("local-lvm:vm-107-disk-0,size=2G");
     // The guest's name is also a noun of PIVM's commands.
     assertThat(type("vzdump git --dry-run", "", ExitCode.DONE)).contains("backup to tank");
     assertThat(type("backup git --dry-run", "", ExitCode.DONE)).contains("backup to tank");
+  }
+
+  @Test
+  void alwaysOnlyEndsTheQuestionForPlainEdits() throws IOException {
+    SafeFile.write(folder.resolve("variables.json"), "{}\n");
+    script("config set " + SettingKeys.EXPIRE_COPIES.path() + " 7d");
+    assertThat(type("set 101 --cores 2", "always\n", ExitCode.DONE))
+        .containsOnlyOnce("?")
+        .contains("pivm snapshot 101 pre_automation_backup --delete");
+    assertThat(type("set 101 --cores 3", "", ExitCode.DONE)).doesNotContain("?", "--delete");
+    script("guest set 101 cores=4");
+    assertThat(value(101, "cores")).isEqualTo("3");
+    assertThat(type("set 101 state=stopped", "always\n", ExitCode.DONE)).contains("Declined");
   }
 }

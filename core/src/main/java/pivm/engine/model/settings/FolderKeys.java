@@ -29,7 +29,15 @@ public final class FolderKeys {
           null,
           "new guests that are only imported by name: tag:TAG, pool:POOL or 9000-9999, separated by commas");
 
-  static final List<SettingKey> ALL = List.of(MANUAL_CHANGES, AUTO_COMMIT, EXCLUDE);
+  public static final SettingKey APPLY_EDITS =
+      new SettingKey(
+          "folder",
+          "apply_edits",
+          new SettingType.Flag(),
+          "false",
+          "at a terminal, apply an edit without a question if its plan does just what was typed");
+
+  static final List<SettingKey> ALL = List.of(MANUAL_CHANGES, AUTO_COMMIT, EXCLUDE, APPLY_EDITS);
 
   private FolderKeys() {}
 
