@@ -234,7 +234,7 @@ class OwnLoginTest extends GrantingFixture {
     declare("users", "{'id': 'anna@pve', 'groups': []}");
     InProcess timer = service("timer:nightly");
     assertThat(ended(ExitCode.UNCONFIRMED, timer.run("apply", "--yes")))
-        .contains("waits for a person")
+        .contains("Once a person approves")
         .doesNotContain("pveum");
     grant("pivm@pve", "Administrator", "/");
     writes.clear();
