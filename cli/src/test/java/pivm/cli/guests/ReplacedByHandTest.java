@@ -243,4 +243,15 @@ class ReplacedByHandTest extends GuestsFixture {
     api("DELETE", "qemu/160");
     assertThat(said("plan")).doesNotContain("pivm rebuild");
   }
+
+  @Test
+  void anActionOnTheNewGuestLeavesTheOldEntryAlone() {
+    replace("photos");
+    api("POST", "lxc/100/status/start");
+
+    assertThat(said("guest stop 100 --yes"))
+        .contains("stays as it is", "is another guest")
+        .doesNotContain("now says");
+    assertThat(said("status")).doesNotContain("hasn't finished");
+  }
 }

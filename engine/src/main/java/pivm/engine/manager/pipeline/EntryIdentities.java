@@ -58,10 +58,11 @@ public final class EntryIdentities {
 
   /** Reads some guests, for a command that has no plan. */
   public static EntryIdentities read(PipelineContext context, Collection<Integer> vmids) {
-    return new EntryIdentities(
-        context,
-        context.observer().observe(ObservationRequest.of(new TreeSet<>(vmids))),
-        new Pipeline(context).options().before());
+    return in(context, context.observer().observe(ObservationRequest.of(new TreeSet<>(vmids))));
+  }
+
+  public static EntryIdentities in(PipelineContext context, Inventory seen) {
+    return new EntryIdentities(context, seen, new Pipeline(context).options().before());
   }
 
   public Inventory seen() {
@@ -115,14 +116,30 @@ public final class EntryIdentities {
             .distinct()
             .toList()) {
       GuestIdentity known = matches.isOwn(vmid) ? before.identity(vmid) : null;
-      if (known != null
-          && known.type() == GuestType.LXC
-          && known.seen() != null
-          && reader.wasDestroyed(vmid, known.seen())) {
+      if (known != null && isDestroyedContainer(vmid, known)) {
         found.compute(vmid, (_, _) -> of(Objects.requireNonNull(all.guest(vmid)), known.asGone()));
       }
     }
     return new GuestMatches(found, Set.of(), matches.isMassLoss());
+  }
+
+  private boolean isDestroyedContainer(int vmid, GuestIdentity known) {
+    return known.type() == GuestType.LXC
+        && known.seen() != null
+        && reader.wasDestroyed(vmid, known.seen());
+  }
+
+  /** Says why an entry must not follow the guest with its VMID; null if it may. */
+  public @Nullable String refusal(DesiredGuest entry) {
+    ObservedGuest guest = seen.guest(entry.vmid());
+    GuestIdentity known = before.identity(entry.vmid());
+    GuestMatch match =
+        of(
+            entry,
+            known != null && isDestroyedContainer(entry.vmid(), known) ? known.asGone() : known);
+    return guest != null && match != null && match.fate().mayBeAnother()
+        ? match.refusal(guest)
+        : null;
   }
 
   private boolean isMassLoss(DesiredState all) {
@@ -246,7 +263,7 @@ public final class EntryIdentities {
    */
   public static DesiredState withoutReplaced(
       PipelineContext context, DesiredState all, Inventory seen) {
-    var identities = new EntryIdentities(context, seen, new Pipeline(context).options().before());
+    var identities = in(context, seen);
     return new DesiredState(
         all.guests().stream()
             .filter(entry -> {
