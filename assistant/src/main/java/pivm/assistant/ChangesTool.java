@@ -17,13 +17,9 @@ import pivm.engine.manager.observed.TimelineRow;
 import pivm.engine.manager.observed.TimelineUndos;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
-import pivm.engine.memory.Run;
-import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.report.NameList;
 import pivm.engine.report.OthersText;
-import pivm.engine.run.activity.ActivityEntry;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.reason.GuestReasons;
@@ -31,7 +27,6 @@ import pivm.gitops.reason.ManifestCommits;
 import pivm.gitops.reason.ObjectReasons;
 import pivm.gitops.reason.ReasonFinder;
 import pivm.gitops.reason.ReasonText;
-import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /** {@code list_changes}: lists all changes, whether or not they were made with PIVM. */
@@ -51,7 +46,7 @@ record ChangesTool(ToolContext context) {
     var history =
         new ChangeHistory(context, find, TimelineUndos.of(all, manager.undoneSince(from)));
     for (TimelineRow row : all.rows()) {
-      if (row.run() == null || row.logged() == null || !isSafetySnapshot(row.logged(), row.run())) {
+      if (!row.isSafetySnapshot()) {
         history.add(row);
       }
     }
@@ -84,25 +79,6 @@ record ChangesTool(ToolContext context) {
     lines.addAll(listed);
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("changes", Json.array(history.changes())).build());
-  }
-
-  /**
-   * Each change causes up to four safety snapshot tasks. Listing these tasks would drown out the
-   * changes themselves.
-   */
-  private static boolean isSafetySnapshot(ActivityEntry entry, Run run) {
-    Upid task = Upid.parse(entry.task());
-    return task != null
-        && task.type().endsWith("snapshot")
-        && !entry.failed()
-        && run.steps().stream()
-            .flatMap(step -> step.intents().stream())
-            .allMatch(sent ->
-                switch (sent.operation()) {
-                  case Operation.TakeSnapshot take -> OwnSnapshot.isName(take.name());
-                  case Operation.DeleteSnapshot delete -> OwnSnapshot.isName(delete.name());
-                  default -> true;
-                });
   }
 
   /**

@@ -52,11 +52,12 @@ public final class ChangesCommand implements Command {
 
       Timeline all = manager.changes().timeline(since);
       List<TimelineRow> rows =
-          all.rows().stream()
-              .filter(selected(call.parsed().parameters(), manager, all))
-              .filter(row -> !call.parsed().has("--others") || !row.isPivms())
-              .filter(row -> isBy(row, call.parsed().text("--by")))
-              .toList();
+          (call.output().json() ? all.rows() : all.brief())
+              .stream()
+                  .filter(selected(call.parsed().parameters(), manager, all))
+                  .filter(row -> !call.parsed().has("--others") || !row.isPivms())
+                  .filter(row -> isBy(row, call.parsed().text("--by")))
+                  .toList();
       var undos = TimelineUndos.of(all, manager.undoneSince(since));
       if (call.output().json()) {
         call.output().json(Json.array(rows.stream().map(undos::json).toList()));
@@ -149,12 +150,17 @@ public final class ChangesCommand implements Command {
       table.row(
           row.when(dates),
           PrintableText.line(row.who()),
-          PrintableText.line(row.sentence()) + (row.failed() ? " (failed)" : "") + undos.note(row),
+          PrintableText.line(
+              row.sentence() + (row.failed() ? " (failed)" : "") + undos.noteWithReason(row)),
           row.id());
     }
     call.output().table(table.build());
     if (rows.stream().anyMatch(undos::isOpen)) {
       call.printProgress("\nTo get old values back: pivm undo ID");
+      if (rows.stream().anyMatch(row -> row.id().isEmpty())) {
+        call.printProgress(
+            "A row without an ID is only in Proxmox's logs, which have no old values.");
+      }
     }
   }
 }

@@ -3,6 +3,7 @@ package pivm.cli.laws;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -359,5 +360,80 @@ class ChangesTest {
         "pivm guest set 100 ha.state=ignored --apply --yes",
         "qm migrate 100 pve-2");
     assertThat(observed("")).contains("guests/100 node pve-1 pve-2");
+  }
+
+  @Test
+  void runsShowTheirBackupsTheValuesOfRollbacksAndOneSafetySnapshot() {
+    scene.prepare(
+        "pivm guest set --direct 101 cpulimit=1 --yes",
+        "alter wait 2",
+        "pivm guest set --direct 101 cpulimit=2 --yes");
+    assertThat(rows("101")).anyMatch(row -> row.text("what", "").equals("snapshot removed"));
+    assertThat(pivm("changes 101")).contains("snapshot taken").doesNotContain("snapshot removed");
+    scene.prepare(
+        "pivm guest backup 101 --storage local --yes",
+        "pct set 101 --cpulimit 3",
+        "pivm rollback 101 --yes");
+    assertThat(pivm("changes 101"))
+        .containsOnlyOnce("backed up to local")
+        .contains("rolled back to a snapshot: cpulimit 3 → 1 ");
+  }
+
+  @Test
+  void aGuestHasOneNameAndARowSaysWhyItHasNoUndo() {
+    scene.prepare("pct set 101 --hostname wiki");
+    rows("");
+    scene.prepare("pct set 101 --hostname docs", "pct resize 101 rootfs +1G", "qm clone 100 190");
+    assertThat(pivm("changes 101"))
+        .contains("101 docs:", "(no undo: disks can't shrink)")
+        .doesNotContain("101 wiki");
+    assertThat(pivm("changes 190")).contains("probably root@pam", "created (no undo:");
+    scene.prepare("pct stop 101", "pct destroy 101");
+    assertThat(pivm("changes 101")).contains("only a backup").doesNotContain("101 wiki");
+  }
+
+  @Test
+  void aChangeWithoutALogIsNotDatedAtItsSighting() {
+    scene.prepare("pivm import 101", "pct set 101 --memory 300", "alter wait 2");
+    assertThat(pivm("apply --keep --yes")).contains("300 MiB (after ");
+  }
+
+  @Test
+  void theOldestChangesGoWhenTheRecordIsTooLarge() throws IOException {
+    scene.prepare("pct set 101 --cpulimit 2");
+    List<String> newest = observed("");
+    Path log = file(".log");
+    List<Path> older =
+        Stream.of(2, 3)
+            .map(days ->
+                log.resolveSibling(
+                    testbed.now().minus(Duration.ofDays(days)).toEpochMilli() + ".log"))
+            .toList();
+    for (Path one : older) {
+      try (var sparse = new RandomAccessFile(one.toFile(), "rw")) {
+        sparse.setLength(32 << 20);
+      }
+    }
+    new ObservedStore(FileStores.all(folder.resolve("state")).getFirst())
+        .put(List.of(), testbed.now());
+    assertThat(older).filteredOn(Files::exists).containsExactly(older.getFirst());
+    Files.delete(older.getFirst());
+    assertThat(observed("")).isEqualTo(newest);
+  }
+
+  @Test
+  void anEntryDoesNotFollowASuccessorWithItsNameAndMacAddress() {
+    String marks =
+        "pct set 101 --hostname wiki --net0 name=eth0,bridge=vmbr0,hwaddr=BC:24:11:AA:BB:CC";
+    scene.prepare(
+        marks,
+        "pct stop 101",
+        "pivm import 101",
+        "alter wait 2",
+        "pct destroy 101",
+        "pct stop 120",
+        "pct clone 120 101",
+        marks);
+    assertThat(pivm("guest start 101 --yes")).contains("stays as it is").doesNotContain("now says");
   }
 }

@@ -118,10 +118,7 @@ public final class ObservedText {
 
   /** Returns the time, or the span in which it happened: {@code 17 Dec 09:05–09:20}. */
   public static String when(ObservedChange change, DateText dates) {
-    ObservedChange.Author author = change.author();
-    return author != null && author.certain()
-        ? dates.moment(author.at())
-        : span(change.after(), change.seen(), dates);
+    return span(change.earliest(), change.latest(), dates);
   }
 
   public static String span(Instant after, Instant seen, DateText dates) {

@@ -32,7 +32,7 @@ public record TroubleText(DateText dates) {
             + (ObservedChange.isId(change.id()) ? "change " : "run ")
             + change.id()
             + ", "
-            + dates.moment(change.at())
+            + ObservedText.span(change.earliest(), change.latest(), dates)
             + ")";
   }
 

@@ -34,9 +34,13 @@ public record ProxmoxChange(
     LEAVE
   }
 
-  /** Each is null if it is unknown. */
-  public record Source(@Nullable Instant time, @Nullable String user) {
-    public static final Source UNKNOWN = new Source(null, null);
+  /**
+   * The time and user are null if they are unknown.
+   *
+   * @param exact false if the change was made at some point after that time
+   */
+  public record Source(@Nullable Instant time, boolean exact, @Nullable String user) {
+    public static final Source UNKNOWN = new Source(null, true, null);
   }
 
   public static ProxmoxChange of(Difference difference, String name) {

@@ -106,6 +106,19 @@ public record ObservedChange(
     return author == null ? seen : author.at();
   }
 
+  /** True if a log has the time of the change. Otherwise only its span is known. */
+  public boolean isDated() {
+    return author != null && author.certain();
+  }
+
+  public Instant earliest() {
+    return isDated() ? at() : after;
+  }
+
+  public Instant latest() {
+    return isDated() ? at() : seen;
+  }
+
   /** Finds a field, also by one of its parts such as {@code net0.tag}. */
   public @Nullable Field field(String path) {
     return fields.stream()

@@ -190,6 +190,15 @@ public record ObservedUndo(ObservedChange change, boolean isPossible, List<UndoR
     return isPossible ? null : remains.getFirst().what();
   }
 
+  /** Like {@link #whyNot}, without what the change's own row says. */
+  public @Nullable String brieflyWhyNot() {
+    String why = whyNot();
+    if (why != null && change.object().isGuest() && change.action() != Action.CHANGED) {
+      return isDestruction(change) ? "only a backup brings it back" : "only settings go back";
+    }
+    return why == null ? null : why.replaceFirst("^.*?: ", "").replaceFirst(", and .*", "");
+  }
+
   /** Returns what a plan has to list. It finds a destroyed guest's backup by itself. */
   public List<UndoRemainder> remainsBesidePlan() {
     return isDestruction(change) ? List.of() : remains;

@@ -221,7 +221,8 @@ public record ClusterHealth(
    *
    * @param id of an observed change, or of a run
    */
-  public record Preceding(String id, String subject, String what, Instant at) {}
+  public record Preceding(
+      String id, String subject, String what, Instant earliest, Instant latest) {}
 
   public ClusterHealth {
     risks = List.copyOf(risks);

@@ -151,10 +151,11 @@ public record KeptText(
   /** Names a user only if all of an object's changes are theirs. */
   private String origin(List<ProxmoxChange> own) {
     List<String> words = new ArrayList<>();
+    boolean exact = own.stream().allMatch(one -> one.origin().exact());
     own.stream()
         .flatMap(one -> Stream.ofNullable(one.origin().time()))
-        .max(Comparator.naturalOrder())
-        .ifPresent(time -> words.add(screen.dates().since(time)));
+        .max(exact ? Comparator.naturalOrder() : Comparator.reverseOrder())
+        .ifPresent(time -> words.add((exact ? "" : "after ") + screen.dates().since(time)));
     String user = own.getFirst().origin().user();
     if (user != null && own.stream().allMatch(one -> user.equals(one.origin().user()))) {
       words.add(user);

@@ -1,7 +1,6 @@
 package pivm.engine.manager.keep;
 
 import java.nio.file.Files;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -496,17 +495,16 @@ public final class ChangeSurvey {
         && !change.isNew()
         && !change.isDeleted()
         && !KeepRules.isPower(change)) {
-      return change.from(new ProxmoxChange.Source(null, "outside this folder"));
+      return change.from(new ProxmoxChange.Source(null, true, "outside this folder"));
     }
     if (last == null || change.isDeleted() != (last.action() == ObservedChange.Action.REMOVED)) {
       return change;
     }
     ObservedChange.Author author = last.author();
-    // A change that this very reading has found may be of any age.
-    boolean timed = author != null || last.after().plus(Duration.ofHours(1)).isAfter(last.seen());
     return change.from(
         new ProxmoxChange.Source(
-            timed ? last.at() : null,
+            last.earliest(),
+            last.isDated(),
             author == null
                 ? null
                 : author.pivm()

@@ -7,11 +7,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.Run;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.identity.GuestTasks;
 import pivm.engine.model.identity.SameGuest;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.run.activity.ActivityEntry;
@@ -91,7 +94,7 @@ final class EarlierGuests {
   }
 
   /** Returns the name that an entry's guest had. */
-  String name(ActivityEntry entry) {
+  String name(ActivityEntry entry, @Nullable Run run) {
     if (!include(entry) && seen.guest(entry.vmid()) != null) {
       return entry.subject();
     }
@@ -99,6 +102,24 @@ final class EarlierGuests {
         .filter(one -> !one.at().isBefore(entry.at()))
         .map(ObservedChange::name)
         .findFirst()
+        .or(() ->
+            Stream.ofNullable(run)
+                .flatMap(one -> one.changes().stream())
+                .filter(one ->
+                    entry.vmid() > 0 && one.about().address().equals(Address.guest(entry.vmid())))
+                .map(one -> one.about().text())
+                .findFirst())
         .orElse(include(entry) ? "earlier guest " + entry.vmid() : entry.subject());
+  }
+
+  /** Returns the last name of an object that may be gone. */
+  String name(ObservedChange change) {
+    return removed.getOrDefault(change.object().vmid(), List.of()).reversed().stream()
+        .filter(one ->
+            one.object().equals(change.object())
+                && (one.id().equals(change.id()) || one.seen().isAfter(change.seen())))
+        .findFirst()
+        .orElse(change)
+        .name();
   }
 }

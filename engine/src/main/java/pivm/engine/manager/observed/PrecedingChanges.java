@@ -138,7 +138,8 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
                                 change.with(
                                     change.fields().stream().limit(MOST_FIELDS).toList(), null),
                                 false),
-                            change.at())));
+                            change.earliest(),
+                            change.latest())));
   }
 
   private Stream<Candidate> ofRuns(Set<ObjectKey> objects, Instant since) {
@@ -171,6 +172,7 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
                       Run.shortId(run.id()),
                       name,
                       ObservedText.what(fields, false),
+                      write.until(),
                       write.until())));
         }
       }

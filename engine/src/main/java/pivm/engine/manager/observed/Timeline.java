@@ -2,8 +2,13 @@ package pivm.engine.manager.observed;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.datacenter.acme.AcmeRows;
@@ -33,6 +38,28 @@ public record Timeline(List<TimelineRow> rows, List<ClusterActivity.Gap> unread)
         rows,
         Stream.concat(unread.stream(), more.stream().map(one -> new ClusterActivity.Gap(one, null)))
             .toList());
+  }
+
+  /** Returns the rows with only one for each safety snapshot that a run has renewed. */
+  public List<TimelineRow> brief() {
+    Set<TimelineRow> extra = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (List<TimelineRow> tasks :
+        rows.stream()
+            .filter(TimelineRow::isSafetySnapshot)
+            .collect(
+                Collectors.groupingBy(
+                    row -> Objects.requireNonNull(row.run()).id() + " " + row.vmid()))
+            .values()) {
+      List<TimelineRow> taken =
+          tasks.stream()
+              .filter(row -> Objects.requireNonNull(row.logged()).isTask("(qm|vz)snapshot"))
+              .toList();
+      if (taken.size() > 1) {
+        extra.addAll(tasks);
+        extra.remove(taken.getFirst());
+      }
+    }
+    return rows.stream().filter(row -> !extra.contains(row)).toList();
   }
 
   /** Returns the log entries, without those of earlier guests. */

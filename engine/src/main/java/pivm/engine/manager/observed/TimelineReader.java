@@ -19,10 +19,12 @@ import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.memory.observed.OwnWrite;
 import pivm.engine.memory.observed.RecordedValues;
+import pivm.engine.memory.observed.RollbackValues;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.run.activity.ActivityEntry;
+import pivm.engine.run.activity.ActivityType;
 import pivm.engine.run.activity.ClusterActivity;
 import pivm.engine.run.activity.LoggedAuthors;
 import pivm.engine.run.activity.TaskRuns;
@@ -74,9 +76,9 @@ record TimelineReader(ClusterConnection connection, Store store, Inventory seen)
               ? sight.wouldShow(change.object(), change.values())
               : !past || seesAll)) {
         String name =
-            guest == null || past || change.object().isGuest()
-                ? change.name()
-                : "firewall of " + guest.subject();
+            guest == null || past
+                ? earlier.name(change)
+                : (change.object().isGuest() ? "" : "firewall of ") + guest.subject();
         rows.add(
             new TimelineRow(name, entry, shown, null, List.of(), OtherMachines.made(shown), past));
       } else if (entry != null) {
@@ -99,14 +101,15 @@ record TimelineReader(ClusterConnection connection, Store store, Inventory seen)
         rows.add(
             new TimelineRow(
                 seesAll
-                    ? earlier.name(entry)
+                    ? earlier.name(entry, run)
                     : past ? "earlier guest " + entry.vmid() : entry.subject(),
                 entry,
                 null,
                 run,
                 run == null
                     ? List.of()
-                    : values(entry, writes.computeIfAbsent(run.id(), _ -> OwnWrite.of(run, false))),
+                    : values(
+                        entry, run, writes.computeIfAbsent(run.id(), _ -> OwnWrite.of(run, false))),
                 run == null && elsewhere.made(entry),
                 past));
       }
@@ -150,7 +153,12 @@ record TimelineReader(ClusterConnection connection, Store store, Inventory seen)
   }
 
   /** Returns the old and new values of a run's edit, which Proxmox's logs lack. */
-  private List<FieldChange> values(ActivityEntry entry, List<OwnWrite> writes) {
+  private List<FieldChange> values(ActivityEntry entry, Run run, List<OwnWrite> writes) {
+    if (entry.type() == ActivityType.ROLLED_BACK) {
+      return entry.failed() || !ObjectKey.guest(entry.vmid()).toSee(Map.of()).holds(seen.rights())
+          ? List.of()
+          : RollbackValues.of(run, entry.vmid());
+    }
     for (OwnWrite write : writes) {
       ObjectKey object = write.object();
       List<String> fields = write.sent().stream().map(FieldChange::path).toList();

@@ -11,10 +11,13 @@ import pivm.engine.memory.Run;
 import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.report.DateText;
 import pivm.engine.report.ObservedText;
 import pivm.engine.run.activity.ActivityEntry;
+import pivm.engine.run.activity.ActivityType;
 import pivm.proxmox.json.Json;
 
 /**
@@ -75,6 +78,22 @@ public record TimelineRow(
             : !key.id().startsWith("guest:") && subject.equals(key.subject().text());
   }
 
+  /** True for each of the up to four tasks that take or renew a run's safety snapshot. */
+  public boolean isSafetySnapshot() {
+    return run != null
+        && logged != null
+        && logged.isTask(".*snapshot")
+        && !failed()
+        && run.steps().stream()
+            .flatMap(step -> step.intents().stream())
+            .allMatch(sent ->
+                switch (sent.operation()) {
+                  case Operation.TakeSnapshot take -> OwnSnapshot.isName(take.name());
+                  case Operation.DeleteSnapshot delete -> OwnSnapshot.isName(delete.name());
+                  default -> true;
+                });
+  }
+
   public boolean failed() {
     return logged != null && logged.failed();
   }
@@ -101,9 +120,11 @@ public record TimelineRow(
    */
   public String what(boolean freeText) {
     if (observed == null) {
+      ActivityEntry entry = Objects.requireNonNull(logged);
       return ofRun.isEmpty()
-          ? Objects.requireNonNull(logged).description()
-          : ObservedText.what(ofRun, freeText);
+          ? entry.description()
+          : (entry.type() == ActivityType.ROLLED_BACK ? entry.description() + ": " : "")
+              + ObservedText.what(ofRun, freeText);
     }
     String values = ObservedText.what(observed, freeText);
     if (logged == null || logged.task().isEmpty() || logged.isTask("qmconfig|vzsnapshot")) {

@@ -2,6 +2,7 @@ package pivm.engine.manager.observed;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.Run;
@@ -40,6 +41,17 @@ public record TimelineUndos(List<ObservedChange> fates, Map<String, String> undo
   public String note(TimelineRow row) {
     String run = undoneBy(row);
     return run == null ? "" : " (undone by run " + Run.shortId(run) + ")";
+  }
+
+  /** Like {@link #note}, but also says why an observed change can't be undone. */
+  public String noteWithReason(TimelineRow row) {
+    if (row.observed() == null || undoneBy(row) != null || isOpen(row)) {
+      return note(row);
+    }
+    return " (no undo: "
+        + Objects.requireNonNullElse(
+            ObservedUndo.of(row.observed(), fates).brieflyWhyNot(), "the guest was replaced")
+        + ")";
   }
 
   public Json.Obj json(TimelineRow row) {

@@ -23,6 +23,7 @@ import pivm.engine.memory.observed.ObservedChange.Author;
 import pivm.engine.memory.observed.ObservedChange.Field;
 import pivm.engine.memory.observed.RecordedValues;
 import pivm.engine.model.operation.BootDevices;
+import pivm.proxmox.GuestType;
 
 /** Finds the entries in Proxmox's logs that made observed changes. Each entry makes at most one. */
 public final class LoggedAuthors {
@@ -34,6 +35,7 @@ public final class LoggedAuthors {
   private final Map<String, ActivityEntry> byChange = new HashMap<>();
   private final Predicate<ActivityEntry> byPivm;
   private final Duration ahead;
+  private final List<ActivityEntry> clones;
 
   /**
    * @param entries newest first, without those of known runs
@@ -44,6 +46,8 @@ public final class LoggedAuthors {
         entries.stream()
             .filter(one -> !one.failed())
             .collect(Collectors.groupingBy(ActivityEntry::vmid));
+    this.clones =
+        entries.stream().filter(one -> !one.failed() && one.isTask("(qm|vz)clone")).toList();
     this.byPivm = byPivm;
     this.ahead =
         entries.isEmpty() || entries.getFirst().at().isBefore(now)
@@ -138,11 +142,29 @@ public final class LoggedAuthors {
                 whole.after(),
                 whole.seen());
     if (entry == null) {
-      return part.with(fields, null);
+      return part.with(fields, cloner(part));
     }
     use(part, entry);
     return part.with(
         fields, new Author(entry.by(), entry.at(), entry.task(), certain, byPivm.test(entry)));
+  }
+
+  /** A clone's task only names its source, so it keeps its own row, and proves nothing. */
+  private @Nullable Author cloner(ObservedChange change) {
+    if (!change.object().isGuest() || change.action() != ObservedChange.Action.ADDED) {
+      return null;
+    }
+    String type = change.guestType() == GuestType.LXC ? "vzclone" : "qmclone";
+    List<ActivityEntry> possible =
+        clones.stream()
+            .filter(one ->
+                isDuring(one, change) && one.isTask(type) && one.vmid() != change.object().vmid())
+            .toList();
+    if (possible.stream().map(ActivityEntry::by).distinct().count() != 1) {
+      return null;
+    }
+    ActivityEntry last = possible.getFirst();
+    return new Author(last.by(), last.at(), last.task(), false, byPivm.test(last));
   }
 
   private void use(ObservedChange change, ActivityEntry entry) {
@@ -253,10 +275,11 @@ public final class LoggedAuthors {
   }
 
   private List<ActivityEntry> during(ObservedChange change) {
-    return entries(change)
-        .filter(one ->
-            !one.at().isBefore(change.after().minus(SKEW))
-                && !one.at().isAfter(change.seen().plus(ahead)))
-        .toList();
+    return entries(change).filter(one -> isDuring(one, change)).toList();
+  }
+
+  private boolean isDuring(ActivityEntry entry, ObservedChange change) {
+    return !entry.at().isBefore(change.after().minus(SKEW))
+        && !entry.at().isAfter(change.seen().plus(ahead));
   }
 }

@@ -1,6 +1,7 @@
 package pivm.engine.run.activity;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +29,8 @@ import pivm.proxmox.GuestType;
 /**
  * Searches the journals of PIVM's runs for the container edits, updates and node maintenance that
  * PIVM performed. Proxmox records these changes neither as a task nor in the cluster log
- * (pve-container, src/PVE/API2/LXC/Config.pm).
+ * (pve-container, src/PVE/API2/LXC/Config.pm). It also lists their backups, which the task logs
+ * don't tell from those of scheduled jobs.
  */
 final class OwnEdits {
 
@@ -79,6 +81,19 @@ final class OwnEdits {
                 work.description().done(),
                 false,
                 run.id()));
+      }
+      if (operation instanceof Operation.Backup backup) {
+        entries.add(
+            new ActivityEntry(
+                step.intents().getLast().at().truncatedTo(ChronoUnit.SECONDS),
+                user,
+                backup.vmid(),
+                name.apply(backup.vmid()).replaceFirst("^\\S+", backup.type().manifestName()),
+                ActivityType.BACKED_UP.words() + " to " + backup.storage(),
+                false,
+                step.upids().isEmpty() ? run.id() : step.upids().getLast(),
+                ActivityType.BACKED_UP,
+                List.of()));
       }
       if (!step.upids().isEmpty()
           || changed.isEmpty()

@@ -202,7 +202,7 @@ public final class HistoryApi {
                 row.earlier() ? 0 : row.vmid(),
                 filter.text(row.sentence())
                     + (when.equals(view.dates().moment(row.at())) ? "" : " (" + when + ")")
-                    + read.undos().note(row),
+                    + filter.text(read.undos().noteWithReason(row)),
                 row.failed(),
                 read.undos().isOpen(row) && new UndoRights(rights).allow(observed)
                     ? row.id()
