@@ -147,12 +147,21 @@ public record PlannedFields(DeclaredResources declared) {
    */
   FieldSet openEdits(Plan plan) {
     Set<Difference> waiting = Set.copyOf(plan.comparison().waiting());
-    Predicate<Difference> isOpen = one -> one.side() != Side.PROXMOX && !waiting.contains(one);
+    Predicate<Difference> isOpen =
+        one -> one.side() != Side.PROXMOX && !waiting.contains(one) && !isUndeclared(one);
     FieldSet others = differing(plan, isOpen.negate());
     // Changes name whole keys, and differences name their parts.
     return unapplied(plan)
         .only(one -> one.isWhole() ? !others.covers(one) : !others.touches(one))
         .and(differing(plan, isOpen));
+  }
+
+  /** What was taken out of the manifests, and is only reported now, leaves nothing to apply. */
+  private static boolean isUndeclared(Difference one) {
+    return one.spared()
+        && (one.declared() == null
+            || (one.field().equals(Difference.EXISTENCE)
+                && Difference.ABSENT.equals(one.declared())));
   }
 
   private FieldSet differing(Plan plan, Predicate<Difference> test) {
