@@ -34,6 +34,4 @@ for argument in "$@"; do
     --updates | --updates=*) manifest=() ;;
   esac
 done
-pivm=$here/../../pivm
-[[ -f $pivm ]] || pivm=pivm # Only an installation has the program in its folder.
-exec "$pivm" update containers --yes "${manifest[@]}" "$@"
+exec "$here/../../pivm" update containers --yes "${manifest[@]}" "$@"

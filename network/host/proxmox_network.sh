@@ -35,6 +35,4 @@ for argument in "$@"; do
     --manifest | --manifest=*) manifest=() ;;
   esac
 done
-pivm=$here/../../pivm
-[[ -f $pivm ]] || pivm=pivm # Only an installation has the program in its folder.
-exec "$pivm" network apply --yes "${manifest[@]}" "$@"
+exec "$here/../../pivm" network apply --yes "${manifest[@]}" "$@"

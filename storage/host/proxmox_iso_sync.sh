@@ -33,6 +33,4 @@ for argument in "$@"; do
     --manifest | --manifest=*) manifest=() ;;
   esac
 done
-pivm=$here/../../pivm
-[[ -f $pivm ]] || pivm=pivm # Only an installation has the program in its folder.
-exec "$pivm" images sync --yes "${manifest[@]}" "$@"
+exec "$here/../../pivm" images sync --yes "${manifest[@]}" "$@"

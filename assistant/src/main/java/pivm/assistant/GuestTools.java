@@ -17,9 +17,7 @@ import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ChangeSummary;
-import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.Side;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.rails.PendingChange;
@@ -123,11 +121,10 @@ record GuestTools(ToolContext context) {
 
   private Json.Obj data(ObservedGuest guest, GuestState state, @Nullable GuestConfig config)
       throws InterruptedException {
-    Coverage coverage = context.report().coverage();
     List<Json.Obj> differences =
         context.report().changes().stream()
             .filter(change -> Objects.equals(change.vmid(), guest.vmid()))
-            .map(change -> PlanData.change(change, coverage, context.seen()))
+            .map(change -> PlanData.change(change, context.seen()))
             .toList();
     Json.Builder values = Json.object();
     List<Json> pending = new ArrayList<>();
@@ -149,10 +146,7 @@ record GuestTools(ToolContext context) {
       if (Objects.equals(change.vmid(), guest.vmid())) {
         for (FieldChange field : change.fields()) {
           if (field.effect() != ChangeEffect.PENDING) {
-            Side side = context.report().coverage().comparison().side(change, field);
-            lines.add(
-                ToolPlanText.field(field, " now, git says ")
-                    + (side == Side.UNKNOWN ? "" : " (changed in " + side.shown() + ")"));
+            lines.add(ToolPlanText.field(field, " now, git says "));
           }
         }
       }

@@ -31,10 +31,6 @@ final class Processes {
     this.work = work;
   }
 
-  Path work() {
-    return work;
-  }
-
   /**
    * A finished process.
    *

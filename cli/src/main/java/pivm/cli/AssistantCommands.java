@@ -66,13 +66,7 @@ final class AssistantCommands {
    */
   private static final Set<String> FOR_PEOPLE =
       Set.of(
-          "uninstall",
-          "kit renew",
-          "guest console",
-          "guest forget",
-          "guest identify",
-          "network confirm",
-          "approve");
+          "uninstall", "kit renew", "guest console", "guest forget", "network confirm", "approve");
 
   private AssistantCommands() {}
 

@@ -27,11 +27,10 @@ public final class StayingOptions {
   }
 
   /** Reads the options, and asks a person about the other guests that can't leave a node. */
-  public static StayingGuests choose(
-      CommandCall call, ClusterManager manager, String node, boolean restarts)
+  public static StayingGuests choose(CommandCall call, ClusterManager manager, String node)
       throws InterruptedException {
     StayingGuests given = read(call, manager);
-    if (!asks(call) || (restarts && !manager.maintenance().keepsQuorumWithout(node))) {
+    if (!asks(call)) {
       return given;
     }
     var emptying = new Request.Maintenance(node, false, "", given, false);

@@ -3,7 +3,6 @@ package pivm.cli.plan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,26 +23,20 @@ import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
-import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.model.plan.Side;
-import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.TextTable;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.DriftLog.Field;
+import pivm.engine.run.history.SyncedValues;
 
 /** {@code pivm drift}: shows the differences field by field, with the commands to resolve them. */
 public final class DriftCommand implements Command {
-
-  private static final List<String> COLUMNS =
-      List.of("Guest", "Node", "Field", "Is", "Declared", "Effect", "Side");
 
   private final FollowedCluster followed;
 
@@ -73,17 +66,20 @@ public final class DriftCommand implements Command {
     SortedMap<Field, Instant> since;
     SortedMap<Field, String> authors = new TreeMap<>();
     boolean watched;
-    boolean keeps;
+    SyncedValues synced;
     PromiseReport promises;
     DeclaredIn source = followed.declaredIn(call);
     try (ClusterManager manager = followed.manager(call)) {
       watched = GitSource.of(manager.context().store()) != null;
-      PreparedPlan prepared = manager.plan(SelectedResources.toPlan(call, manager).keeping(false));
+      PreparedPlan prepared = manager.plan(SelectedResources.toPlan(call, manager));
       planned = prepared.planned();
       manager.openRestarts().forEach(one -> call.printProgress(one + "."));
       since = since(planned, manager);
       promises = PromiseReport.read(manager, planned.inventory());
-      keeps = FolderKeys.keeps(manager.workspace().settings());
+      if (manager.context().actor() instanceof Actor.Human) {
+        prepared.recordSynced(manager.context().store());
+      }
+      synced = SyncedValues.of(manager.context().store());
       if (!since.isEmpty() && call.format() == CommandCall.Format.TABLE) {
         authors = authors(planned, manager);
       }
@@ -103,7 +99,7 @@ public final class DriftCommand implements Command {
       promises.problems().forEach(one -> call.output().line(one.sentence()));
     }
     if (call.format() != CommandCall.Format.TABLE) {
-      call.output().table(forPrograms(plan, promises, call.output().json()));
+      call.output().table(forPrograms(plan, promises));
     } else if (none && plan.coverage().complete()) {
       boolean onlyPromises = plan.coverage().declared() == 0 && !promises.results().isEmpty();
       call.output()
@@ -112,11 +108,11 @@ public final class DriftCommand implements Command {
                   ? promises.totals() + " Nothing else is declared here."
                   : PlanPrinter.report(planned).status());
     } else {
-      var table = new DriftTable(plan, since, authors);
+      var table = new DriftTable(plan, planned.inventory(), since, authors, synced);
       call.output().line(answer(plan, source) + table.edits());
       call.output().line("");
       call.output().table(table.forPeople(source, call.output().dates()));
-      answers(call, planned, watched, keeps);
+      answers(call, planned, watched, synced);
     }
     return ExitCode.of(
         List.of(
@@ -185,13 +181,14 @@ public final class DriftCommand implements Command {
    * @param watched true if the cluster follows git, so that changes are proposed
    */
   private static void answers(
-      CommandCall call, PlanningResult planned, boolean watched, boolean keeps) {
+      CommandCall call, PlanningResult planned, boolean watched, SyncedValues synced) {
     Plan plan = planned.plan();
     for (Change change : plan.changes()) {
       for (FieldChange field : change.compared()) {
         String name = SETTABLE.get(field.path());
         boolean settable = name != null && field.from() != null && field.to() != null;
-        boolean edited = plan.comparison().side(change, field) == Side.MANIFEST;
+        boolean edited =
+            synced.side(change, field, planned.inventory()) == SyncedValues.Side.MANIFEST;
         if (change.vmid() != null && (watched || (settable && !edited))) {
           String set = "pivm guest set " + change.vmid() + " " + name + "=";
           Hold hold = planned.request().activeHold(change.vmid());
@@ -204,16 +201,8 @@ public final class DriftCommand implements Command {
               watched,
               field.path().equals("node")
                   ? "pivm guest migrate " + change.vmid() + " " + field.to()
-                  : release
-                      + (watched
-                          ? "pivm gitops reset "
-                          : keeps ? "pivm apply --revert " : "pivm apply ")
-                      + change.vmid(),
-              watched
-                  ? "pivm gitops update " + change.vmid()
-                  : field.path().equals("node")
-                      ? set + field.from()
-                      : "pivm import " + change.vmid(),
+                  : release + (watched ? "pivm gitops reset " : "pivm apply ") + change.vmid(),
+              watched ? "pivm gitops update " + change.vmid() : set + field.from(),
               (watched
                       ? "pivm gitops ignore " + change.vmid() + " " + field.path()
                       : "pivm guest set "
@@ -221,28 +210,13 @@ public final class DriftCommand implements Command {
                           + " ignore="
                           + ignored(planned.desired().guest(change.vmid()), name))
                   + "     no longer compared");
-          if (!watched && changedInProxmox(plan) > 1) {
-            call.printProgress("Declare all    pivm import     at a terminal");
-          }
           return;
         }
       }
     }
     if (!plan.changes().isEmpty()) {
       call.printProgress("\nNext: pivm plan     shows what an apply would change");
-      if (!watched && changedInProxmox(plan) > 0) {
-        call.printProgress(
-            "      pivm import     at a terminal, offers to keep the changes in Proxmox");
-      }
     }
-  }
-
-  private static long changedInProxmox(Plan plan) {
-    return plan.differences().stream()
-        .filter(one -> one.side() == Side.PROXMOX)
-        .map(Difference::about)
-        .distinct()
-        .count();
   }
 
   /** Returns the fields that the entry already ignores, plus one more. */
@@ -265,62 +239,41 @@ public final class DriftCommand implements Command {
   }
 
   /** Other programs parse this output, so the format and the column titles must not change. */
-  private static TextTable forPrograms(Plan plan, PromiseReport promises, boolean withSides) {
-    List<List<String>> rows = new ArrayList<>();
-    plan.changes().forEach(change -> rows(change, plan.comparison(), rows));
+  private static TextTable forPrograms(Plan plan, PromiseReport promises) {
+    TextTable.Builder table = TextTable.of("Guest", "Node", "Field", "Is", "Declared", "Effect");
+    plan.changes().forEach(change -> rows(change, table));
     for (Obstacle obstacle : plan.obstacles()) {
-      String side =
-          plan.comparison().differences(obstacle.about().address()).stream()
-              .map(Difference::side)
-              .reduce(Side::and)
-              .map(Side::word)
-              .orElse("");
-      rows.add(List.of(obstacle.subject(), "", "", "", "", obstacle.sentence(), side));
+      table.row(obstacle.subject(), "", "", "", "", obstacle.sentence());
     }
     for (UnreadPart unseen : plan.coverage().unseen()) {
-      rows.add(List.of(unseen.subject(), "", "", "not known", "", unseen.reason(), ""));
+      table.row(unseen.subject(), "", "", "not known", "", unseen.reason());
     }
     promises
         .problems()
         .forEach(one ->
-            rows.add(
-                List.of(
-                    "promise",
-                    "",
-                    "",
-                    one.isBroken() ? "broken" : "not known",
-                    one.promise(),
-                    one.finding(),
-                    "")));
-    int columns = COLUMNS.size() - (withSides ? 0 : 1);
-    TextTable.Builder table = TextTable.of(COLUMNS.subList(0, columns).toArray(String[]::new));
-    rows.forEach(row -> table.row(row.subList(0, columns).toArray(String[]::new)));
+            table.row(
+                "promise",
+                "",
+                "",
+                one.isBroken() ? "broken" : "not known",
+                one.promise(),
+                one.finding()));
     return table.build();
   }
 
-  private static void rows(Change change, Comparison sides, List<List<String>> rows) {
+  private static void rows(Change change, TextTable.Builder table) {
     String node = change.node() == null ? "" : change.node();
     if (change.fields().isEmpty()) {
-      rows.add(
-          List.of(
-              change.subject(),
-              node,
-              "",
-              "",
-              change.action().word(),
-              "",
-              sides.side(change, null).word()));
+      table.row(change.subject(), node, "", "", change.action().word(), "");
     }
     for (FieldChange field : change.fields()) {
-      rows.add(
-          List.of(
-              change.subject(),
-              node,
-              field.path(),
-              field.from() == null ? "" : field.recorded(field.from()),
-              field.to() == null ? "" : field.recorded(field.to()),
-              field.effect().word(),
-              sides.side(change, field).word()));
+      table.row(
+          change.subject(),
+          node,
+          field.path(),
+          field.from() == null ? "" : field.recorded(field.from()),
+          field.to() == null ? "" : field.recorded(field.to()),
+          field.effect().word());
     }
   }
 }

@@ -82,10 +82,9 @@ final class TimerNotices {
     }
   }
 
-  /** Records the latest changes, and reports what is broken, and gaps in the backups. */
+  /** Reports what is broken, and gaps in the backups. */
   static void health(CommandCall call, ClusterManager manager, Inventory seen)
       throws InterruptedException {
-    manager.changes().keepCurrent(seen);
     HealthNotices.send(
         manager,
         seen,

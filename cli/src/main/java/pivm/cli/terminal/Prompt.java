@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -30,8 +31,6 @@ public final class Prompt {
   /** Requests a backup of everything that will be destroyed. */
   public static final String BACKUP_FIRST = "--backup-first";
 
-  private static final String NO_BACKUP = " without backup";
-
   private final CommandCall call;
   private final boolean present;
 
@@ -56,7 +55,7 @@ public final class Prompt {
       call.printReason("\nNothing was changed: without a terminal, this needs --yes.");
       return false;
     }
-    return confirmed(isYes(answer(typeYes(question))));
+    return confirmInPerson(question);
   }
 
   /** Like {@link #confirmPlan}, where nothing can be lost, so that a y is enough. */
@@ -64,43 +63,20 @@ public final class Prompt {
     if (call.parsed().has("--yes") || !present()) {
       return confirmPlan(question);
     }
-    return confirmed(yes(question));
+    boolean confirmed = yes(question);
+    if (!confirmed) {
+      call.printReason("Declined. Nothing was changed.");
+    }
+    return confirmed;
   }
 
   /** Asks for a confirmation that only a person at the terminal can give. */
   public boolean confirmInPerson(String question) {
-    return confirmed(Question.YES.equals(inFull(answer(typeYes(question)), Question.YES)));
-  }
-
-  private String typeYes(String question) {
-    return (brief ? "" : "\n") + question + " Type yes: ";
-  }
-
-  private boolean confirmed(boolean agreed) {
-    if (!agreed) {
-      call.printReason("Declined. Nothing was changed.");
+    if ("yes".equals(answer((brief ? "" : "\n") + question + " Type yes: "))) {
+      return true;
     }
-    return agreed;
-  }
-
-  /** True for y and yes, in any case. */
-  public static boolean isYes(@Nullable String typed) {
-    return "y".equalsIgnoreCase(typed) || Question.YES.equalsIgnoreCase(typed);
-  }
-
-  /** Somebody who agrees with another word than the required one hasn't declined. */
-  private @Nullable String inFull(@Nullable String typed, String word) {
-    return isYes(typed) && !word.equals(typed)
-        ? ask("That isn't enough here. Type " + word + " to approve: ")
-        : typed;
-  }
-
-  /** A y is enough for restarts, which lose nothing. */
-  private @Nullable String answerTo(List<Question> questions, String text) {
-    String typed = ask(text);
-    return isYes(typed) && questions.stream().allMatch(Question::restart)
-        ? Question.YES
-        : inFull(typed, questions.getFirst().word());
+    call.printReason("Declined. Nothing was changed.");
+    return false;
   }
 
   /** For questions that follow a brief plan, which a single one needn't repeat. */
@@ -193,8 +169,7 @@ public final class Prompt {
     String list =
         plain.stream().map(one -> "  " + one.question() + "\n").collect(Collectors.joining());
     String typed =
-        answerTo(
-            plain,
+        ask(
             "\n"
                 + list
                 + (window == null ? "" : "For the next window (" + window + "), pick.\n")
@@ -207,7 +182,8 @@ public final class Prompt {
   }
 
   private Answer approved(Question question, @Nullable String typed, ReviewRequest request) {
-    return Answer.typed(question, Answer.When.NOW, typed).withBackup(backsUp(question, request));
+    return Answer.typed(question, Answer.When.NOW, typed)
+        .withBackup(backupFirst(question, request));
   }
 
   /** Returns the steps that the user declined to approve. */
@@ -217,22 +193,21 @@ public final class Prompt {
     return plan.withWrites(steps);
   }
 
-  /** Asks the user to confirm by typing the required word. */
+  /**
+   * Asks the user to confirm by typing the required word, then offers a backup of anything that
+   * would be destroyed.
+   */
   private Answer confirm(Question question, ReviewRequest request) {
     return confirm(question, request, true);
   }
 
   private Answer confirm(Question question, ReviewRequest request, boolean withSentence) {
     String typed =
-        answerTo(
-            List.of(question),
-            ((withSentence ? question.question() : "") + words(question, request)).stripLeading());
+        ask(
+            ((withSentence ? question.question() : "")
+                    + words(question, request, call.parsed().has(BACKUP_FIRST)))
+                .stripLeading());
     declined |= "no".equals(typed);
-    if ((question.word() + NO_BACKUP).equals(typed)
-        && backsUp(question, request)
-        && !call.parsed().has(BACKUP_FIRST)) {
-      return Answer.typed(question, Answer.When.NOW, question.word());
-    }
     return question.isApprovedBy(typed)
         ? approved(question, typed, request)
         : Answer.inThisRun(question, Answer.When.NEVER);
@@ -268,7 +243,6 @@ public final class Prompt {
               answers.isEmpty()
                   ? "\nApprove this? Type yes to approve or no to decline: "
                   : "\nApprove the rest? Type yes to approve, or no to decline the whole plan: ");
-      typed = inFull(typed, Question.YES);
       declined |= "no".equals(typed);
       return Question.YES.equals(typed) ? answers : null;
     }
@@ -280,28 +254,42 @@ public final class Prompt {
     return declined;
   }
 
-  /** What is destroyed is backed up first if possible, unless the answer says otherwise. */
-  private boolean backsUp(Question question, ReviewRequest request) {
+  /**
+   * Offers a backup of anything that would be destroyed, unless the command line already requests
+   * backups of everything.
+   */
+  private boolean backupFirst(Question question, ReviewRequest request) {
     BackupFirst.Offer offer = BackupFirst.offer(question, request);
-    return offer != null && (offer.possible() || call.parsed().has(BACKUP_FIRST));
+    if (offer == null || call.parsed().has(BACKUP_FIRST)) {
+      return offer != null;
+    }
+    if (!offer.possible()) {
+      return false;
+    }
+    String typed =
+        answer(
+            "Back up "
+                + question.name()
+                + " first? "
+                + offer.terms()
+                + "\nIf the backup fails, nothing is destroyed. [Y/n] ");
+    // Just pressing Enter must never cause data loss.
+    return typed == null || !typed.toLowerCase(Locale.ROOT).startsWith("n");
   }
 
-  private String words(Question question, ReviewRequest request) {
-    return backupTerms(question, request)
-        + (backsUp(question, request) && !call.parsed().has(BACKUP_FIRST)
-            ? "\nTo skip this new backup, answer \"" + question.word() + NO_BACKUP + "\"."
-            : "")
+  private static String words(Question question, ReviewRequest request, boolean backedUp) {
+    return backupTerms(question, request, backedUp)
         + "\nType "
         + question.word()
         + " to approve, or press Enter to decline: ";
   }
 
-  private static String backupTerms(Question question, ReviewRequest request) {
+  private static String backupTerms(Question question, ReviewRequest request, boolean backedUp) {
     BackupFirst.Offer offer = BackupFirst.offer(question, request);
     return offer == null
         ? ""
         : offer.possible()
-            ? "\n" + offer.statement()
+            ? (backedUp ? "\n" + offer.statement() : "")
             : "\nIt can't be backed up first: " + offer.refusal() + ".";
   }
 
@@ -311,8 +299,7 @@ public final class Prompt {
    */
   private Answer restart(Question question, @Nullable String window) {
     String typed =
-        answerTo(
-            List.of(question),
+        ask(
             question.question()
                 + "\nType now"
                 + (window == null ? "" : ", window (" + window + ")")
@@ -329,7 +316,8 @@ public final class Prompt {
 
   /** Asks a question whose default answer is no. */
   public boolean yes(String question) {
-    return isYes(answer((brief ? "" : "\n") + question + " [y/N] "));
+    String typed = answer((brief ? "" : "\n") + question + " [y/N] ");
+    return typed != null && (typed.equalsIgnoreCase("y") || typed.equalsIgnoreCase("yes"));
   }
 
   /**
@@ -365,7 +353,7 @@ public final class Prompt {
                 ? "\nAdd " + BACKUP_FIRST + " to make a backup before anything is destroyed."
                 : ""));
     for (Question question : call.parsed().has(BACKUP_FIRST) ? open : List.<Question>of()) {
-      String terms = backupTerms(question, planned.request()).strip();
+      String terms = backupTerms(question, planned.request(), true).strip();
       if (!terms.isEmpty()) {
         call.printProgress(question.name() + ": " + terms);
       }

@@ -87,7 +87,7 @@ class OwnLoginTest extends GrantingFixture {
         actor ->
             ClusterManager.open(
                 workspace, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-        ConfiguredEndpoints.named(workspace),
+        ConfiguredEndpoints.named(workspace.settings()),
         "test",
         TimeSource.system());
   }
@@ -234,7 +234,7 @@ class OwnLoginTest extends GrantingFixture {
     declare("users", "{'id': 'anna@pve', 'groups': []}");
     InProcess timer = service("timer:nightly");
     assertThat(ended(ExitCode.UNCONFIRMED, timer.run("apply", "--yes")))
-        .contains("Once a person approves")
+        .contains("waits for a person")
         .doesNotContain("pveum");
     grant("pivm@pve", "Administrator", "/");
     writes.clear();

@@ -103,7 +103,7 @@ class SameEditTest extends GitScene {
             actor ->
                 ClusterManager.open(
                     followed, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-            ConfiguredEndpoints.named(followed),
+            ConfiguredEndpoints.named(followed.settings()),
             "test",
             TimeSource.system())) {
       page.proposeBy(

@@ -60,9 +60,7 @@ class InitTest {
     InProcess.Result made = typing("\n").run("init", "--no-git");
     assertThat(made.exit()).as(made.toString()).isEqualTo(ExitCode.DONE);
     assertThat(made.err()).contains("thin provisioning and snapshots", "[ceph]");
-    assertThat(manifest())
-        .containsIgnoringWhitespaces(
-            "\"defaults\": {\"storage\": \"ceph\", \"others\": \"report\"}");
+    assertThat(manifest()).containsIgnoringWhitespaces("\"defaults\": {\"storage\": \"ceph\"}");
     assertThat(nobody().run("validate").exit()).isEqualTo(ExitCode.DONE);
     assertThat(nobody().run("fmt", "--check").exit()).isEqualTo(ExitCode.DONE);
   }
@@ -76,7 +74,7 @@ class InitTest {
   @Test
   void thePersonMayWantNone() throws IOException {
     typing("none\n").run("init", "--no-git");
-    assertThat(manifest()).doesNotContain("storage");
+    assertThat(manifest()).doesNotContain("defaults");
   }
 
   @Test

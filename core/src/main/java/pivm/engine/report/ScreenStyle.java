@@ -35,7 +35,6 @@ public record ScreenStyle(boolean colour, boolean unicode) {
   private static String ascii(char sign) {
     return switch (sign) {
       case '→' -> "->";
-      case '←' -> "<-";
       case '…' -> "...";
       case '█' -> "#";
       case '░' -> "/";

@@ -15,7 +15,6 @@ import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.connection.SshNodes;
-import pivm.engine.manager.observed.Readings;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.KindObserver;
@@ -79,8 +78,7 @@ public record NetworkParts(
                 };
     return new NetworkParts(
         workspace,
-        new NodeNetworks(connection.proxmox(), shell, commands)
-            .telling(Readings.of(connection)::network),
+        new NodeNetworks(connection.proxmox(), shell, commands),
         new StagedStore(store),
         new NodeRollback(shell),
         reach,

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.PlanRecord;
@@ -210,7 +211,7 @@ public final class PlanApprovals {
           context.actor().label()
               + " cannot approve removing parts of a guest that aren't listed in its entry: only a person can");
     }
-    context.base().change(next -> next.complete(vmids));
+    new DeclaredStore(context.store()).markComplete(vmids);
   }
 
   /**

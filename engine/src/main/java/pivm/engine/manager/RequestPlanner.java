@@ -23,7 +23,6 @@ import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.TemporaryEntry;
 import pivm.engine.manager.pipeline.BackgroundObservation;
-import pivm.engine.manager.pipeline.OwnGuestsOnly;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -37,7 +36,6 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
-import pivm.engine.model.plan.Sides;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.UnlistedSnapshots;
@@ -169,16 +167,11 @@ final class RequestPlanner {
         kinds.add(observer);
       }
     }
-    Sides sides = parts.sides(request);
-    kinds.addAll(parts.collections().observers(request, declared, sides));
+    kinds.addAll(parts.collections().observers(request, declared));
     Pipeline.ReviewInput input = answers.with(new TreeSet<>());
     PlanningResult planned =
         pipeline
-            .with(
-                firewall
-                    .of(request, sides)
-                    .and(new OwnGuestsOnly(parts.context(), declared::guests))
-                    .and(names(request)))
+            .with(firewall.of(request).and(names(request)))
             .plan(
                 request.isSingleKind() ? NO_GUESTS : declared.guests(),
                 new Pipeline.Scope(
@@ -187,8 +180,7 @@ final class RequestPlanner {
                     kinds,
                     runOptions(request.manner()),
                     request.requested(),
-                    request.asksRestarts() != null,
-                    sides),
+                    request.asksRestarts() != null),
                 request.reset() ? input.resetting(request.guests()) : input,
                 observation);
     return PreparedPlan.of(request, planned);
@@ -254,7 +246,7 @@ final class RequestPlanner {
                   entry,
                   inventory,
                   pipeline
-                      .options(guest.vmid(), entry, inventory)
+                      .options()
                       .with(edits)
                       .with(pipeline.files(inventory).of(entry.guests()))),
           action.plan(guest, inventory));

@@ -13,7 +13,6 @@ import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.edit.PlannedFields;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.pipeline.RunIdentities;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.NewRun;
@@ -144,8 +143,7 @@ record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable O
 
   /** Returns those of a request's guests that ran before, and are off. */
   SortedSet<Integer> leftOff(Begun begun) {
-    SortedSet<Integer> off =
-        context.requests().check(context.observer(), new RunIdentities(context)::isAnother);
+    SortedSet<Integer> off = context.requests().check(context.observer());
     off.retainAll(
         Stream.concat(
                 begun.open.duties(Duty.Start.class).stream().map(Duty.Start::vmid),

@@ -105,13 +105,8 @@ public interface Store extends Documents {
    */
   @Nullable String holder();
 
-  /** The cluster's folder on this machine, wherever its documents and journals are. */
-  Path folder();
-
   /** A local folder for large files that can be downloaded again. */
-  default Path downloads() {
-    return folder().resolve("images").resolve("cache");
-  }
+  Path downloads();
 
   /**
    * Returns the part of the store that is kept on this machine and can therefore be written without

@@ -75,13 +75,18 @@ public final class FollowedManifests {
    * ones.
    */
   public static Workspace confirmed(Workspace settings, Store store) throws InterruptedException {
-    String first = AgentState.of(store).confirmed();
-    return first == null ? shown(settings, store) : of(settings, first).workspace();
+    FirstCommit first = first(store);
+    return first == null ? shown(settings, store) : of(settings, first.commit()).workspace();
   }
 
   /** Returns the fields of the {@link #confirmed} manifests that the agent has yet to set. */
   public static RequestedFields waiting(Store store) {
-    return AgentState.of(store).waiting();
+    FirstCommit first = first(store);
+    return first == null ? AgentState.of(store).requested() : first.requested();
+  }
+
+  private static @Nullable FirstCommit first(Store store) {
+    return AgentState.of(store).applied() == null ? FirstCommit.of(store) : null;
   }
 
   private static CommitWorkspace of(Workspace settings, @Nullable String applied)

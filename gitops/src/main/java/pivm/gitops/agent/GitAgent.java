@@ -257,8 +257,8 @@ public final class GitAgent {
       return state;
     }
     try {
-      String first = state.confirmed();
-      String base = first == null ? state.applied() : first;
+      FirstCommit first = state.applied() == null ? FirstCommit.of(store) : null;
+      String base = first == null ? state.applied() : first.commit();
       // A cluster that waits for others may start with an older commit than the confirmed one.
       CommitTree next = checks.next(head, rings.before().isEmpty() ? base : state.applied(), state);
       DesiredState now = next.declared();
@@ -271,8 +271,7 @@ public final class GitAgent {
       RequestedFields own =
           checks.touched(before, next, now, CommitWork.between(before, was, next, now));
       RequestedFields delta =
-          state
-              .waiting()
+          (first == null ? state.requested() : first.requested())
               .and(own)
               .and(checks.differences(new BegunCommits(store).since(state.applied()), next));
       AgentState held = runs.check(next, first == null ? was : null, now, state);

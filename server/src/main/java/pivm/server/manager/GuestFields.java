@@ -2,10 +2,8 @@ package pivm.server.manager;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -15,12 +13,11 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FirewallDiff;
-import pivm.engine.model.plan.Side;
-import pivm.engine.report.plan.PlanReport;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 import pivm.server.service.GuestView.Field;
@@ -37,7 +34,6 @@ final class GuestFields {
 
   private final @Nullable GuestConfig config;
   private final SequencedMap<String, Field> fields = new TreeMap<>();
-  private final Map<String, Side> sides = new HashMap<>();
 
   private GuestFields(@Nullable GuestConfig config) {
     this.config = config;
@@ -46,26 +42,23 @@ final class GuestFields {
   /**
    * Returns the declared fields, or all of its current fields if the guest isn't in any manifest.
    *
-   * @param plan the whole plan
+   * @param changes the changes in the whole plan
    */
-  static List<Field> of(ObservedGuest guest, @Nullable DesiredGuest entry, PlanReport plan) {
+  static List<Field> of(ObservedGuest guest, @Nullable DesiredGuest entry, List<Change> changes) {
     var all = new GuestFields(guest.config());
     if (entry == null) {
       all.everything();
     } else {
       all.declared(guest, entry);
-      plan.changes().stream()
+      changes.stream()
           .filter(change -> Objects.equals(change.vmid(), guest.vmid()))
           .filter(change -> change.action() != ChangeAction.DESTROY)
-          .forEach(change ->
-              change
-                  .compared()
-                  .forEach(field ->
-                      all.differing(field, plan.coverage().comparison().side(change, field))));
+          .flatMap(change -> change.compared().stream())
+          .forEach(all::differing);
     }
     if (guest.config() == null) {
       // The configuration could not be read.
-      all.fields.replaceAll((name, one) -> new Field(name, one.git(), "not known", false, null));
+      all.fields.replaceAll((name, one) -> new Field(name, one.git(), "not known", false));
     }
     List<Field> sorted = new ArrayList<>(all.fields.values());
     sorted.sort(
@@ -117,9 +110,9 @@ final class GuestFields {
   }
 
   /** If only part of a value differs, such as {@code net0.tag}, the key's whole value is shown. */
-  private void differing(FieldChange field, Side side) {
+  private void differing(FieldChange field) {
     if (FirewallDiff.has(field)) {
-      differing(DeclaredFirewall.FIELD, "other lines, as in the plan", "differs", side);
+      put(DeclaredFirewall.FIELD, "other lines, as in the plan", "differs", true);
       return;
     }
     String key = field.path().replaceFirst("\\..*", "");
@@ -132,12 +125,7 @@ final class GuestFields {
         config != null && config.pending().containsKey(key)
             ? waiting(config, key)
             : wholeField || actual == null ? value(field, field.from()) : shown(key, actual);
-    differing(name, git, now, side);
-  }
-
-  private void differing(String name, String git, String actual, Side side) {
-    Side all = sides.merge(name, side, Side::and);
-    fields.put(name, new Field(name, git, actual, true, all == Side.UNKNOWN ? null : all.shown()));
+    put(name, git, now, true);
   }
 
   /** {@code 2048 MiB, after a restart 4096 MiB}. */
@@ -159,7 +147,7 @@ final class GuestFields {
   }
 
   private void put(String name, String git, String actual, boolean differs) {
-    fields.put(name, new Field(name, git, actual, differs, null));
+    fields.put(name, new Field(name, git, actual, differs));
   }
 
   /** Returns fields of the guest that no manifest mentions. */

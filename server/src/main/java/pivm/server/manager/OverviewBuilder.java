@@ -255,8 +255,7 @@ record OverviewBuilder(
   private static void addOtherObjects(ClusterHeadline headline, ClusterCache.View view) {
     long objects =
         view.report().changes().stream()
-            .filter(
-                one -> one.vmid() == null && (one.action() != ChangeAction.REPORT || one.keeps()))
+            .filter(one -> one.vmid() == null && one.action() != ChangeAction.REPORT)
             .count();
     if (objects > 0) {
       headline.add(
@@ -418,7 +417,8 @@ record OverviewBuilder(
     ObservedGuest guest = view.planned().inventory().guest(vmid);
     return guest == null
         ? List.of()
-        : GuestFields.of(guest, view.planned().desired().guest(vmid), view.report()).stream()
+        : GuestFields.of(guest, view.planned().desired().guest(vmid), view.report().changes())
+            .stream()
             .filter(Field::differs)
             .toList();
   }

@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
@@ -39,8 +38,7 @@ final class CollectionText {
     if (entries.isEmpty()) {
       return;
     }
-    if (top().find(row.list()) == null
-        && (row.family().isShared() || top().find(Promises.LIST) != null)) {
+    if (top().find(row.list()) == null && row.family().isShared()) {
       limitRemoval();
       insert(row.list(), row.isOnly() ? Json.object().build() : Json.array(List.of()));
     }

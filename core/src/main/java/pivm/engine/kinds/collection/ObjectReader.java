@@ -25,9 +25,6 @@ import pivm.proxmox.schema.ApiHistory;
  * answer each time. Its methods throw a {@link ProxmoxException} if a call fails.
  */
 public interface ObjectReader {
-  /** See {@link #trusted}. */
-  String CLUSTER_AUTHORITY = "the cluster's authority";
-
   /** Returns the answer to a call that only reads. */
   Json call(ApiCall call);
 
@@ -52,8 +49,7 @@ public interface ObjectReader {
 
   /**
    * The requirements of PIVM's own connection for a certificate: one of its pinned fingerprints, or
-   * else its host names. With {@link #CLUSTER_AUTHORITY}, the node that answers may also return to
-   * its own certificate.
+   * else its host names.
    */
   default Set<String> trusted() {
     return Set.of();

@@ -327,9 +327,7 @@ public final class FirewallPlanner {
       } else if (draft != null) {
         named
             .computeIfAbsent(keeper, _ -> new LinkedHashSet<>())
-            .addAll(
-                draft.declare(
-                    request.declared().of(owner), fields, state().config(keeper), request.sides()));
+            .addAll(draft.declare(request.declared().of(owner), fields, state().config(keeper)));
         if (!MaintainedSet.in(state().config(keeper)).isEmpty()) {
           draft(keeper);
         }

@@ -16,7 +16,6 @@ import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
-import pivm.engine.model.plan.Sides;
 
 /**
  * What a plan is to do about the firewall, apart from giving new guests theirs.
@@ -30,20 +29,15 @@ public record FirewallRequest(
     DesiredFirewall declared,
     Map<FirewallScope, FieldSelection> compared,
     Set<Integer> members,
-    DesiredState entries,
-    Sides sides) {
+    DesiredState entries) {
 
   public FirewallRequest(
       DesiredFirewall declared, Map<FirewallScope, FieldSelection> compared, Set<Integer> members) {
-    this(declared, compared, members, new DesiredState(List.of()), Sides.NONE);
+    this(declared, compared, members, new DesiredState(List.of()));
   }
 
   public FirewallRequest withEntries(DesiredState all) {
-    return new FirewallRequest(declared, compared, members, all, sides);
-  }
-
-  public FirewallRequest with(Sides known) {
-    return new FirewallRequest(declared, compared, members, entries, known);
+    return new FirewallRequest(declared, compared, members, all);
   }
 
   /**

@@ -47,9 +47,7 @@ public final class ImagePlanner implements KindPlanner {
 
   @Override
   public Fragment plan(DesiredState desired, Inventory inventory, PlanOptions options) {
-    return new ImageDraft(declared, storage, observation, desired, inventory)
-        .with(options.sides())
-        .fragment();
+    return new ImageDraft(declared, storage, observation, desired, inventory).fragment();
   }
 
   @Override

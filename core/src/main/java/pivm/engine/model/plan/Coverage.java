@@ -20,8 +20,7 @@ public record Coverage(
     boolean compares,
     SortedMap<ObjectKind, Integer> byKind,
     List<UnreadPart> unseen,
-    Map<ObjectKind, Integer> absent,
-    Comparison comparison) {
+    Map<ObjectKind, Integer> absent) {
 
   /**
    * The coverage of a plan that only carries out a command, and therefore compares nothing with the
@@ -36,7 +35,7 @@ public record Coverage(
   }
 
   public Coverage(boolean compares, Map<ObjectKind, Integer> byKind, List<UnreadPart> unseen) {
-    this(compares, new TreeMap<>(byKind), unseen, Map.of(), Comparison.NONE);
+    this(compares, new TreeMap<>(byKind), unseen, Map.of());
   }
 
   /** Constructor for manifests that only declare guests. */

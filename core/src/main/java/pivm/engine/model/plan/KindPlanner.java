@@ -102,9 +102,7 @@ public interface KindPlanner {
       List<UnreadPart> unknown,
       SortedMap<Integer, PlanBasis> basis,
       List<String> declared,
-      IncomingImages incoming,
-      Comparison comparison) {
-
+      IncomingImages incoming) {
     public Fragment(
         List<Change> changes,
         List<Step> steps,
@@ -113,26 +111,11 @@ public interface KindPlanner {
         List<UnreadPart> unknown,
         SortedMap<Integer, PlanBasis> basis,
         List<String> declared) {
-      this(
-          changes,
-          steps,
-          obstacles,
-          foreign,
-          unknown,
-          basis,
-          declared,
-          IncomingImages.NOTHING,
-          Comparison.NONE);
+      this(changes, steps, obstacles, foreign, unknown, basis, declared, IncomingImages.NOTHING);
     }
 
     Fragment withSteps(List<Step> others) {
-      return new Fragment(
-          changes, others, obstacles, foreign, unknown, basis, declared, incoming, comparison);
-    }
-
-    public Fragment with(Comparison found) {
-      return new Fragment(
-          changes, steps, obstacles, foreign, unknown, basis, declared, incoming, found);
+      return new Fragment(changes, others, obstacles, foreign, unknown, basis, declared, incoming);
     }
 
     public Fragment {

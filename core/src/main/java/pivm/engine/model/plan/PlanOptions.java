@@ -3,13 +3,6 @@ package pivm.engine.model.plan;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import pivm.engine.model.identity.Fate;
-import pivm.engine.model.identity.GuestIdentity;
-import pivm.engine.model.identity.GuestMatch;
-import pivm.engine.model.identity.GuestMatches;
-import pivm.engine.model.identity.GuestTasks;
-import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.RailPolicy;
 
 /**
@@ -18,7 +11,7 @@ import pivm.engine.model.settings.RailPolicy;
  * @param windowOpen true if the maintenance window is open now
  * @param shutdownTimeoutSeconds time after which a shutdown counts as failed
  * @param incoming images that other parts of the same plan provide
- * @param sides the base, and what to do about changes that were made in Proxmox
+ * @param before earlier declarations of the guests
  * @param setups guests that PIVM created and whose setup has not started
  * @param fields the fields that may be changed
  * @param asked guests whose restart is planned, and then needs approval, although their entries
@@ -29,13 +22,12 @@ public record PlanOptions(
     boolean windowOpen,
     int shutdownTimeoutSeconds,
     IncomingImages incoming,
-    Sides sides,
+    DeclaredBefore before,
     SortedSet<Integer> setups,
     RequestedFields fields,
     SortedSet<Integer> asked,
     ImageOffers images,
-    GuestFileFacts files,
-    GuestMatches guests) {
+    GuestFileFacts files) {
 
   public PlanOptions {
     setups = Collections.unmodifiableSortedSet(new TreeSet<>(setups));
@@ -47,13 +39,12 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         IncomingImages.NOTHING,
-        Sides.NONE,
+        DeclaredBefore.UNKNOWN,
         new TreeSet<>(),
         RequestedFields.ALL,
         new TreeSet<>(),
         ImageOffers.NONE,
-        GuestFileFacts.NONE,
-        GuestMatches.NONE);
+        GuestFileFacts.NONE);
   }
 
   PlanOptions with(IncomingImages others) {
@@ -62,24 +53,15 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         others,
-        sides,
+        before,
         setups,
         fields,
         asked,
         images,
-        files,
-        guests);
+        files);
   }
 
-  public Base before() {
-    return sides.base();
-  }
-
-  public PlanOptions with(Base other) {
-    return with(sides.with(other));
-  }
-
-  public PlanOptions with(Sides known) {
+  public PlanOptions with(DeclaredBefore known) {
     return new PlanOptions(
         policy,
         windowOpen,
@@ -90,8 +72,7 @@ public record PlanOptions(
         fields,
         asked,
         images,
-        files,
-        guests);
+        files);
   }
 
   public PlanOptions withSetups(SortedSet<Integer> due) {
@@ -100,13 +81,12 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        sides,
+        before,
         due,
         fields,
         asked,
         images,
-        files,
-        guests);
+        files);
   }
 
   public PlanOptions with(RequestedFields only) {
@@ -115,13 +95,12 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        sides,
+        before,
         setups,
         only,
         asked,
         images,
-        files,
-        guests);
+        files);
   }
 
   public PlanOptions with(ImageOffers offers) {
@@ -130,13 +109,12 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        sides,
+        before,
         setups,
         fields,
         asked,
         offers,
-        files,
-        guests);
+        files);
   }
 
   public PlanOptions with(GuestFileFacts read) {
@@ -145,28 +123,12 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        sides,
+        before,
         setups,
         fields,
         asked,
         images,
-        read,
-        guests);
-  }
-
-  public PlanOptions with(GuestMatches found) {
-    return new PlanOptions(
-        policy,
-        windowOpen,
-        shutdownTimeoutSeconds,
-        incoming,
-        sides,
-        setups,
-        fields,
-        asked,
-        images,
-        files,
-        found);
+        read);
   }
 
   public PlanOptions asking(SortedSet<Integer> restarts) {
@@ -175,30 +137,15 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        sides,
+        before,
         setups,
         fields,
         restarts,
         images,
-        files,
-        guests);
+        files);
   }
 
   public static PlanOptions defaults() {
     return new PlanOptions(RailPolicy.defaults(), false, 180);
-  }
-
-  /** Says whether a guest is its entry's; by its marks alone if the caller hasn't found out. */
-  public GuestMatch match(DesiredGuest entry, ObservedGuest guest) {
-    GuestMatch found = guests.of(entry.vmid());
-    if (found != null && found.fate() != Fate.GONE && found.fate() != Fate.UNSEEN) {
-      return found;
-    }
-    GuestIdentity known = before().identity(entry.vmid());
-    return GuestMatch.of(
-        entry,
-        known,
-        guest,
-        () -> known == null || known.seen() == null ? GuestTasks.NONE : GuestTasks.UNREAD);
   }
 }

@@ -139,8 +139,7 @@ public final class Planner {
             true,
             count(kind -> kind.declares(desired, inventory)),
             unseen,
-            count(kind -> kind.declaresAbsent(desired)),
-            Comparison.of(fragments.stream().map(KindPlanner.Fragment::comparison).toList())),
+            count(kind -> kind.declaresAbsent(desired))),
         basis);
   }
 
@@ -184,8 +183,7 @@ public final class Planner {
         plan.foreign(),
         plan.unknown(),
         plan.coverage(),
-        plan.basis(),
-        plan.guests());
+        plan.basis());
   }
 
   /** Combines several plans that don't depend on each other. */
@@ -214,8 +212,7 @@ public final class Planner {
         plan.foreign(),
         plan.unknown(),
         plan.coverage(),
-        plan.basis(),
-        plan.guests());
+        plan.basis());
   }
 
   /** Returns the guests whose configuration is needed for planning. */

@@ -80,8 +80,6 @@ public final class AddressRail implements RailRule {
         .advising(
             address.kind().equals("MAC")
                 ? "remove the address to let Proxmox choose one"
-                : "use a unique address, or "
-                    + card
-                    + (address.text().contains(":") ? ".ip6=auto" : ".ip=dhcp"));
+                : "use a unique address");
   }
 }

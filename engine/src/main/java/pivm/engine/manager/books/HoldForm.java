@@ -3,7 +3,7 @@ package pivm.engine.manager.books;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
-import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.rails.HeldGuest;
 import pivm.engine.rails.Hold;
 import pivm.proxmox.json.Json;
 
@@ -15,7 +15,7 @@ final class HoldForm {
   /** No guest has this number. */
   static final int ASSISTANTS = 0;
 
-  /** The member with each VMID's {@link GuestIdentity}. */
+  /** The member with each VMID's {@link HeldGuest}. */
   static final String GUESTS = "guests";
 
   static final Hold STOP =
@@ -78,8 +78,7 @@ final class HoldForm {
               reason.replaceAll("\\p{Cc}", " "),
               endless ? Hold.ANY_ENTRY : form.text("entry", Hold.ANY_ENTRY),
               endless ? null : until,
-              GuestIdentity.parseOrNull(
-                  form.get(GUESTS).asObject().text(Integer.toString(guest), "")));
+              HeldGuest.parse(form.get(GUESTS).asObject().text(Integer.toString(guest), "")));
     } catch (DateTimeParseException wrong) {
       throw new IllegalArgumentException(
           "the hold on guest " + guest + " has an invalid time", wrong);

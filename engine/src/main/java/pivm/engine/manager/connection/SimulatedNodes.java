@@ -41,7 +41,8 @@ public record SimulatedNodes(
    */
   static @Nullable SimulatedNodes of(Workspace workspace) {
     String named = workspace.environment().getOrDefault(VARIABLE, "");
-    List<Endpoint> endpoints = named.isEmpty() ? List.of() : ConfiguredEndpoints.named(workspace);
+    List<Endpoint> endpoints =
+        named.isEmpty() ? List.of() : ConfiguredEndpoints.named(workspace.settings());
     if (endpoints.size() != 1) {
       return null;
     }

@@ -23,7 +23,6 @@ import pivm.engine.model.outage.GuestOutcome.Result;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.SshKeys;
 import pivm.engine.observe.ClusterIdentity;
-import pivm.engine.workspace.SavedLogin;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.Proxmox;
@@ -100,8 +99,7 @@ public final class SshNodes implements NodeShell {
           key == null ? null : key(key, workspace),
           named,
           others,
-          StateFolder.of(workspace).resolve("ssh"),
-          SavedLogin.supplies(all, SshKeys.HOSTS));
+          StateFolder.of(workspace).resolve("ssh"));
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -225,7 +223,7 @@ public final class SshNodes implements NodeShell {
   Proxmox asRoot() {
     try {
       return OwnLogin.ofTicket(
-              ConfiguredEndpoints.named(workspace),
+              ConfiguredEndpoints.named(workspace.settings()),
               AccessState.ROOT,
               output(NodeAccess.TICKET).strip())
           .opener()

@@ -40,8 +40,7 @@ public record PipelineContext(
     ClusterLock clusterLock,
     NodeShell shell,
     UsesSource uses,
-    ClusterBooks books,
-    BaseStore base) {
+    ClusterBooks books) {
   /** Variant for a caller that doesn't know where PIVM connects from. */
   public PipelineContext(
       RunConnection connection,
@@ -62,8 +61,7 @@ public record PipelineContext(
         clusterLock,
         shell,
         UsesSource.UNKNOWN,
-        ClusterBooks.offline(store),
-        new BaseStore(store, null));
+        ClusterBooks.offline(store));
   }
 
   public Proxmox proxmox() {
@@ -100,8 +98,7 @@ public record PipelineContext(
         clusterLock,
         shell,
         uses,
-        books,
-        base);
+        books);
   }
 
   public PipelineContext withWorkers(OperationWorkers other) {
@@ -115,28 +112,17 @@ public record PipelineContext(
         clusterLock,
         shell,
         uses,
-        books,
-        base);
+        books);
   }
 
   public PipelineContext withLock(ClusterLock other) {
     return new PipelineContext(
-        connection, settings, services, time, store, preflights, other, shell, uses, books, base);
+        connection, settings, services, time, store, preflights, other, shell, uses, books);
   }
 
   public PipelineContext withShell(NodeShell other) {
     return new PipelineContext(
-        connection,
-        settings,
-        services,
-        time,
-        store,
-        preflights,
-        clusterLock,
-        other,
-        uses,
-        books,
-        base);
+        connection, settings, services, time, store, preflights, clusterLock, other, uses, books);
   }
 
   /** Returns a context for a run that doesn't wait for other runs or for quorum. */
@@ -153,8 +139,7 @@ public record PipelineContext(
         seizing,
         shell,
         uses,
-        ClusterBooks.offline(own),
-        base);
+        ClusterBooks.offline(own));
   }
 
   /** Without quorum, Proxmox takes ten seconds to refuse each attempt to write a lock. */

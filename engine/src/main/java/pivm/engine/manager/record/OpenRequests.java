@@ -8,7 +8,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -198,7 +197,7 @@ public record OpenRequests(Store store, TimeSource time) {
    *
    * @return the guests that are still owed a start, and are known to be off
    */
-  public SortedSet<Integer> check(Observer observer, BiPredicate<Owed, ObservedGuest> isAnother) {
+  public SortedSet<Integer> check(Observer observer) {
     checkCleanUps(observer);
     var off = new TreeSet<Integer>();
     for (Owed owed : owed(Duty.Start.class)) {
@@ -211,7 +210,7 @@ public record OpenRequests(Store store, TimeSource time) {
           ObservedGuest guest = observer.guest(vmid);
           if (guest == null
               ? !owed.open().has(Duty.Restore.class)
-              : (guest.running() || isAnother.test(owed, guest))) {
+              : (guest.running() || owed.open().isReplaced(guest))) {
             left.remove(vmid);
           } else if (guest != null && guest.power() == PowerState.STOPPED) {
             off.add(vmid);

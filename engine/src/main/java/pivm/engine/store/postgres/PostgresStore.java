@@ -224,8 +224,8 @@ public final class PostgresStore implements Store {
   }
 
   @Override
-  public Path folder() {
-    return files.folder();
+  public Path downloads() {
+    return files.downloads();
   }
 
   @Override

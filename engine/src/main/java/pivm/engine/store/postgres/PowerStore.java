@@ -157,8 +157,8 @@ public final class PowerStore implements Store {
   }
 
   @Override
-  public Path folder() {
-    return files.folder();
+  public Path downloads() {
+    return files.downloads();
   }
 
   @Override

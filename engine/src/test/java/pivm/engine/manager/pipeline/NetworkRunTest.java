@@ -402,13 +402,7 @@ class NetworkRunTest extends NetworkScene {
         person.pipeline.plan(
             Manager.read("[]"),
             new Pipeline.Scope(
-                false,
-                new TreeSet<>(),
-                List.of(person.kind),
-                RunOptions.USUAL,
-                fields,
-                false,
-                null),
+                false, new TreeSet<>(), List.of(person.kind), RunOptions.USUAL, fields, false),
             Pipeline.ReviewInput.none());
     Manager.run(person.pipeline, person.context, planned);
 

@@ -107,8 +107,8 @@ public final class LastKnownStore implements Store {
   }
 
   @Override
-  public Path folder() {
-    return store.folder();
+  public Path downloads() {
+    return store.downloads();
   }
 
   @Override

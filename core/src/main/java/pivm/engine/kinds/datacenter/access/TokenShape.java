@@ -20,15 +20,11 @@ final class TokenShape extends ObjectShape {
     UserShape.users(reader)
         .forEach((id, user) -> {
           for (Json.Obj token : user.get("tokens").objects()) {
-            String name = id + "!" + token.text("tokenid", "");
             tokens.put(
-                name,
+                id + "!" + token.text("tokenid", ""),
                 Expiry.read(token)
                     .without("tokenid")
-                    .with(
-                        AccessNames.PROVIDED,
-                        Json.of(
-                            user.flag(AccessNames.PROVIDED) || AccessNames.isPersonalToken(name))));
+                    .with(AccessNames.PROVIDED, user.get(AccessNames.PROVIDED)));
           }
         });
     return tokens;

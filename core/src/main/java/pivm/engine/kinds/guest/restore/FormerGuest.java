@@ -268,7 +268,10 @@ record FormerGuest(
         return !Objects.equals(is, field.from());
       }
       stays(
-          field.path() + " stays " + (is == null ? "unset" : is) + ": it has been changed since",
+          field.path()
+              + " stays "
+              + (is == null ? "unset" : is)
+              + ": it has been changed since that run",
           "");
       return false;
     }
