@@ -107,7 +107,7 @@ case ${1-} in
       "-Dchecks.files=$(printf '%s\n' "${files[@]#*/java/}" | paste -sd,)" "-Dtest=$names"
       -Dmaven.compiler.useIncrementalCompilation=false -Dsurefire.failIfNoSpecifiedTests=false)
     ;;
-  --e2e) goals=(verify -pl engine -am -Dquick -Dtest.threads=2 '-Dtest=pivm.e2e.*Test,pivm.contract.*Test'
+  --e2e) goals=(test -pl cli -am -Dquick -Dtest.threads=2 '-Dtest=pivm.e2e.*Test,pivm.contract.*Test,RealChangeUndoTest'
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
   --journeys) goals=(test -pl cli -am -Dquick -DexcludedGroups= -Dtest.threads=1 "-Dtest=pivm.cli.journeys.*${2:+$2*}Test"
     -Dsurefire.failIfNoSpecifiedTests=false) ;;

@@ -34,4 +34,6 @@ for argument in "$@"; do
     --updates | --updates=*) manifest=() ;;
   esac
 done
-exec "$here/../../pivm" update hosts --yes "${manifest[@]}" "$@"
+pivm=$here/../../pivm
+[[ -f $pivm ]] || pivm=pivm # Only an installation has the program in its folder.
+exec "$pivm" update hosts --yes "${manifest[@]}" "$@"

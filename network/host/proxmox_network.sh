@@ -35,4 +35,6 @@ for argument in "$@"; do
     --manifest | --manifest=*) manifest=() ;;
   esac
 done
-exec "$here/../../pivm" network apply --yes "${manifest[@]}" "$@"
+pivm=$here/../../pivm
+[[ -f $pivm ]] || pivm=pivm # Only an installation has the program in its folder.
+exec "$pivm" network apply --yes "${manifest[@]}" "$@"

@@ -33,4 +33,6 @@ for argument in "$@"; do
     --manifest | --manifest=*) manifest=() ;;
   esac
 done
-exec "$here/../../pivm" images sync --yes "${manifest[@]}" "$@"
+pivm=$here/../../pivm
+[[ -f $pivm ]] || pivm=pivm # Only an installation has the program in its folder.
+exec "$pivm" images sync --yes "${manifest[@]}" "$@"

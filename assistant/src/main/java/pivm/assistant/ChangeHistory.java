@@ -12,15 +12,17 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.observed.TimelineRow;
+import pivm.engine.manager.observed.TimelineUndos;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.NameList;
-import pivm.engine.run.activity.ActivityEntry;
+import pivm.engine.report.ObservedText;
 import pivm.gitops.git.Commit;
 import pivm.proxmox.json.Json;
 
@@ -36,6 +38,8 @@ final class ChangeHistory {
   private final String find;
   private final Map<String, String> approvers;
   private final Map<String, String> undone;
+  private final TimelineUndos undos;
+  private final List<String> open = new ArrayList<>();
   private final List<Line> lines = new ArrayList<>();
   private final SequencedMap<String, RunLine> runs = new LinkedHashMap<>();
   private final List<Json> changes = new ArrayList<>();
@@ -50,33 +54,48 @@ final class ChangeHistory {
   /**
    * @param find the search text; only changes that contain it are listed
    */
-  ChangeHistory(ToolContext context, String find, Instant since) {
-    this.undone = context.manager().undoneSince(since);
+  ChangeHistory(ToolContext context, String find, TimelineUndos undos) {
+    this.undos = undos;
+    this.undone = undos.undone();
     this.context = context;
     this.find = find.toLowerCase(Locale.ROOT);
     this.approvers = new PlanRecords(context.store()).approvers();
   }
 
-  /**
-   * Adds an entry for a change that was made to the cluster. Changes are added newest first.
-   *
-   * @param run null if PIVM didn't make it
-   */
-  void add(ActivityEntry entry, @Nullable Run run) {
-    String by = run == null ? UntrustedText.value(entry.by()) : by(run);
-    String failed = entry.failed() ? " (failed)" : "";
-    String description = shown(entry.subject() + " " + entry.description());
-    if (!keep(entry.at(), by, description, entry.failed())) {
+  /** Adds a change that was made to the cluster. Changes are added newest first. */
+  void add(TimelineRow row) {
+    Run run = row.run();
+    ObservedChange observed = row.observed();
+    String by = run == null ? UntrustedText.value(row.who()) : by(run);
+    String failed = row.failed() ? " (failed)" : "";
+    String description =
+        observed == null
+            ? shown(row.subject() + " " + row.what(false))
+            : UntrustedText.withNames(row.subject() + " " + row.what(false), context.seen())
+                + " ("
+                + row.id()
+                + span(observed)
+                + ")"
+                + undos.note(row);
+    if (!keep(row.at(), by, description, row.failed())) {
       return;
     }
-    if (run == null) {
-      lines.add(new Line(entry.at(), by + ": " + description + failed));
-    } else {
-      runs.computeIfAbsent(run.id(), _ -> new RunLine(run, entry.at(), new LinkedHashMap<>()))
-          .objects()
-          .computeIfAbsent(shown(entry.description()) + failed, _ -> new TreeSet<>())
-          .add(shown(entry.subject()));
+    if (undos.isOpen(row)) {
+      open.add(row.id());
     }
+    if (run == null) {
+      lines.add(new Line(row.at(), by + ": " + description + failed));
+    } else {
+      runs.computeIfAbsent(run.id(), _ -> new RunLine(run, row.at(), new LinkedHashMap<>()))
+          .objects()
+          .computeIfAbsent(shown(row.what(false)) + failed, _ -> new TreeSet<>())
+          .add(shown(row.subject()));
+    }
+  }
+
+  private String span(ObservedChange change) {
+    String when = ObservedText.when(change, context.dates());
+    return when.equals(context.dates().moment(change.at())) ? "" : ", made " + when;
   }
 
   /**
@@ -137,13 +156,15 @@ final class ChangeHistory {
         .toList();
   }
 
-  /** Returns the short ids of the listed runs that can be undone. */
+  /** Returns the ids of the listed changes and runs that can be undone. */
   List<String> undoable() {
-    return runs.values().stream()
-        .map(RunLine::run)
-        .filter(run -> RunChanges.of(run).canBeUndone() && !undone.containsKey(run.id()))
-        .map(ChangeHistory::shortId)
-        .toList();
+    List<String> ids =
+        runs.values().stream()
+            .map(RunLine::run)
+            .filter(run -> RunChanges.of(run).canBeUndone() && !undone.containsKey(run.id()))
+            .map(run -> "run " + shortId(run))
+            .toList();
+    return Stream.concat(ids.stream(), open.stream()).toList();
   }
 
   private Line line(RunLine one) {

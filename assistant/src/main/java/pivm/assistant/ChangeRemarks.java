@@ -38,6 +38,7 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.NameList;
 import pivm.engine.report.plan.RunOptionNotes;
 import pivm.engine.report.plan.ServicesText;
+import pivm.engine.report.plan.SideText;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.OsType;
 
@@ -110,6 +111,9 @@ record ChangeRemarks(PlanningResult planned) {
       } else if (check != null && change.action() == ChangeAction.DESTROY) {
         remarks.addAll(losses(check, offersBackup(vmid)));
       }
+    }
+    if (change.action() != ChangeAction.GONE) {
+      remarks.addAll(SideText.notes(planned.plan().comparison(), change));
     }
     remarks.addAll(services(change));
     return remarks.stream()

@@ -12,18 +12,14 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.kind.ObjectName;
+import pivm.engine.manager.observed.Timeline;
+import pivm.engine.manager.observed.TimelineRow;
+import pivm.engine.manager.observed.TimelineUndos;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
-import pivm.engine.memory.Run;
-import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.report.NameList;
 import pivm.engine.report.OthersText;
-import pivm.engine.run.activity.ActivityEntry;
-import pivm.engine.run.activity.ClusterActivity;
-import pivm.engine.run.activity.TaskRuns;
-import pivm.engine.run.history.History;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.reason.GuestReasons;
@@ -31,7 +27,6 @@ import pivm.gitops.reason.ManifestCommits;
 import pivm.gitops.reason.ObjectReasons;
 import pivm.gitops.reason.ReasonFinder;
 import pivm.gitops.reason.ReasonText;
-import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /** {@code list_changes}: lists all changes, whether or not they were made with PIVM. */
@@ -47,16 +42,12 @@ record ChangesTool(ToolContext context) {
       return ToolAnswer.error("since must be 24h, 7d or a date such as 2026-12-17.");
     }
     var manager = context.manager();
-    ClusterActivity all =
-        ClusterActivity.since(
-                from, manager.connection().proxmox(), manager.context().shell(), context.seen())
-            .withOwnEdits(new History(context.store()), from, context.seen());
-    var runs = new TaskRuns(new History(context.store()), from);
-    var history = new ChangeHistory(context, find, from);
-    for (ActivityEntry entry : all.entries()) {
-      Run run = runs.of(entry);
-      if (run == null || !isSafetySnapshot(entry, run)) {
-        history.add(entry, run);
+    Timeline all = manager.changes().timeline(from);
+    var history =
+        new ChangeHistory(context, find, TimelineUndos.of(all, manager.undoneSince(from)));
+    for (TimelineRow row : all.rows()) {
+      if (!row.isSafetySnapshot()) {
+        history.add(row);
       }
     }
     new PlanRecords(context.store())
@@ -83,30 +74,11 @@ record ChangesTool(ToolContext context) {
     gaps.forEach(gap -> lines.add("Not known: " + UntrustedText.sentence(gap, context.seen())));
     List<String> undoable = history.undoable();
     if (!undoable.isEmpty()) {
-      lines.add("Can be undone (plan_task undo): run " + NameList.some(undoable, MOST_RUNS));
+      lines.add("Can be undone (plan_task undo): " + NameList.some(undoable, MOST_RUNS));
     }
     lines.addAll(listed);
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("changes", Json.array(history.changes())).build());
-  }
-
-  /**
-   * Each change causes up to four safety snapshot tasks. Listing these tasks would drown out the
-   * changes themselves.
-   */
-  private static boolean isSafetySnapshot(ActivityEntry entry, Run run) {
-    Upid task = Upid.parse(entry.task());
-    return task != null
-        && task.type().endsWith("snapshot")
-        && !entry.failed()
-        && run.steps().stream()
-            .flatMap(step -> step.intents().stream())
-            .allMatch(sent ->
-                switch (sent.operation()) {
-                  case Operation.TakeSnapshot take -> OwnSnapshot.isName(take.name());
-                  case Operation.DeleteSnapshot delete -> OwnSnapshot.isName(delete.name());
-                  default -> true;
-                });
   }
 
   /**

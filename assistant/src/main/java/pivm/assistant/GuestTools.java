@@ -17,7 +17,9 @@ import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ChangeSummary;
+import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Side;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.rails.PendingChange;
@@ -121,10 +123,11 @@ record GuestTools(ToolContext context) {
 
   private Json.Obj data(ObservedGuest guest, GuestState state, @Nullable GuestConfig config)
       throws InterruptedException {
+    Coverage coverage = context.report().coverage();
     List<Json.Obj> differences =
         context.report().changes().stream()
             .filter(change -> Objects.equals(change.vmid(), guest.vmid()))
-            .map(change -> PlanData.change(change, context.seen()))
+            .map(change -> PlanData.change(change, coverage, context.seen()))
             .toList();
     Json.Builder values = Json.object();
     List<Json> pending = new ArrayList<>();
@@ -146,7 +149,10 @@ record GuestTools(ToolContext context) {
       if (Objects.equals(change.vmid(), guest.vmid())) {
         for (FieldChange field : change.fields()) {
           if (field.effect() != ChangeEffect.PENDING) {
-            lines.add(ToolPlanText.field(field, " now, git says "));
+            Side side = context.report().coverage().comparison().side(change, field);
+            lines.add(
+                ToolPlanText.field(field, " now, git says ")
+                    + (side == Side.UNKNOWN ? "" : " (changed in " + side.shown() + ")"));
           }
         }
       }

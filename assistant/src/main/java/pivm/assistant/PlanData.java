@@ -9,6 +9,7 @@ import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.proxmox.json.Json;
@@ -56,7 +57,7 @@ final class PlanData {
     for (PlanningResult one : planned) {
       ToolContext.report(one)
           .changes()
-          .forEach(change -> changes.add(change(change, one.inventory())));
+          .forEach(change -> changes.add(change(change, one.plan().coverage(), one.inventory())));
       ConsequenceLine.of(one.reviewed().consequences(), _ -> true)
           .forEach(line ->
               consequences.add(
@@ -69,7 +70,7 @@ final class PlanData {
             Json.array(manifests.stream().map(UntrustedText::line).map(Json::of).toList()));
   }
 
-  static Json.Obj change(Change change, Inventory seen) {
+  static Json.Obj change(Change change, Coverage coverage, Inventory seen) {
     Json.Builder form =
         Json.object()
             .put("action", change.action().word())
@@ -79,7 +80,17 @@ final class PlanData {
       form.put("vmid", vmid);
     }
     return form.putIfPresent("node", change.node())
-        .put("fields", Json.array(change.fields().stream().map(PlanData::field).toList()))
+        .put(
+            "fields",
+            Json.array(
+                change.fields().stream()
+                    .map(one ->
+                        coverage.compares()
+                            ? field(one)
+                                .with(
+                                    "side", Json.of(coverage.comparison().side(change, one).word()))
+                            : field(one))
+                    .toList()))
         .build();
   }
 

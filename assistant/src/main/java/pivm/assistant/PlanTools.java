@@ -30,6 +30,8 @@ import pivm.engine.manager.order.PlanRuns;
 import pivm.engine.manager.order.ReservedVmids;
 import pivm.engine.manager.order.Task;
 import pivm.engine.manager.query.ClusterCopies;
+import pivm.engine.manager.query.UndoRights;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.action.Parameter;
 import pivm.engine.model.inventory.Snapshot;
@@ -37,6 +39,7 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.SnapshotTree;
 import pivm.engine.rails.backup.SafetyCopy;
 import pivm.engine.run.history.History;
+import pivm.engine.store.observed.ChangeLog;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
@@ -268,6 +271,11 @@ final class PlanTools {
 
   /** Returns the run that a target names. A run can also be identified by the id of its plan. */
   private String run(String target) {
+    if (ObservedChange.isId(target)
+        && !new UndoRights(callerRights.user().rights())
+            .allow(new ChangeLog(context.store()).find(target))) {
+      throw Order.refused(UndoRights.REFUSAL);
+    }
     if (target.equals("last")) {
       return new History(context.store())
           .names().stream()

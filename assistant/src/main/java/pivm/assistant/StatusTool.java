@@ -38,6 +38,7 @@ import pivm.engine.report.GuestStates;
 import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
 import pivm.engine.report.NameList;
+import pivm.engine.report.TroubleText;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
@@ -129,11 +130,12 @@ record StatusTool(ToolContext context) {
     return ToolAnswer.of(lines).with(data(health, seen, seen.nodes().values(), loads));
   }
 
-  private static String risk(ClusterHealth.Risk risk, Inventory seen) {
+  private String risk(ClusterHealth.Risk risk, Inventory seen) {
     return risk.cause() == ClusterHealth.Cause.DISK_FULL
         ? UntrustedText.sentence(risk.subject() + ", " + risk.message(), seen)
             + ". To enlarge it: show_guest"
-        : UntrustedText.sentence(risk.sentence(), seen);
+        : UntrustedText.sentence(risk.sentence(), seen)
+            + UntrustedText.withNames(new TroubleText(context.dates()).before(risk), seen);
   }
 
   /** A node's row also has the risks of its guests, storages and tasks. */
@@ -265,7 +267,11 @@ record StatusTool(ToolContext context) {
       String risks =
           health.risks().stream()
               .filter(risk -> node.name().equals(risk.node()))
-              .map(risk -> ofNode(risk, seen).replace('|', '/'))
+              .map(risk ->
+                  (ofNode(risk, seen)
+                          + UntrustedText.withNames(
+                              new TroubleText(context.dates()).before(risk), seen))
+                      .replace('|', '/'))
               .collect(Collectors.joining("; "));
       NodeLoad load = loads.get(node.name());
       String shortage = load == null ? null : text.shortage(load);

@@ -53,7 +53,7 @@ final class TestServer implements AutoCloseable {
                   ClusterManager.open(
                       place.workspace(),
                       new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-              ConfiguredEndpoints.named(place.workspace().settings()),
+              ConfiguredEndpoints.named(place.workspace()),
               "test",
               TimeSource.system()));
     });

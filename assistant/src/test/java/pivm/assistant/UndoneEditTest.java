@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.assistant.AssistantPolicy.Mode;
@@ -28,6 +29,34 @@ class UndoneEditTest {
       place.apply(undo);
 
       assertThat(place.manifest()).content().isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aChangeInProxmoxIsOnlyUndoneWithApproval() throws Exception {
+    try (var place = new Place(folder, false)) {
+      place.declare("[]");
+      place.allow(Mode.OPERATE);
+      place.call("list_changes", "{}");
+      place
+          .simulation
+          .cluster()
+          .change(all -> Objects.requireNonNull(all.findGuest(100)).config().put("memory", "128"));
+      String id =
+          place
+              .call("list_changes", "{}")
+              .text()
+              .replaceFirst("(?s).*\\b(x[0-9a-f]{7})\\b.*", "$1");
+
+      ToolAnswer undo = task(place, "undo", id);
+      assertThat(undo.text()).contains("memory", "needs: person");
+      place.apply(Place.plan(undo));
+      assertThat(place.value(100, "memory")).isEqualTo("128");
+      place.approve(Place.plan(undo));
+      place.apply(Place.plan(undo));
+
+      assertThat(place.value(100, "memory")).isEqualTo("512");
+      assertThat(task(place, "undo", "x0000000").text()).contains("no such change");
     }
   }
 

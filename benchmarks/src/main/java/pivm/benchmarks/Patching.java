@@ -174,7 +174,8 @@ final class Patching {
                     null,
                     Map.of(),
                     List.of(SshHost.parse(sshd.host(1))),
-                    folder),
+                    folder,
+                    false),
                 simulation.cluster().with(state -> state.authority().fingerprint()))) {
       double remote = seconds(folder.resolve("laptop"), simulation, shell, containers);
       return String.format(

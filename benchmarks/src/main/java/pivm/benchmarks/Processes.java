@@ -31,6 +31,10 @@ final class Processes {
     this.work = work;
   }
 
+  Path work() {
+    return work;
+  }
+
   /**
    * A finished process.
    *

@@ -6,13 +6,26 @@ import static pivm.benchmarks.Rows.row;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
+import pivm.engine.memory.observed.ObjectKey;
+import pivm.engine.memory.observed.ObservedChange;
+import pivm.engine.store.FileStore;
+import pivm.engine.store.FileStores;
+import pivm.engine.store.observed.ChangeLog;
+import pivm.engine.store.observed.ObservedStore;
 
 /** Compares commands with those of the last release, on the same cluster and in turns. */
 final class ReleaseReport {
   /** Plans that the simulator needs to compile its own code. */
   private static final int WARM_UPS = 3;
+
+  private static final int RECORDED = 100_000;
 
   private final Processes current;
   private final Processes released;
@@ -34,35 +47,109 @@ final class ReleaseReport {
         "--paced",
         "--tasks",
         "100000");
+    withRecord();
+  }
+
+  private void withRecord() throws IOException, InterruptedException {
+    Path files = current.work().resolve("recorded-node");
+    try (Processes.Cluster cluster = current.cluster(1000, "--files", files.toString())) {
+      Path folder = released.declared("recorded", cluster);
+      Path state = current.work().resolve("state");
+      List<FileStore> others = FileStores.all(state);
+      var timer = new HashMap<>(cluster.environment());
+      timer.put("PIVM_ACTOR", "timer:pivm-drift");
+      String[] check = {"drift", "--detailed-exitcode", "--quiet", "--pmxcfs", files.toString()};
+      current.run(folder, timer, check);
+      FileStore store =
+          FileStores.all(state).stream()
+              .filter(one -> !others.contains(one))
+              .findFirst()
+              .orElseThrow();
+      fill(store);
+      String size = " for 1,000 unchanged guests with 100,000 recorded changes";
+      compare(
+          "plan" + size, "1.1 ×", one -> one.run(folder, cluster.environment(), "plan").seconds());
+      compare(
+          "CPU time of a timer's check on a node" + size,
+          "1.1 ×",
+          one -> one.run(folder, timer, check).busy());
+      int recorded = new ChangeLog(store).since(Instant.EPOCH).changes().size();
+      if (recorded != RECORDED) {
+        throw new IllegalStateException(
+            "the record of an unchanged cluster has gone from "
+                + RECORDED
+                + " changes to "
+                + recorded);
+      }
+    }
+  }
+
+  /** Records a change to each guest on each of the last hundred days. */
+  private static void fill(FileStore store) throws IOException {
+    for (int day = RECORDED / 1000; day > 0; day--) {
+      Instant at = Instant.now().minus(Duration.ofDays(day));
+      var fields =
+          List.of(
+              new ObservedChange.Field(
+                  "memory", Integer.toString(513 + day), Integer.toString(512 + day)));
+      new ObservedStore(store)
+          .put(
+              IntStream.range(0, 1000)
+                  .mapToObj(guest ->
+                      new ObservedChange(
+                          "x%04x%03x".formatted(at.getEpochSecond() / 86_400, guest),
+                          ObjectKey.guest(100 + guest),
+                          "lxc " + (100 + guest),
+                          null,
+                          ObservedChange.Action.CHANGED,
+                          fields,
+                          at.minusSeconds(900),
+                          at,
+                          null))
+                  .toList(),
+              at);
+    }
+  }
+
+  private interface Measurement {
+    double seconds(Processes program) throws IOException, InterruptedException;
   }
 
   private void compare(String command, String pace, String limit, String... how)
       throws IOException, InterruptedException {
     try (Processes.Cluster cluster = current.cluster(1000, how)) {
       Path folder = released.declared("thousand", cluster);
-      var ours = new ArrayList<Double>();
-      var theirs = new ArrayList<Double>();
-      var ratios = new ArrayList<Double>();
-      // A difference of a few percent only shows in many pairs.
-      for (int i = -WARM_UPS; i < 4 * rounds; i++) {
-        double now = current.run(folder, cluster.environment(), command).seconds();
-        double then = released.run(folder, cluster.environment(), command).seconds();
-        if (i >= 0) {
-          ours.add(now);
-          theirs.add(then);
-          ratios.add(now / then);
-        }
-      }
-      row(
-          command + " for 1,000 unchanged guests " + pace + ", relative to the last release",
-          String.format(
-              Locale.ROOT,
-              "%.2f × (%s vs. %s)",
-              median(ratios),
-              milliseconds(median(ours)),
-              milliseconds(median(theirs))),
+      compare(
+          command + " for 1,000 unchanged guests " + pace,
           limit,
-          "1 ×");
+          one -> one.run(folder, cluster.environment(), command).seconds());
     }
+  }
+
+  private void compare(String name, String limit, Measurement measurement)
+      throws IOException, InterruptedException {
+    var ours = new ArrayList<Double>();
+    var theirs = new ArrayList<Double>();
+    var ratios = new ArrayList<Double>();
+    // A difference of a few percent only shows in many pairs.
+    for (int i = -WARM_UPS; i < 4 * rounds; i++) {
+      double now = measurement.seconds(current);
+      double then = measurement.seconds(released);
+      if (i >= 0) {
+        ours.add(now);
+        theirs.add(then);
+        ratios.add(now / then);
+      }
+    }
+    row(
+        name + ", relative to the last release",
+        String.format(
+            Locale.ROOT,
+            "%.2f × (%s vs. %s)",
+            median(ratios),
+            milliseconds(median(ours)),
+            milliseconds(median(theirs))),
+        limit,
+        "1 ×");
   }
 }

@@ -66,7 +66,13 @@ final class AssistantCommands {
    */
   private static final Set<String> FOR_PEOPLE =
       Set.of(
-          "uninstall", "kit renew", "guest console", "guest forget", "network confirm", "approve");
+          "uninstall",
+          "kit renew",
+          "guest console",
+          "guest forget",
+          "guest identify",
+          "network confirm",
+          "approve");
 
   private AssistantCommands() {}
 

@@ -167,7 +167,8 @@ public final class CommandLineInterface {
     if (onGuest != null && hasGuest(words.get(1), onGuest)) {
       return dispatch(onGuest);
     }
-    List<String> meant = guessed.translate(words);
+    List<String> named = asked ? null : guessed.byNames(words, names -> kindOf(names, words));
+    List<String> meant = named != null ? named : guessed.translate(words);
     if (meant != null) {
       CommandEntry entry = Objects.requireNonNull(catalogue.find(meant));
       List<String> arguments = entry.arguments(meant);
@@ -182,6 +183,12 @@ public final class CommandLineInterface {
       throw guessed.unknown(words);
     }
     return run(literal, literal.arguments(words));
+  }
+
+  /** Asks the cluster that a line's options select. */
+  private String kindOf(List<String> names, List<String> line) {
+    var parser = new CommandParser(catalogue.entry("status"));
+    return new GuessedTargets(shell, parser.parseKnown(line), parser.options()).kindOf(names);
   }
 
   private boolean hasGuest(String name, List<String> line) throws IOException {

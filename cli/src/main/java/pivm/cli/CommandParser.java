@@ -62,7 +62,10 @@ final class CommandParser {
     try {
       parsed =
           new ParsedArguments(
-              entry.name(), line.parseArgs(withFields(args).toArray(String[]::new)));
+              entry.name(),
+              line.parseArgs(
+                  withFields(ProxmoxArguments.translate(entry.name(), args))
+                      .toArray(String[]::new)));
     } catch (ParameterException wrong) {
       throw usage(sentence(wrong), wrong);
     }
@@ -71,6 +74,12 @@ final class CommandParser {
       throw usage(fault, null);
     }
     return parsed;
+  }
+
+  /** Parses those arguments of another command that this one has too. */
+  ParsedArguments parseKnown(List<String> args) {
+    line.setUnmatchedArgumentsAllowed(true);
+    return parse(args);
   }
 
   /** Turns {@code --memory 2048}, as qm and pvesm take fields, into {@code memory=2048}. */

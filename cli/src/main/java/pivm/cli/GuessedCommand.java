@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,8 @@ final class GuessedCommand {
           "approve",
           "approvals");
 
-  private static final String TOOLS = "kubectl|terraform|tofu";
+  private static final String TOOLS = "kubectl|terraform|tofu|pveum";
+  private static final String NAMED = "named:";
 
   static final Set<String> READING =
       Set.of("guest list", "guest show", "snapshot list", "backup list");
@@ -110,6 +112,13 @@ final class GuessedCommand {
     if (leading(words) == 1) {
       words.add(1, "list");
     }
+    // For pveum, to modify a path is to add a permission.
+    if (noun.equals("permission")
+        && leading(words) > 2
+        && words.get(1).equals("modify")
+        && words.get(2).startsWith("/")) {
+      words.set(1, "add");
+    }
     List<String> found = withVerb(typed, words);
     if (found == null
         && typed.getFirst().equals(noun + "s")
@@ -148,6 +157,32 @@ final class GuessedCommand {
             || Objects.requireNonNull(catalogue.find(line)).name().matches("guest (list|add)")
         ? null
         : line;
+  }
+
+  /**
+   * Translates a line whose meaning depends on what it names, such as {@code update pve-1}.
+   *
+   * @param kinds tells what some names are, as {@link GuessedTargets#kindOf} does
+   * @return null if the line has no such reading
+   */
+  @Nullable List<String> byNames(List<String> typed, Function<List<String>, String> kinds) {
+    if (leading(typed) < 2
+        || synonyms.rules().stream()
+            .noneMatch(rule -> rule.startsWith(List.of(NAMED, typed.getFirst())))) {
+      return null;
+    }
+    List<String> usual = orNull(typed);
+    List<String> names = typed.subList(1, leading(typed));
+    // A line that has a meaning keeps it, unless that takes a node for a guest.
+    if (usual != null
+        && (typed.stream().limit(2).anyMatch(synonyms::isNoun)
+            || names.getFirst().matches("\\d.*|.*:.*"))) {
+      return null;
+    }
+    var line = new ArrayList<>(List.of(NAMED, typed.getFirst(), kinds.apply(names)));
+    line.addAll(typed.subList(1, typed.size()));
+    Synonyms.Rule rule = synonyms.find(line);
+    return rule == null ? null : rule.command(line);
   }
 
   private @Nullable List<String> orNull(List<String> typed) {

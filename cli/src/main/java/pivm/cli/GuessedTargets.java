@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEnvironment;
@@ -12,7 +13,9 @@ import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.VolumeName;
+import pivm.engine.observe.ObservationRequest;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 
@@ -41,6 +44,32 @@ record GuessedTargets(CommandEnvironment shell, ParsedArguments parsed, CommandO
 
   boolean hasGuest(String name) throws IOException {
     return namesAll(known(List.of(name)), List.of(name));
+  }
+
+  /**
+   * Tells what all of some words name in the cluster.
+   *
+   * @return {@code node}, {@code vm}, {@code ct}, {@code guest} for both of these, or nothing
+   */
+  String kindOf(List<String> words) {
+    try (ClusterManager manager = new CommandCall(shell.silent(), parsed).manager()) {
+      Inventory seen =
+          manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+      List<KnownGuest> named =
+          seen.guests().values().stream()
+              .map(one -> new KnownGuest(one.vmid(), one.name(), one.type()))
+              .filter(one -> words.stream().anyMatch(one::isNamedBy))
+              .toList();
+      if (!namesAll(named, words)) {
+        return named.isEmpty() && seen.nodes().keySet().containsAll(words) ? "node" : "";
+      }
+      return named.stream()
+          .map(one -> one.type() == GuestType.QEMU ? "vm" : "ct")
+          .reduce((one, other) -> one.equals(other) ? one : "guest")
+          .orElse("");
+    } catch (PivmException unconfigured) {
+      return "";
+    }
   }
 
   private void checkGuests(GuestType type) throws IOException {

@@ -41,6 +41,10 @@ final class Synonyms {
       return matches(words, name().size());
     }
 
+    boolean startsWith(List<String> words) {
+      return pattern.size() >= words.size() && matches(words, words.size());
+    }
+
     boolean matches(List<String> words) {
       return matches(words, pattern.size());
     }

@@ -81,7 +81,7 @@ class GuessedCommandsTest {
           guest restore 100 --nonsense | Options: --
           pvenode migrateall pve-2 | the node that is to be emptied
           terraform taint web | pivm guest recreate
-          pct create 150 --rootfs ceph:32 --storage ceph | are the same field
+          pct create 150 --rootfs ceph:32 --storage local | are the same field
           guest set 100 memory=512 --check | take --dry-run
           pool add prod ct102 | pivm guest set GUEST pool=prod
           guest forget 101 --yes | only edits the manifest

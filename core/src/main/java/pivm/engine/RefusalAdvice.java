@@ -8,10 +8,16 @@ public final class RefusalAdvice {
   /** Returns one sentence of advice that makes sense both before and during a run. */
   public static String on(ProxmoxException refusal) {
     return switch (refusal) {
+      case ProxmoxException.Unreachable _
+          when String.valueOf(refusal.getMessage()).contains(":443 ") ->
+          "Check the address (pivm config), and the reverse proxy. A node itself has port 8006.";
       case ProxmoxException.Unreachable _ ->
           "Check the address (pivm config), and that port 8006 is reachable from here.";
       case ProxmoxException.NotProxmox _ ->
           "Use the address of a node, usually with port 8006: PIVM_ENDPOINT=https://NODE:8006.";
+      case ProxmoxException.Unauthenticated _
+          when String.valueOf(refusal.getMessage()).matches("(?s).*!(pivm-)?login-.*") ->
+          "The login's token was deleted, or its user is disabled or has expired. For a new one: pivm login";
       case ProxmoxException.Unauthenticated _ ->
           "The token is wrong, has expired or was deleted. Check Datacenter > Permissions"
               + " > API Tokens, then set PIVM_TOKEN; or create two new ones: pivm setup"

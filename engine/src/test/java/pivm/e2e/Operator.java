@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.pipeline.Pipeline;
@@ -21,7 +22,11 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.plan.ManualChoice;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.RunOptions;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.preflight.ContainerShell;
@@ -79,7 +84,12 @@ final class Operator {
   }
 
   PlanningResult plan(String manifest) throws InterruptedException {
-    return pipeline.plan(read(manifest), Pipeline.ReviewInput.none());
+    var sides = new Sides(context.base().read(), ManualChoice.USUAL);
+    return pipeline.plan(
+        read(manifest),
+        new Pipeline.Scope(
+            true, new TreeSet<>(), List.of(), RunOptions.USUAL, RequestedFields.ALL, false, sides),
+        Pipeline.ReviewInput.none());
   }
 
   /** Applies a manifest and checks that the next plan is empty. */
@@ -98,7 +108,12 @@ final class Operator {
     PlanningResult again = plan(manifest);
     assertThat(again.plan().steps()).as("left to do: %s", again.plan().changes()).isEmpty();
     assertThat(again.plan().obstacles()).isEmpty();
-    PlanApplier.remember(context.store(), planned, again);
+    context
+        .base()
+        .change(next ->
+            next.compared(again.plan(), Set.of())
+                .identified(again.plan(), again.inventory(), again.request().now(), true)
+                .share(again.desired(), planned.plan().changes(), again.inventory()));
     return planned;
   }
 

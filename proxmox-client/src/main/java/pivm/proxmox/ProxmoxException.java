@@ -112,10 +112,15 @@ public abstract sealed class ProxmoxException extends RuntimeException {
    *
    * @param shown the certificate's SHA-256 fingerprint
    * @param expected the trusted fingerprints; empty if none are configured
+   * @param names its host names, if an authority that this machine trusts vouches for them
+   * @param remedy how to accept it; null if it has to be pinned
    */
-  public record Certificate(String shown, List<String> expected) implements Serializable {
+  public record Certificate(
+      String shown, List<String> expected, List<String> names, @Nullable String remedy)
+      implements Serializable {
     public Certificate {
       expected = List.copyOf(expected);
+      names = List.copyOf(names);
     }
   }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.backup.RehearsedCopy;
-import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.observe.backupserver.ServerTokens;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.workspace.Workspace;
@@ -88,7 +88,7 @@ class BackupsPageTest {
                   null,
                   vmid == 107
                       ? new RehearsedCopy(
-                          GuestIdentity.of(
+                          GuestIdentity.label(
                               Objects.requireNonNull(connection.observer().guest(107))),
                           "vm107",
                           990000,

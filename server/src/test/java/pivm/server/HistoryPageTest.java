@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -92,6 +93,26 @@ class HistoryPageTest {
         .contains("512 → 640 MiB")
         .doesNotContain("powered off");
     assertThat(root.get("/history?q=1999-01-01").body()).contains("Nothing fits");
+  }
+
+  @Test
+  void oldValuesAreRecordedWithoutAnOpenPageAndOnlyShownToThoseWhoSeeTheObject() throws Exception {
+    Visitor narrow = site.user("eva@pve", "/vms/100", "PVEAuditor");
+    site.recordChanges();
+    site.simulation
+        .cluster()
+        .change(cluster -> {
+          Objects.requireNonNull(cluster.findGuest(100)).config().put("cpulimit", "2");
+          Objects.requireNonNull(cluster.findGuest(101)).config().put("cpulimit", "3");
+          cluster.options().put("keyboard", "fi");
+        });
+    site.recordChanges();
+    Visitor root = site.root();
+    site.await(() -> root.get("/history").body().contains("cpulimit none → 3"));
+    assertThat(root.get("/history").body()).contains("→ fi");
+    assertThat(narrow.get("/history").body())
+        .contains("cpulimit none → 2")
+        .doesNotContain("→ 3", "→ fi");
   }
 
   @Test

@@ -135,7 +135,7 @@ class SeveralClustersPageTest {
               actor ->
                   ClusterManager.open(
                       workspace, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-              ConfiguredEndpoints.named(workspace.settings()),
+              ConfiguredEndpoints.named(workspace),
               Set.of(name.equals("berlin") ? berlin : hamburg),
               () -> {},
               new GitProposals(workspace, "test", TimeSource.system())));

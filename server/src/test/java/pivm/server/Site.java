@@ -133,7 +133,7 @@ final class Site implements AutoCloseable {
                     ? FollowedManifests.shown(followed.settings(), followed.store())
                     : workspace,
                 new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY));
-    nodes = ConfiguredEndpoints.named(workspace.settings());
+    nodes = ConfiguredEndpoints.named(workspace);
     begin();
   }
 
@@ -152,6 +152,10 @@ final class Site implements AutoCloseable {
   /** The manager as the pages call it. */
   ClusterService service() {
     return SocketCaller.of(folder.resolve("s"), ClusterService.class);
+  }
+
+  void recordChanges() throws InterruptedException {
+    desk.recordChanges();
   }
 
   void checkSchedule() {
@@ -379,6 +383,13 @@ final class Site implements AutoCloseable {
         TimeSource.system().sleep(duration);
       }
     };
+  }
+
+  /** Records what has changed in Proxmox. */
+  void readChanges() throws InterruptedException {
+    try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
+      manager.changes().readAll();
+    }
   }
 
   /** Lets time pass for the manager. */

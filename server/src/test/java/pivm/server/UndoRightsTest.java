@@ -3,6 +3,7 @@ package pivm.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,41 @@ class UndoRightsTest {
       site.write(ResourceKinds.GUESTS.path(), manifest.replace("512", "640"));
       site.applyUnattended(new Actor.Human("root"), 100);
       isOnlyUndoneWithRightsOnBoth(site);
+    }
+  }
+
+  @Test
+  void aChangeInProxmoxIsUndoneWithTheUsersOwnRights() throws Exception {
+    try (var site = new Site(folder, ENTRY.formatted(100, 512))) {
+      Visitor admin = site.user("jonas", "/vms/102", "PVEVMAdmin");
+      Visitor auditor = site.user("mara", "/", "PVEAuditor");
+      Visitor cdOnly = site.user("ida", "/vms/102", "PVEVMUser");
+      site.readChanges();
+      site.simulation
+          .cluster()
+          .change(all -> Objects.requireNonNull(all.findGuest(102)).config().put("memory", "640"));
+      site.readChanges();
+      site.await(() -> admin.get("/history").body().contains(">Undo</a>"));
+      String undo =
+          admin
+              .get("/history")
+              .body()
+              .replaceFirst("(?s).*\"(/plan\\?do=undo[^\"]+).*", "$1")
+              .replace("&amp;", "&");
+      assertThat(admin.get(undo).body()).contains("Undo the change of", "memory 640 → 512 MiB");
+      String form = admin.answers(undo);
+
+      assertThat(auditor.get("/history").body()).contains("640").doesNotContain(">Undo</a>");
+      assertThat(auditor.get(undo).statusCode()).isEqualTo(403);
+      for (Visitor other : List.of(auditor, cdOnly)) {
+        other.post("/apply", form.replaceFirst("token=[^&]*", other.form("/")));
+        site.awaitIdle();
+        assertThat(site.value(102, "memory")).isEqualTo("640");
+      }
+
+      assertThat(admin.post("/apply", form).statusCode()).isEqualTo(303);
+      site.await(() -> admin.get("/history").body().contains("undone by run"));
+      assertThat(site.value(102, "memory")).isEqualTo("512");
     }
   }
 

@@ -78,6 +78,10 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
     if (action.is(Action.Trait.CONTINUES)) {
       options.flag("--continue", "only finish an interrupted run");
     }
+    if (action == Action.MOVE_DISK) {
+      options.flag(
+          DiskOriginal.OPTION, "then delete the old volume, which you approve at the terminal");
+    }
     ActionFlow.declare(action, options);
   }
 
@@ -98,13 +102,19 @@ public record ActionCommand(Action action, FollowedCluster followed) implements 
                     "",
                     NetworkOptions.DEFAULT,
                     action.is(Action.Trait.MOVES_ALL_GUESTS)
-                        ? StayingOptions.choose(call, manager, targets.getFirst())
+                        ? StayingOptions.choose(
+                            call, manager, targets.getFirst(), action == Action.REBOOT_NODE)
                         : StayingGuests.NONE));
       } catch (IllegalArgumentException wrong) {
         throw call.parsed().usage("This can't be done: " + wrong.getMessage() + ".");
       }
-      return new ActionFlow(call, manager, followed)
-          .run(call.parsed().has("--continue") ? ActionRequests.continuing(request) : request);
+      var flow = new ActionFlow(call, manager, followed);
+      if (call.parsed().has(DiskOriginal.OPTION)) {
+        return new DiskOriginal(flow, manager.guest(targets.getFirst()), words.get(1))
+            .deleteAfter(request);
+      }
+      return flow.run(
+          call.parsed().has("--continue") ? ActionRequests.continuing(request) : request);
     }
   }
 

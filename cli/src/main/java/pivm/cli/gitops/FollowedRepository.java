@@ -60,7 +60,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     }
     FollowedManifests.CommitWorkspace applied =
         FollowedManifests.applied(own.settings(), own.store());
-    Workspace workspace = call.connected().reading(applied.folder());
+    Workspace workspace = call.connected().readingApplied(applied.folder());
     var added = new ArrayList<>(commands.in(workspace));
     if (!added.isEmpty()) {
       added.removeAll(commands.in(call.workspace()));
@@ -92,7 +92,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     FollowedManifests.CommitWorkspace applied =
         FollowedManifests.lastKnown(own.settings(), own.store());
     printCommit(call, applied.commit());
-    return call.connected().reading(applied.folder());
+    return call.connected().readingApplied(applied.folder());
   }
 
   @Override

@@ -31,7 +31,7 @@ import pivm.engine.request.Request;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.AgentState;
-import pivm.gitops.agent.FirstCommit;
+import pivm.gitops.agent.CommitWork;
 import pivm.gitops.agent.FollowPreview;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.RepositorySettings;
@@ -116,10 +116,11 @@ public final class GitopsEnableCommand implements Command {
         return ExitCode.UNCONFIRMED;
       }
       Store store = manager.context().store();
-      FirstCommit.keep(store, preview.commit(), shown, preview.workspace());
+      var confirmed = CommitWork.confirmed(preview.commit(), shown, preview.workspace());
+      manager.base().record(shown);
       settings.take(draft);
       clusters.find(name).reach();
-      AgentState.forget(store);
+      AgentState.begin(store, confirmed);
       var source =
           new GitSource(
               repository.address().name(),

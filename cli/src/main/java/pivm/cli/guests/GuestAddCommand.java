@@ -23,7 +23,6 @@ import pivm.engine.kinds.datacenter.ha.AffinityMembers;
 import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.FreeAddresses;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -127,34 +126,50 @@ public final class GuestAddCommand implements Command {
 
   private ExitCode edit(CommandCall call, List<String> fields, SortedSet<Integer> vmids)
       throws IOException, InterruptedException {
-    if (EditFlow.isPlanned(call)) {
-      return new EditFlow(call, followed)
-          .naming(
-              new Edit(add ? Edit.Verb.CREATE : Edit.Verb.CHANGE, Edit.GUEST, "", fields).on(vmids))
-          .save(changes(call, call.workspace(), fields, vmids), "", "");
+    List<ManifestChange> changes = new ArrayList<>();
+    if (!add && vmids.size() == 1) {
+      changes.addAll(new UndeclaredGuest(call, followed, vmids.first()).importFor(fields));
     }
+    changes.addAll(changes(call, call.workspace(), fields, vmids));
     AllManifests before =
         !add && fields.stream().anyMatch(field -> field.startsWith("ha.rules="))
             ? EditFlow.manifests(call)
             : null;
-    ManifestTexts.write(call.workspace(), changes(call, call.workspace(), fields, vmids));
+    return new EditFlow(call, followed)
+        .naming(
+            new Edit(add ? Edit.Verb.CREATE : Edit.Verb.CHANGE, Edit.GUEST, "", fields).on(vmids))
+        .reporting(offered -> report(call, fields, vmids, before, offered))
+        .save(
+            changes,
+            "",
+            "Next: " + call.parsed().lineOf("apply", call.parsed().parameters().subList(0, 1)));
+  }
+
+  private void report(
+      CommandCall call,
+      List<String> fields,
+      SortedSet<Integer> vmids,
+      @Nullable AllManifests before,
+      boolean offered)
+      throws IOException {
+    String next =
+        followed.repository(call) == null
+            ? "pivm apply."
+            : "commit and push it, because the cluster follows git.";
     int vmid = vmids.first();
     Path file = Objects.requireNonNull(GuestManifests.of(call.workspace()).declaring(vmid));
     call.output()
         .line(
             (add ? "Added to " : "Set in ")
                 + call.shell().relative(file)
-                + ". Next: pivm plan, then "
-                + (followed.repository(call) == null
-                    ? "pivm apply."
-                    : "commit and push it, because the cluster follows git."));
+                + (offered ? "." : ". Next: pivm plan, then " + next));
     DesiredGuest entry =
         ManifestReader.read(file.toString(), Files.readString(file)).value().guest(vmid);
-    EditFlow.noteUnusedYes(call);
+
     if (!add && fields.contains("backup_job=")) {
       call.printProgress(BackupJobMembers.STILL_LISTED);
     }
-    AllManifests after = EditFlow.reportErrors(call);
+    AllManifests after = before == null ? null : EditFlow.manifests(call);
     if (before != null && after != null) {
       compare(call, before, after, vmids);
     }
@@ -167,7 +182,6 @@ public final class GuestAddCommand implements Command {
               + " "
               + entry.node());
     }
-    return ExitCode.DONE;
   }
 
   /** Says where other manifests keep an edit from having an effect. */
@@ -195,7 +209,7 @@ public final class GuestAddCommand implements Command {
     Map<String, String> typed = new HashMap<>();
     List<String> fields = new ArrayList<>();
     for (String word : words.subList(1, words.size())) {
-      fields.add(FieldNames.assignment(word));
+      fields.add(TypedFields.withKeys(call, FieldNames.assignment(word)));
       String other =
           word.contains("=") ? typed.put(Edit.field(fields.getLast()), Edit.field(word)) : null;
       if (other != null && !other.equals(Edit.field(word))) {
@@ -211,7 +225,8 @@ public final class GuestAddCommand implements Command {
       throws IOException {
     List<ManifestChange> changes =
         add
-            ? List.of(new ManifestChange.AddGuest(vmids.first(), fields))
+            ? List.of(
+                new ManifestChange.AddGuest(vmids.first(), TypedFields.withType(workspace, fields)))
             : PartialEdit.changes(call, workspace, fields, vmids);
     return NewEntry.completed(
         call,

@@ -3,13 +3,19 @@ package pivm.cli.guests;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.ApplyFlow;
+import pivm.cli.plan.EditOffer;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.Subnet;
 
 /** {@code pivm guest clone}: declares a copy of a guest, and creates it. */
 record GuestCloneCommand(FollowedCluster followed) implements Command {
@@ -31,7 +37,11 @@ record GuestCloneCommand(FollowedCluster followed) implements Command {
     // A copy that starts by itself would compete with its source for addresses and work.
     List<String> fields = new ArrayList<>(List.of("state=stopped", "options.onboot=0"));
     try (ClusterManager manager = followed.acting(call)) {
-      fields.add("template=" + manager.guest(words.getFirst()));
+      int source = manager.guest(words.getFirst());
+      fields.add("template=" + source);
+      if (EditOffer.isAttended(call)) {
+        fields.addAll(ownAddresses(call, manager.connection().observer().guest(source)));
+      }
     }
     List<String> rest = new ArrayList<>(GuestAddCommand.fields(call));
     String name =
@@ -43,5 +53,24 @@ record GuestCloneCommand(FollowedCluster followed) implements Command {
     fields.addAll(rest);
     return new NewGuest(call, followed.proposals(call), name.replace("hostname=", ""), fields)
         .make();
+  }
+
+  /** Returns the fields that replace the source's static addresses, which a copy can't share. */
+  private static List<String> ownAddresses(CommandCall call, @Nullable ObservedGuest source) {
+    GuestConfig config = source == null || source.template() ? null : source.config();
+    List<String> typed = GuestAddCommand.fields(call);
+    List<String> fields = new ArrayList<>();
+    for (NetworkCard card : config == null ? List.<NetworkCard>of() : NetworkCard.of(config)) {
+      String edit = "(\\w+\\.)?(net|ipconfig)" + card.key().substring("net".length()) + "[.=].*";
+      if (typed.stream().noneMatch(field -> field.matches(edit))) {
+        for (Subnet network : card.networks()) {
+          String field = card.key() + (network.isV6() ? ".ip6=auto" : ".ip=dhcp");
+          fields.addAll(List.of(field, card.key() + (network.isV6() ? ".gw6=" : ".gw=")));
+          call.printProgress(
+              "The copy gets " + field + ", because " + network.address() + " is its source's.");
+        }
+      }
+    }
+    return fields;
   }
 }

@@ -42,7 +42,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest add",
             "create a guest, or only declare it",
-            "With a name or --image, this command adds an entry and creates the guest right away. With a VMID and fields, it only adds the entry; pivm apply then creates the guest.",
+            "With a name or --image, this command adds an entry and creates the guest right away. With a VMID and fields, it adds the entry, and a terminal offers to create the guest.",
             () -> new GuestAddCommand(true, followed),
             "pivm guest add web-1 --image debian-13",
             "create and start a container with the next free VMID",
@@ -53,8 +53,8 @@ public final class GuestCommands {
             "a container"),
         CommandEntry.of(
             "guest set",
-            "change a guest in the manifest",
-            "Without --apply, this only edits the manifest. PIVM can't detect that a secret has changed, so use --secret-refresh after changing one.",
+            "change a guest",
+            "This edits the manifest. A terminal then offers to apply the edit, and --apply does so at once. PIVM can't detect that a secret has changed, so use --secret-refresh after changing one.",
             () -> new GuestSetCommand(followed),
             "pivm guest set 210 memory=2G onboot=1",
             "two fields",
@@ -79,8 +79,8 @@ public final class GuestCommands {
             "a full copy with this VMID, started"),
         CommandEntry.of(
             "guest resize",
-            "enlarge a disk in the manifest",
-            "Add --apply, or run pivm apply, to enlarge the disk itself. Disks can't shrink.",
+            "enlarge a disk",
+            "This edits the manifest. A terminal then offers to enlarge the disk, and --apply does so at once. Disks can't shrink.",
             () -> new GuestResizeCommand(followed),
             "pivm guest resize web-1 rootfs +10G",
             "10 GiB more"),
@@ -91,6 +91,13 @@ public final class GuestCommands {
             () -> new GuestForgetCommand(followed),
             "pivm guest forget web-1",
             "only removes its entry"),
+        CommandEntry.of(
+            "guest identify",
+            "say whether a guest was replaced",
+            "Only needed if a plan asks for it.",
+            () -> new GuestIdentifyCommand(followed),
+            "pivm guest identify 210 --same",
+            "it only has a new MAC address"),
         CommandEntry.of(
             "guest remove",
             "destroy a guest and remove its entry",

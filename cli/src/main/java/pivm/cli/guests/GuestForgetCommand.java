@@ -19,7 +19,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.MemberEdits;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.approval.DeclaredStore;
+import pivm.engine.manager.keep.OfferLog;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.proxmox.ProxmoxException;
 
@@ -40,8 +40,14 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
     SortedSet<Integer> vmids;
     List<ManifestChange> changes = new ArrayList<>();
     try (ClusterManager manager = edit.manager()) {
-      vmids = new TreeSet<>(manager.guests(call.parsed().parameters()));
+      vmids =
+          new TreeSet<>(
+              manager.guests(
+                  EntryNames.resolve(call.parsed().parameters(), manager.declared().guests())));
       vmids.removeIf(vmid -> manager.declared().guests().guest(vmid) == null);
+      if (!call.isDryRun()) {
+        OfferLog.noteDeclared(manager);
+      }
       changes.add(new ManifestChange.RemoveGuests(vmids));
       for (ClusterCollection row : ClusterCollections.ALL) {
         changes.addAll(
@@ -63,7 +69,7 @@ record GuestForgetCommand(FollowedCluster followed) implements Command {
     if (exit == ExitCode.DONE) {
       // Otherwise, a new entry with the same VMID would count as renaming the forgotten guest.
       try (ClusterManager manager = edit.manager()) {
-        new DeclaredStore(manager.context().store()).change(before -> before.withoutNames(vmids));
+        manager.context().base().change(next -> next.forget(vmids));
       } catch (PivmException | ProxmoxException | UncheckedIOException outOfReach) {
         call.printProgress(
             "warning: PIVM's record of earlier entries stays: " + outOfReach.getMessage());

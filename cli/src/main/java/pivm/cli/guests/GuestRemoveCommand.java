@@ -13,11 +13,18 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.pipeline.EntryIdentities;
+import pivm.engine.model.identity.Fate;
+import pivm.engine.model.identity.GuestMatch;
+import pivm.engine.model.identity.SameGuest;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.request.Request;
@@ -43,6 +50,7 @@ public final class GuestRemoveCommand implements Command {
     GitProposals git = followed.proposals(call);
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
+      checkOwnGuest(call, manager, vmid);
       if (git != null && GuestManifests.of(git.newest()).declaring(vmid) != null) {
         return propose(call, git, vmid, isGone(manager, vmid));
       }
@@ -106,6 +114,11 @@ public final class GuestRemoveCommand implements Command {
     }
     VisibilityNote.requireFullVisibility(
         seen, manager.connection().user(), "PIVM can't tell whether " + vmid + " exists");
+    if (SameGuest.missing(vmid, seen) != Fate.GONE) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          "PIVM can't tell whether " + vmid + " exists while the cluster has no quorum.");
+    }
     return true;
   }
 
@@ -114,5 +127,34 @@ public final class GuestRemoveCommand implements Command {
         .files()
         .forEach(
             file -> call.printProgress("It was removed from " + call.shell().relative(file) + "."));
+  }
+
+  /** Whoever uses an entry's name means its guest, even if a successor has the same name. */
+  private static void checkOwnGuest(CommandCall call, ClusterManager manager, int vmid) {
+    DesiredGuest entry = manager.declared().guests().guest(vmid);
+    if (entry == null || entry.power() == DesiredGuest.Power.ABSENT) {
+      return;
+    }
+    var identities = EntryIdentities.read(manager.context(), List.of(vmid));
+    ObservedGuest guest = identities.seen().guest(vmid);
+    GuestMatch match = identities.of(entry);
+    if (guest == null || match == null || !match.fate().mayBeAnother()) {
+      return;
+    }
+    if (call.parsed().parameters().getFirst().equalsIgnoreCase(entry.hostname())) {
+      throw new PivmException(
+          ExitCode.BLOCKED,
+          List.of(
+              match.refusal(guest) + ".",
+              "Nothing was changed. To destroy the present guest, name it by its VMID."),
+          null);
+    }
+    call.printReason(
+        "warning: this destroys "
+            + guest.subject()
+            + ", which may not be the guest of its entry: "
+            + match.reason()
+            + ". To drop only the entry: pivm guest forget "
+            + vmid);
   }
 }

@@ -1,15 +1,9 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -17,42 +11,34 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.plan.FollowedCluster;
+import pivm.cli.plan.KeepFlow;
 import pivm.cli.plan.ProposalPrinter;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
-import pivm.engine.kinds.guest.adopt.AppliedEntries;
-import pivm.engine.kinds.guest.adopt.EntryUpdate;
-import pivm.engine.kinds.guest.adopt.GuestAdoption;
-import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.approval.DeclaredStore;
-import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.FirewallAdoption;
-import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.keep.ChangeSurvey;
+import pivm.engine.manager.keep.UnappliedEdits;
 import pivm.engine.manager.kind.Adoption;
 import pivm.engine.manager.kind.KindContract;
-import pivm.engine.manager.query.NamedGuest;
-import pivm.engine.memory.FieldSet;
-import pivm.engine.memory.ManifestVersion;
-import pivm.engine.model.inventory.DiskKeeper;
+import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.report.SameReasons;
-import pivm.engine.run.history.SyncedValues;
-import pivm.engine.store.Store;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
-import pivm.engine.workspace.ManifestVersions;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
 
@@ -61,6 +47,8 @@ import pivm.gitops.proposal.GitProposals;
  * Proxmox.
  */
 public final class ImportCommand implements Command {
+  private static final String DISCARD = "--discard-edits";
+
   private final FollowedCluster followed;
 
   public ImportCommand(FollowedCluster followed) {
@@ -74,8 +62,11 @@ public final class ImportCommand implements Command {
             "GUEST|KIND[/ID]",
             0,
             Integer.MAX_VALUE,
-            "guests, kinds of resources or .fw files to import or update (default: all guests that aren't in a manifest)")
+            "guests, kinds of resources or .fw files to import or update (default: all guests that aren't in a manifest; at a terminal, all changes in Proxmox)")
         .flag(ObjectsImport.ALL, "also import firewall, " + ClusterCollections.words())
+        .flag(
+            "-y --yes", "without names: also write changes in Proxmox to existing entries, unasked")
+        .flag(DISCARD, "also overwrite the named entries' edits that aren't applied yet")
         .flag("--minimal", "only write names, VMIDs and sizes")
         .flag("--print --dry-run", "only print the entries")
         .value(
@@ -88,6 +79,9 @@ public final class ImportCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    if (call.parsed().has(DISCARD) && call.parsed().parameters().isEmpty()) {
+      throw call.parsed().usage(DISCARD + " needs the names of guests or objects");
+    }
     TerraformHandover terraform = TerraformHandover.of(call);
 
     GitProposals git = call.parsed().has("--print") ? null : followed.proposals(call);
@@ -106,47 +100,97 @@ public final class ImportCommand implements Command {
     if (!call.parsed().has("--print")) {
       GuestManifests.of(call.workspace()).main();
     }
-    Inventory inventory;
-    Store store;
-    SortedSet<Integer> named;
-    ObjectsImport objects;
-    List<Adoption> kinds;
     try (ClusterManager manager = call.manager()) {
-      store = manager.context().store();
-      objects = ObjectsImport.of(call, manager);
-
-      SortedSet<Integer> words = manager.guests(objects.guestWords());
-      inventory = new FirewallAdoption(manager).observe(new ObservationRequest(words, true, null));
-      VisibilityNote.warn(call, inventory, manager.connection().user());
-      named = terraform == null ? words : terraform.guests(inventory);
-      kinds =
-          objects.read(
-              manager,
-              inventory,
-              objects.withGuests() ? newcomers(inventory, call.workspace(), named) : List.of());
+      if (!isPlain(call)
+          || call.output().json()
+          || !(new Prompt(call).present() || call.parsed().has("--yes"))
+          || declaresNothing(manager)
+          || !KeepFlow.mayWrite(manager)) {
+        return write(call, manager, terraform);
+      }
+      boolean keeps = FolderKeys.keeps(call.settings());
+      // Other folders get their new guests without a question.
+      boolean hasNew =
+          !keeps
+              && manager.connection().observer().listed().stream()
+                  .anyMatch(one -> manager.declared().guests().guest(one.vmid()) == null);
+      ExitCode exit = hasNew ? write(call, manager, null) : ExitCode.DONE;
+      ExitCode rest = KeepFlow.catchUp(call, manager, keeps);
+      if (rest == null && !hasNew) {
+        call.output().line("Nothing to import: no change in Proxmox is waiting for the manifests.");
+      }
+      return rest == null ? exit : ExitCode.of(List.of(exit, rest));
     }
+  }
+
+  static boolean isPlain(CommandCall call) {
+    return call.parsed().parameters().isEmpty()
+        && call.parsed().given(TerraformHandover.OPTION) == null
+        && Stream.of(ObjectsImport.ALL, "--minimal", "--print").noneMatch(call.parsed()::has);
+  }
+
+  static boolean declaresNothing(ClusterManager manager) {
+    return manager.declared().guests().guests().isEmpty()
+        && ResourceKinds.COLLECTIONS.stream()
+            .allMatch(kind -> manager.declared().ifValid(kind).isEmpty());
+  }
+
+  private static ExitCode write(
+      CommandCall call, ClusterManager manager, @Nullable TerraformHandover terraform)
+      throws IOException, InterruptedException {
     var report = new ImportReport();
+    var guests = new GuestsImport(call, manager, report);
+    ObjectsImport objects = ObjectsImport.of(call, manager);
+    SortedSet<Integer> words = guests.named(objects.guestWords());
+    Inventory inventory =
+        new FirewallAdoption(manager).observe(new ObservationRequest(words, true, null));
+    VisibilityNote.warn(call, inventory, manager.connection().user());
+    SortedSet<Integer> named = terraform == null ? words : terraform.guests(inventory);
+    boolean byName = !named.isEmpty() || !objects.guestWords().isEmpty();
+    List<ObservedGuest> ready =
+        objects.withGuests() ? guests.ready(inventory, byName ? named : null) : List.of();
+    var vmids = new TreeSet<>(ready.stream().map(ObservedGuest::vmid).toList());
+    List<ResourceKind<?>> updated =
+        objects.named().stream().<ResourceKind<?>>map(ObjectName::kind).toList();
+    UnappliedEdits found = UnappliedEdits.of(manager, updated, vmids);
+    // A handover proves that the entries match their guests.
+    UnappliedEdits edits =
+        call.parsed().has(DISCARD) || terraform != null ? found.discarded() : found;
+    boolean prints = call.parsed().has("--print");
+    if (!prints) {
+      found.requireOwnCluster(vmids);
+    }
+    List<Adoption> kinds = objects.read(manager, inventory, newcomers(manager, ready), edits);
     kinds.forEach(one -> report.objects(one.kind().word(), one.ids()));
-    ExitCode exit = exit(kinds);
-    objects.write(kinds.stream().filter(ObjectsImport::precedesGuests).toList());
-    if (exit == ExitCode.DONE && !objects.withGuests() && !report.hasObjects()) {
+    if (exit(kinds) == ExitCode.DONE && !objects.withGuests() && !report.hasObjects()) {
       call.printProgress("Nothing to import.");
     }
-    if (objects.withGuests()) {
-      exit =
-          ExitCode.of(
-              List.of(
-                  exit,
-                  ManifestEditLock.withLock(
-                      call.workspace(), () -> adopt(call, store, inventory, named, report))));
+    // What is committed at once gets no notes that nobody has asked for.
+    ImportedFields fields =
+        !byName && FolderKeys.commits(call.settings())
+            ? edits.rest().withoutNotes(vmids)
+            : edits.rest();
+    ManifestEditLock.Edit<ExitCode> all =
+        () -> {
+          objects.write(kinds.stream().filter(ObjectsImport::precedesGuests).toList());
+          if (objects.withGuests()) {
+            guests.write(inventory, vmids, byName, fields);
+          }
+          objects.write(kinds.stream().filter(one -> !ObjectsImport.precedesGuests(one)).toList());
+          return ExitCode.of(List.of(exit(kinds), guests.exit()));
+        };
+    if (prints) {
+      return all.run();
     }
-    objects.write(kinds.stream().filter(one -> !ObjectsImport.precedesGuests(one)).toList());
-    if (call.parsed().has("--print")) {
-      return exit;
+    ExitCode exit = manager.commits().adopting(all);
+    edits
+        .sentences(objects.named(), vmids)
+        .forEach(
+            one -> call.printProgress("note: " + one + " To overwrite it, add " + DISCARD + "."));
+    edits.imported();
+    if (FolderKeys.keeps(call.settings()) && ChangeSurvey.isPossible(manager)) {
+      ChangeSurvey.noteExisting(manager, inventory);
     }
-    // No undo may take an import for the edit that its request has applied.
-    new ManifestVersions(call.workspace())
-        .add(ManifestVersion.Event.of(ManifestVersion.Cause.COMPARISON, FieldSet.ALL));
     exit = terraform == null ? exit : terraform.prove(named);
     if (call.output().json()) {
       call.output().json(report.form(terraform == null ? null : terraform.form()));
@@ -155,11 +199,9 @@ public final class ImportCommand implements Command {
   }
 
   /** Returns the guests that this import gives their first entry. */
-  private static List<ObservedGuest> newcomers(
-      Inventory inventory, Workspace workspace, SortedSet<Integer> named) throws IOException {
-    Set<Integer> declared = GuestListCommand.declared(workspace);
-    return chosen(inventory, declared, named).stream()
-        .filter(guest -> !declared.contains(guest.vmid()) && notNow(guest) == null)
+  private static List<ObservedGuest> newcomers(ClusterManager manager, List<ObservedGuest> ready) {
+    return ready.stream()
+        .filter(one -> manager.declared().guests().guest(one.vmid()) == null)
         .toList();
   }
 
@@ -174,25 +216,22 @@ public final class ImportCommand implements Command {
       ObjectsImport objects = ObjectsImport.of(call, manager);
 
       withGuests = objects.withGuests();
-      SortedSet<Integer> named = manager.guests(objects.guestWords());
+      var selection = new GuestsImport(call, manager, new ImportReport());
+      SortedSet<Integer> named = selection.named(objects.guestWords());
       Inventory inventory =
           manager.connection().observer().observe(ObservationRequest.everything());
       VisibilityNote.warn(call, inventory, manager.connection().user());
+      List<ObservedGuest> ready =
+          withGuests
+              ? selection.ready(inventory, objects.guestWords().isEmpty() ? null : named)
+              : List.of();
+      ready.forEach(one -> guests.add(one.vmid()));
       kinds =
           objects.read(
-              manager, inventory, withGuests ? newcomers(inventory, newest, named) : List.of());
-
-      for (ObservedGuest guest :
-          withGuests
-              ? chosen(inventory, GuestListCommand.declared(newest), named)
-              : List.<ObservedGuest>of()) {
-        String reason = notNow(guest);
-        if (reason == null) {
-          guests.add(guest.vmid());
-        } else {
-          call.shell().err().println("left out: " + guest.subject() + ": " + reason);
-        }
-      }
+              manager,
+              inventory,
+              newcomers(manager, ready),
+              new UnappliedEdits(manager, List.of()));
       Adoption ofGuests =
           KindContract.of(ResourceKinds.GUESTS)
               .adopt(
@@ -243,167 +282,5 @@ public final class ImportCommand implements Command {
 
   private static ExitCode exit(List<Adoption> kinds) {
     return kinds.stream().allMatch(Adoption::complete) ? ExitCode.DONE : ExitCode.PARTLY_DONE;
-  }
-
-  /** Reads the manifests again, because another import may have finished in the meantime. */
-  private static ExitCode adopt(
-      CommandCall call,
-      Store store,
-      Inventory inventory,
-      SortedSet<Integer> named,
-      ImportReport report)
-      throws IOException {
-    Set<Integer> declared = GuestListCommand.declared(call.workspace());
-    var taken = new TreeSet<Integer>();
-    var left = new ArrayList<String>();
-    for (ObservedGuest guest : chosen(inventory, declared, named)) {
-      String reason = notNow(guest);
-      if (reason == null) {
-        taken.add(guest.vmid());
-      } else {
-        left.add(guest.subject() + ": " + reason);
-        report.left(guest.vmid(), reason);
-      }
-    }
-    left.forEach(line -> call.shell().err().println("left out: " + line));
-    var texts = new ManifestTexts(call.workspace(), _ -> inventory);
-    texts.apply(new ManifestChange.AsItRuns(taken, call.parsed().has("--minimal")));
-    if (!call.parsed().has("--print")) {
-      texts.write();
-    }
-    for (var updated : texts.updates().entrySet()) {
-      printUpdated(
-          call, texts, Objects.requireNonNull(inventory.guest(updated.getKey())), updated, report);
-    }
-    GuestAdoption adoption = texts.adoption();
-    if (texts.updates().isEmpty() || adoption != null) {
-      printAdopted(
-          call,
-          store,
-          adoption == null
-              ? new GuestAdoption(List.of(), inventory, GuestImport.Form.COMPLETE)
-              : adoption,
-          report);
-    }
-    return left.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
-  }
-
-  private static void printUpdated(
-      CommandCall call,
-      ManifestTexts texts,
-      ObservedGuest guest,
-      Map.Entry<Integer, EntryUpdate.Result> updated,
-      ImportReport report)
-      throws IOException {
-    EntryUpdate.Result result = updated.getValue();
-    if (call.parsed().has("--print")) {
-      call.output().text(result.text());
-      return;
-    }
-    Path file = Objects.requireNonNull(texts.declaring(guest.vmid()));
-    result
-        .left()
-        .forEach(path ->
-            call.printProgress("warning: " + guest.subject() + ": " + path + " still differs"));
-    report.updated(file, guest.vmid(), result);
-    if (call.output().json()) {
-      return;
-    }
-    call.output()
-        .line(
-            result.changed().isEmpty()
-                ? guest.subject()
-                    + (result.left().isEmpty()
-                        ? " already matches its entry."
-                        : " keeps its entry as it is.")
-                : "Updated "
-                    + guest.subject()
-                    + " in "
-                    + call.shell().relative(file)
-                    + ": "
-                    + String.join(", ", result.changed()));
-  }
-
-  /** Returns the reason why a guest can't be imported now; null if it can. */
-  private static @Nullable String notNow(ObservedGuest guest) {
-    if (guest.isBeingCreated()) {
-      return "it has the lock \""
-          + guest.lock()
-          + "\", so it is still being created; import it when its task has finished";
-    }
-    int ownerVmid = DiskKeeper.ownerVmid(guest);
-    if (ownerVmid != 0 && DiskKeeper.isInRestore(guest)) {
-      return "it is left over from an interrupted restore; to finish that: pivm resume";
-    }
-    if (ownerVmid != 0) {
-      return "it is left over from an interrupted re-creation; to finish re-creating it: pivm guest recreate "
-          + ownerVmid;
-    }
-    return guest.config() == null ? "its configuration could not be read" : null;
-  }
-
-  private static List<ObservedGuest> chosen(
-      Inventory inventory, Set<Integer> declared, SortedSet<Integer> named) {
-    if (named.isEmpty()) {
-      return inventory.guests().values().stream()
-          .filter(guest -> !declared.contains(guest.vmid()) && !guest.rehearsalCopy())
-          .toList();
-    }
-    var chosen = new ArrayList<ObservedGuest>();
-    for (int vmid : named) {
-      chosen.add(NamedGuest.in(inventory, vmid));
-    }
-    return chosen;
-  }
-
-  /**
-   * Records that the imported entries describe their guests completely. Without this record, if a
-   * value is deleted from an entry, the next plan asks before removing it from the guest.
-   */
-  private static void remember(CommandCall call, Store store, GuestAdoption adoption) {
-    try {
-      new DeclaredStore(store).change(before -> AppliedEntries.imported(before, adoption.guests()));
-      SyncedValues.record(store, adoption.guests(), List.of());
-    } catch (UncheckedIOException unwritable) {
-      call.printProgress("warning: " + unwritable.getMessage() + ".");
-    }
-  }
-
-  private static void printAdopted(
-      CommandCall call, Store store, GuestAdoption adoption, ImportReport report)
-      throws IOException {
-    SameReasons.ofLines(adoption.notes()).forEach(note -> call.printProgress("note: " + note));
-    if (call.parsed().has("--print")) {
-      call.output().text(adoption.standaloneManifest());
-      return;
-    }
-    Path file = GuestManifests.of(call.workspace()).main();
-    String next =
-        "pivm plan, which shows no differences for "
-            + (adoption.guests().size() == 1 ? "this guest" : "these guests");
-    if (!adoption.guests().isEmpty()) {
-      remember(call, store, adoption);
-      GuestAdoption.Result result =
-          adoption.readBack(Files.readString(file), NewerKeys.of(call.workspace()));
-      SameReasons.ofLines(result.kept()).forEach(line -> call.printProgress("warning: " + line));
-      SameReasons.ofLines(result.differing())
-          .forEach(line -> call.printProgress("warning: " + line));
-      next = result.differing().isEmpty() ? next : "pivm plan, to see the differences";
-    }
-    report.imported(file, adoption.guests());
-    if (!call.output().json()) {
-      call.output()
-          .line(
-              adoption.guests().isEmpty()
-                  ? (report.hasObjects() ? "No guest" : "Nothing")
-                      + " to import: every visible guest is in a manifest. To update an existing entry, name its guest or kind."
-                  : "Imported "
-                      + CountedNouns.of(adoption.guests().size(), "guest")
-                      + " into "
-                      + call.shell().relative(file)
-                      + ". Next: "
-                      + next
-                      + ".");
-    }
   }
 }

@@ -1,6 +1,7 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,6 +78,9 @@ final class NewGuest {
   /** The VMID that the user has chosen; 0 for the next free one. */
   private final int chosen;
 
+  /** The VMID that this command has reserved; 0 for none. */
+  private int reserved;
+
   private String name;
   private GuestType type;
 
@@ -123,6 +127,27 @@ final class NewGuest {
   }
 
   ExitCode make() throws IOException, InterruptedException {
+    ExitCode exit = ExitCode.FAILED;
+    try {
+      exit = attempt();
+      return exit;
+    } finally {
+      if (exit != ExitCode.DONE && reserved != 0 && git == null && !call.isDryRun()) {
+        release();
+      }
+    }
+  }
+
+  /** The next attempt gets the same VMID, unless a guest or an entry has it by now. */
+  private void release() {
+    try (ClusterManager manager = call.manager()) {
+      new ReservedVmids(manager.context().store()).release(reserved, TimeSource.system().now());
+    } catch (PivmException | ProxmoxException | UncheckedIOException unreachable) {
+      // The reservation expires by itself.
+    }
+  }
+
+  private ExitCode attempt() throws IOException, InterruptedException {
     String image =
         call.parsed().has("--image")
             ? call.parsed().text("--image")
@@ -347,7 +372,7 @@ final class NewGuest {
       // Somebody has edited the file since. If the entry stayed, a timer would create the guest.
       ManifestTexts.write(call.workspace(), List.of(new ManifestChange.RemoveGuests(vmid)));
     }
-    call.printProgress("Its manifest entry was removed too.");
+    call.printProgress("It wasn't added to the manifest either.");
   }
 
   private static Inventory seen(ClusterManager manager) {
@@ -375,6 +400,7 @@ final class NewGuest {
     int vmid =
         new ReservedVmids(manager.context().store())
             .take(floor, taken, TimeSource.system().now(), reservationTime);
+    reserved = vmid;
     NextIdCommand.noteRange(call, vmid, NextIdCommand.lowest(manager.connection()));
     return vmid;
   }

@@ -10,10 +10,13 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.keep.ChangeSurvey;
+import pivm.engine.manager.keep.UnappliedEdits;
 import pivm.engine.manager.kind.Adoption;
 import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.report.PrintableText;
 
 /**
@@ -24,6 +27,7 @@ import pivm.engine.report.PrintableText;
  */
 record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> guestWords) {
   static final String ALL = "--all";
+  private static final int MOST_NAMED = 6;
 
   static ObjectsImport of(CommandCall call, ClusterManager manager) {
     List<ObjectName> named = new ArrayList<>();
@@ -37,6 +41,17 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
     return new ObjectsImport(call, named, guests);
   }
 
+  /**
+   * A folder that keeps begins with the storages, pools and backup jobs, so that their changes
+   * show.
+   */
+  private boolean beginsKeeping(ClusterManager manager) {
+    return FolderKeys.keeps(call.settings())
+        && ImportCommand.isPlain(call)
+        && ImportCommand.declaresNothing(manager)
+        && ChangeSurvey.isPossible(manager);
+  }
+
   /** True if the command also applies to guests. */
   boolean withGuests() {
     return call.parsed().parameters().isEmpty() || !guestWords.isEmpty() || call.parsed().has(ALL);
@@ -47,7 +62,11 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
    *
    * @param newcomers the guests that the same command declares
    */
-  List<Adoption> read(ClusterManager manager, Inventory inventory, List<ObservedGuest> newcomers)
+  List<Adoption> read(
+      ClusterManager manager,
+      Inventory inventory,
+      List<ObservedGuest> newcomers,
+      UnappliedEdits edits)
       throws IOException {
     boolean all = call.parsed().has(ALL);
     var selected =
@@ -56,21 +75,29 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
                 ? SelectedResources.objects(manager, ClusterCollections.EVERY)
                 : List.<ObjectName>of());
     selected.addAll(named);
+    if (beginsKeeping(manager)) {
+      ClusterCollections.featured().stream()
+          .filter(row -> row.toSee().holds(inventory.rights()))
+          .forEach(row -> selected.add(new ObjectName(ResourceKinds.of(row), "")));
+    }
     List<Adoption> found = new ArrayList<>();
     for (ObjectName one : selected) {
       String id =
           one.id().isEmpty() ? "" : one.in(one.contract().list(manager, inventory), manager).id();
       found.add(
-          one.contract()
-              .adopt(
-                  manager,
-                  new Adoption.Scope(
-                      inventory,
-                      id,
-                      named.contains(one) ? Adoption.Depth.VALUES : Adoption.Depth.NEW,
-                      !all && !call.parsed().parameters().contains(ClusterCollections.EVERY),
-                      newcomers,
-                      call.parsed().has("--minimal"))));
+          edits.sparing(
+              new ObjectName(one.kind(), id),
+              one.contract()
+                  .adopt(
+                      manager,
+                      new Adoption.Scope(
+                          inventory,
+                          id,
+                          named.contains(one) ? Adoption.Depth.VALUES : Adoption.Depth.NEW,
+                          !all && !call.parsed().parameters().contains(ClusterCollections.EVERY),
+                          newcomers,
+                          call.parsed().has("--minimal"))),
+              inventory));
     }
     found.add(FirewallFiles.read(call, manager, inventory));
     found.stream()
@@ -87,6 +114,9 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
 
   /** Writes the entries into their manifests, or prints them. */
   void write(List<Adoption> kinds) throws IOException {
+    List<String> sentences = new ArrayList<>();
+    List<String> counts = new ArrayList<>();
+    var edited = new LinkedHashSet<String>();
     for (Adoption found : kinds) {
       if (found.ids().isEmpty()) {
         continue;
@@ -99,17 +129,26 @@ record ObjectsImport(CommandCall call, List<ObjectName> named, List<String> gues
           ManifestTexts.write(call.workspace(), found.changes()).files().stream()
               .map(call.shell()::relative)
               .toList();
-      if (!call.output().json()) {
-        call.output()
-            .line(
-                "Imported "
-                    + found.count()
-                    + " into "
-                    + (files.isEmpty()
-                        ? found.kind().path() + ", which didn't change"
-                        : String.join(", ", files))
-                    + ".");
-      }
+      counts.add(found.count());
+      edited.addAll(files);
+      sentences.add(
+          "Imported "
+              + found.count()
+              + " into "
+              + (files.isEmpty()
+                  ? found.kind().path() + ", which didn't change"
+                  : String.join(", ", files))
+              + ".");
+    }
+    if (call.output().json()) {
+      return;
+    }
+    if (edited.size() > MOST_NAMED) {
+      call.output()
+          .line(
+              "Imported into " + edited.size() + " manifests: " + String.join(", ", counts) + ".");
+    } else {
+      sentences.forEach(call.output()::line);
     }
   }
 }

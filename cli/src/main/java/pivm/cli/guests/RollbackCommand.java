@@ -1,17 +1,22 @@
 package pivm.cli.guests;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import pivm.cli.plan.ActionFlow;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.keep.RollbackAdoption;
 import pivm.engine.manager.query.ClusterCopies;
 import pivm.engine.manager.request.ActionRequests;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.backup.SafetyCopy;
@@ -34,11 +39,12 @@ public final class RollbackCommand implements Command {
             "--to",
             "SNAPSHOT",
             "a snapshot, or a backup's volume (default: the safety copy from before PIVM's last change)");
+    options.flag("--start", "start it afterwards, even if it was off");
     ApplyFlow.declare(options).manifest();
   }
 
   @Override
-  public ExitCode run(CommandCall call) throws InterruptedException {
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
 
     List<String> words = call.parsed().parameters();
     if (words.size() > 1 && call.parsed().has("--to")) {
@@ -57,6 +63,20 @@ public final class RollbackCommand implements Command {
             manager.connection().observer(),
             vmid,
             flow.outcome().prepared().planned().inventory());
+      }
+      ObservedGuest now =
+          exit == ExitCode.DONE && call.parsed().has("--start")
+              ? manager.connection().observer().guest(vmid)
+              : null;
+      if (now != null && !now.running()) {
+        exit =
+            new ActionFlow(call, manager, followed)
+                .runNext(new Request.Act(vmid, new GuestActionPlanner.Start()));
+      }
+      if (exit == ExitCode.DONE) {
+        new RollbackAdoption(manager)
+            .after(vmid, flow.outcome().prepared())
+            .forEach(call::printProgress);
       }
       Hold hold = manager.books().holds().get(vmid);
       if (hold != null && !hold.equals(before)) {

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.install.PrivilegeEscalation;
+import pivm.engine.kinds.datacenter.access.AccessNames;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.model.inventory.Inventory;
@@ -18,6 +19,7 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.GrantCommands;
 import pivm.engine.rails.PivmRole;
+import pivm.engine.workspace.SavedLogin;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
@@ -88,7 +90,9 @@ final class DoctorAccess {
     try {
       List<PrivilegeEscalation> found = PrivilegeEscalation.find(connection.proxmox(), user);
       for (PrivilegeEscalation one : found) {
-        if (one.commands().isEmpty()) {
+        if (AccessNames.isPersonalToken(one.principal())) {
+          report.fine(check, "yours; assistants, timers and commits don't get this token");
+        } else if (one.commands().isEmpty()) {
           report.note(
               check,
               one.principal()
@@ -274,7 +278,11 @@ final class DoctorAccess {
     }
     NodeAccess node = connection.node();
     if (node == null) {
-      report.fine("fingerprint", "matches the endpoint");
+      report.fine(
+          "fingerprint",
+          SavedLogin.supplies(call.settings(), SettingKeys.FINGERPRINT)
+              ? "your login trusts the endpoint"
+              : "matches the endpoint");
       return;
     }
     try (Proxmox root = new CommandProxmox(node.runner(), node.node())) {

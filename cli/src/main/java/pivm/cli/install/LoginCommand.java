@@ -1,17 +1,15 @@
 package pivm.cli.install;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.UUID;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandLineInterface;
+import pivm.cli.plan.ChangesCommand;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -21,41 +19,41 @@ import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.install.LoginSetup;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.model.settings.SettingSource;
-import pivm.engine.model.settings.SettingType;
 import pivm.engine.model.settings.Settings;
-import pivm.engine.store.MachineName;
-import pivm.engine.store.OwnerOnly;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.PivmRole;
+import pivm.engine.workspace.LoginFiles;
+import pivm.engine.workspace.LoginTrust;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.SavedLogin;
 import pivm.engine.workspace.Workspace;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.https.CertificateFingerprint;
-import pivm.proxmox.https.Credentials;
 import pivm.proxmox.https.Endpoint;
-import pivm.proxmox.https.HttpsProxmox;
-import pivm.proxmox.https.HttpsSettings;
 import pivm.proxmox.json.Json;
 
-/** {@code pivm login}: creates a token for this machine, and saves the connection. */
+/** {@code pivm login}: creates tokens for this machine, and saves the connection. */
 public final class LoginCommand implements Command {
+  private static final String LIMITED = "--limited";
+
   public static CommandEntry entry() {
     return CommandEntry.of(
         "login",
         "connect to Proxmox VE once, for every shell and folder",
-        "Creates the user pivm@pve with its role, and an API token for this machine. The token is saved in ~/.config/pivm, where only you can read it; your password isn't saved. Options, the environment and variables.json take precedence.",
+        "Creates two API tokens for this machine: one with your privileges for your own commands, and one with the role PIVM for assistants and the web page. They are saved in ~/.config/pivm, where only you can read them; your password isn't saved. Options, the environment and variables.json take precedence.",
         LoginCommand::new,
         "pivm login https://pve:8006",
         "asks for root's password, and offers to import your guests",
         "pivm login",
-        "again, after the certificate has changed or the token was removed");
+        "again, to accept another certificate, or to replace a missing token");
   }
 
   @Override
@@ -70,58 +68,147 @@ public final class LoginCommand implements Command {
             "FOLDER",
             "use this manifest folder; if it is new, import the guests into it")
         .values(
-            "--also", "PRIVILEGE", "add an optional privilege to the role now, such as Sys.Modify")
+            "--also",
+            "PRIVILEGE",
+            "add an optional privilege to the role PIVM, which assistants, timers and commits have")
+        .flag(LIMITED, "save no token with your own privileges; you then have the role PIVM too")
         .dryRun();
   }
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    Actors.needPerson(call, "log in");
+    needPerson(call, "log in");
     if (NodeAccess.here() != null) {
       throw new PivmException(
           ExitCode.WRONG_USAGE, "Root on a node needs no login. To install PIVM here: pivm setup");
     }
-    Path file = SavedLogin.file(call.workspace());
-    if (file == null) {
+    LoginFiles files = LoginFiles.of(call.workspace());
+    if (files == null) {
       throw call.parsed().usage("HOME isn't set, so the login can't be saved");
     }
-    SavedLogin before = call.workspace().login();
-    String address = address(call, before);
-    call.stopIfDryRun("create a token on " + address + ", and save it in " + file.getParent());
-    // A token that can't be saved would be left behind.
-    OwnerOnly.makeFolder(file.resolveSibling(""));
-    var prompt = new Prompt(call);
-    String fingerprint =
-        fingerprint(call, prompt, address, before == null ? null : before.fingerprint());
-    String secret;
-    try (Proxmox proxmox =
-        new PersonalLogin(call, prompt).connect(endpoint(address, fingerprint))) {
-      secret =
-          TokenSetup.issue(
-              call, proxmox, before == null ? tokenName() : before.token().replaceFirst(".*!", ""));
+    List<String> addresses = addresses(call, files.read(call.workspace()));
+    var _ = SetupParts.privileges(call);
+    call.stopIfDryRun(
+        "create tokens on "
+            + String.join(" or ", addresses)
+            + ", and save them in "
+            + files.folder());
+    try (var _ = files.lock()) {
+      return logIn(call, files);
     }
-    String ssh = before == null ? null : before.ssh();
-    String token = secret.substring(0, secret.lastIndexOf('='));
-    new SavedLogin(address, fingerprint, token, before == null ? null : before.manifests(), ssh)
-        .write(file, secret);
-    if (call.output().json()) {
-      call.output().json(Json.object().put("endpoint", address).put("token", token).build());
-    } else {
-      call.output()
-          .line("Logged in. The token " + token + " is saved in " + file.getParent() + ".");
+  }
+
+  /** Both commands use the personal token, so a timer may not run them either. */
+  static void needPerson(CommandCall call, String action) {
+    Actors.needPerson(call, action);
+    if (!(Actors.of(call.shell()) instanceof Actor.Human)) {
+      throw new PivmException(
+          ExitCode.UNCONFIRMED, "Nothing was changed: only a person can " + action + ".");
     }
-    if (isOverridden(call, call.workspace(), address)) {
+  }
+
+  private static ExitCode logIn(CommandCall call, LoginFiles files)
+      throws IOException, InterruptedException {
+    Workspace workspace = call.workspace();
+    SavedLogin before = files.read(workspace);
+    String given = fingerprint(call);
+    LoginServer server = LoginServer.find(addresses(call, before), given, workspace.environment());
+    LoginTrust trust = server.confirm(call, before, given != null);
+
+    SavedLogin login =
+        before != null
+            ? before.withTrust(trust)
+            : new SavedLogin(server.address(), trust, null, null, null, null, files.orphans());
+    Endpoint node = login.node(workspace);
+    Proxmox saved = withoutPassword(call, files, login);
+    OwnLogin person = saved != null ? null : PersonalLogin.of(call, before).logIn(node);
+    Optional<String> sshHost;
+    try (Proxmox proxmox = person == null ? Objects.requireNonNull(saved) : person.opener().get()) {
+      login = login.withTrust(server.complete(trust, proxmox));
+      sshHost = server.sshHost(login.trust(), proxmox);
+      if (person != null) {
+        login =
+            createTokens(call, new LoginSetup(workspace, files, login, proxmox, person.account()));
+      }
+    }
+    files.write(login);
+    report(call, files, login);
+    if (isOverridden(
+        call, workspace.with(workspace.directory(), workspace.environment(), Map.of()), login)) {
       return ExitCode.DONE;
     }
     String wanted = call.parsed().text(SshSetup.OPTION);
     if (wanted != null) {
-      ssh = SshSetup.connect(call, wanted);
-    } else if (before == null) {
-      ssh = SshSetup.offer(call, prompt, "root@" + URI.create(address).getHost());
+      login = login.withSsh(SshSetup.connect(call, wanted));
+    } else if (sshHost.isPresent()
+        && (before == null || (before.token() == null && before.personalToken() == null))) {
+      login = login.withSsh(SshSetup.offer(call, new Prompt(call), "root@" + sshHost.get()));
     }
-    new SavedLogin(address, fingerprint, token, before == null ? null : before.manifests(), ssh)
-        .write(file, null);
-    Path folder = folder(call, prompt);
+    files.write(login);
+    return chooseFolder(call, files, login);
+  }
+
+  /** Connects with the personal token if there is nothing to create; null otherwise. */
+  private static @Nullable Proxmox withoutPassword(
+      CommandCall call, LoginFiles files, SavedLogin login) {
+    Endpoint node = login.node(call.workspace());
+    return PersonalLogin.isGiven(call)
+            || call.parsed().has("--also")
+            || call.parsed().has(LIMITED)
+            || (login.token() != null && !LoginSetup.works(node, files, login.token()))
+        ? null
+        : LoginSetup.connect(node, files, login.personalToken());
+  }
+
+  private static SavedLogin createTokens(CommandCall call, LoginSetup setup) {
+    try {
+      return setup.run(SetupParts.privileges(call), !call.parsed().has(LIMITED));
+    } catch (IOException | ProxmoxException failed) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              failed.getMessage() + ".",
+              "Run the same command again to finish, or pivm logout to remove what was created."),
+          failed);
+    }
+  }
+
+  private static void report(CommandCall call, LoginFiles files, SavedLogin login) {
+    if (call.output().json()) {
+      call.output()
+          .json(
+              Json.object()
+                  .put("endpoint", login.endpoint())
+                  .putIfPresent("token", login.token())
+                  .putIfPresent("personalToken", login.personalToken())
+                  .build());
+    } else if (login.personalToken() == null) {
+      call.output()
+          .line("Logged in. The token " + login.token() + " is saved in " + files.folder() + ".");
+    } else {
+      call.output()
+          .line(
+              "Logged in. A token with all privileges of "
+                  + login.person()
+                  + " is saved in "
+                  + files.folder()
+                  + ", for your own commands.");
+      call.printProgress(
+          login.token() == null
+              ? "Assistants and the web page get none, since you may not change users and roles."
+              : "Assistants and the web page get one with the role " + PivmRole.NAME + ".");
+    }
+  }
+
+  private static ExitCode chooseFolder(CommandCall call, LoginFiles files, SavedLogin login)
+      throws IOException {
+    Path folder = folder(call, new Prompt(call));
+    if (folder == null || folder.equals(Workspace.treeAbove(folder))) {
+      // Otherwise, init does this. The call's own workspace doesn't have the login yet.
+      Workspace before = call.workspace();
+      ChangesCommand.beginRecord(
+          call, () -> before.with(before.directory(), before.environment(), Map.of()));
+    }
     if (folder == null) {
       call.printProgress("Next: pivm");
       return ExitCode.DONE;
@@ -140,8 +227,11 @@ public final class LoginCommand implements Command {
           settings,
           SectionEditor.set(Files.readString(settings), key.section(), key.name(), key.json("7d")));
     }
-    if (folder.equals(Workspace.treeAbove(folder)) && claim(call, folder)) {
-      new SavedLogin(address, fingerprint, token, folder.toString(), ssh).write(file, null);
+    if (folder.equals(Workspace.treeAbove(folder)) && claim(call, folder, login)) {
+      files.write(login.withManifests(folder));
+      if (!hadSettings) {
+        commitSettings(call, folder);
+      }
       call.printProgress("Outside of manifest folders, PIVM now uses " + folder + ".");
     }
     return exit;
@@ -151,10 +241,9 @@ public final class LoginCommand implements Command {
    * Names the cluster in a folder, so that a later login can't apply it to another. Returns false
    * if it is another's already.
    */
-  private static boolean claim(CommandCall call, Path folder) {
+  private static boolean claim(CommandCall call, Path folder, SavedLogin login) {
     Workspace there = call.workspace().with(folder, call.shell().environment(), Map.of());
-    String endpoint = Objects.requireNonNull(there.login()).endpoint();
-    if (!isOverridden(call, there, endpoint)) {
+    if (!isOverridden(call, there, login)) {
       try (ClusterManager manager = ClusterManager.open(there, call.caller())) {
         if (manager.identityCheck().problem().isEmpty()) {
           manager.identityCheck().record();
@@ -167,7 +256,7 @@ public final class LoginCommand implements Command {
     return false;
   }
 
-  private static String address(CommandCall call, @Nullable SavedLogin before) {
+  private static List<String> addresses(CommandCall call, @Nullable SavedLogin before) {
     String typed =
         call.parsed().parameters().isEmpty()
             ? (before == null ? null : before.endpoint())
@@ -175,100 +264,52 @@ public final class LoginCommand implements Command {
     if (typed == null) {
       throw call.parsed().usage("ADDRESS is missing, such as https://pve:8006");
     }
-    String host =
-        typed
-            .strip()
-            .toLowerCase(Locale.ROOT)
-            .replaceFirst("^https?://", "")
-            .replaceFirst("[/#?].*", "");
-    String address = "https://" + host + (host.matches(".*:\\d+") ? "" : ":8006");
-    if (new SettingType.Endpoint().fault(address) != null
-        || URI.create(address).getHost() == null) {
+    List<String> addresses = LoginAddress.candidates(typed);
+    if (addresses.isEmpty()) {
       throw call.parsed().usage(typed + " is not an address such as https://pve:8006");
     }
-    if (before != null && !before.endpoint().equals(address)) {
+    if (before != null && !addresses.contains(before.endpoint())) {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
               "You are logged in to " + before.endpoint() + ". Nothing was changed.",
               "To switch, run pivm logout first. For a second cluster: pivm setup --token-only --endpoint "
-                  + address),
+                  + addresses.getFirst()),
           null);
     }
-    return address;
+    String known =
+        before != null
+            ? before.endpoint()
+            : call.workspace().uncheckedSettings().text(SettingKeys.ENDPOINT);
+    return known != null && addresses.contains(known) ? List.of(known) : addresses;
   }
 
-  static Endpoint endpoint(String address, @Nullable String fingerprint) {
-    return new Endpoint(
-        URI.create(address),
-        fingerprint == null ? Set.of() : Set.of(CertificateFingerprint.parse(fingerprint)));
-  }
-
-  /** Returns null for a certificate from a trusted authority, so that it can be renewed. */
-  private static @Nullable String fingerprint(
-      CommandCall call, Prompt prompt, String address, @Nullable String known) {
+  private static @Nullable String fingerprint(CommandCall call) {
     String given = call.parsed().text("--fingerprint");
-    if (given != null) {
-      try {
-        return CertificateFingerprint.parse(given).text();
-      } catch (IllegalArgumentException wrong) {
-        throw call.parsed().usage("--fingerprint is not one SHA-256 fingerprint");
-      }
-    }
-    try (var api =
-        new HttpsProxmox(
-            HttpsSettings.of(
-                List.of(endpoint(address, null)), new Credentials.Login("root@pam", "")))) {
-      // Anybody may read this path, so no login is sent.
-      api.call(ApiCall.get("/access/ticket"));
-      return null;
-    } catch (ProxmoxException.Untrusted unknown) {
-      String shown = unknown.certificate().shown();
-      if (shown.equals(known)) {
-        return known;
-      }
-      call.shell()
-          .err()
-          .println(
-              (known == null
-                      ? "The certificate of " + address + " has this fingerprint:"
-                      : "The certificate of " + address + " has changed. Its fingerprint is now:")
-                  + "\n"
-                  + shown);
-      if (!prompt.yes("Is that the one under System > Certificates in Proxmox?")) {
-        throw new PivmException(
-            ExitCode.UNCONFIRMED,
-            List.of(
-                "No password was sent. Compare the fingerprint, then pass it with --fingerprint."),
-            unknown);
-      }
-      return shown;
+    try {
+      return given == null ? null : CertificateFingerprint.parse(given).text();
+    } catch (IllegalArgumentException wrong) {
+      throw call.parsed().usage("--fingerprint is not one SHA-256 fingerprint");
     }
   }
 
-  /** Two machines may have the same name, and must not replace each other's token. */
-  private static String tokenName() {
-    return "login-"
-        + MachineName.get()
-            .replaceFirst("\\..*", "")
-            .replaceAll("[^A-Za-z0-9-]", "")
-            .replaceFirst("^(.{20}).*", "$1")
-        + "-"
-        + UUID.randomUUID().toString().substring(0, 6);
-  }
-
-  private static boolean isOverridden(CommandCall call, Workspace workspace, String address) {
+  private static boolean isOverridden(CommandCall call, Workspace workspace, SavedLogin login) {
     Settings settings = workspace.uncheckedSettings();
     String named = settings.text(SettingKeys.ENDPOINT);
-    boolean other = named != null && !named.replaceFirst("/$", "").equalsIgnoreCase(address);
-    if (other || settings.source(SettingKeys.TOKEN) instanceof SettingSource.Environment) {
+    SettingKey other =
+        named != null && !named.replaceFirst("/$", "").equalsIgnoreCase(login.endpoint())
+            ? SettingKeys.ENDPOINT
+            : login.otherTrust(settings);
+    if (other != null
+        || (settings.text(SettingKeys.TOKEN) != null
+            && !SavedLogin.supplies(settings, SettingKeys.TOKEN))) {
       call.printReason(
           "note: here, "
-              + settings.source(other ? SettingKeys.ENDPOINT : SettingKeys.TOKEN).label()
+              + settings.source(other != null ? other : SettingKeys.TOKEN).label()
               + " takes precedence over this login"
-              + (other ? ", so no manifest folder was chosen." : "."));
+              + (other != null ? ", so no manifest folder was chosen." : "."));
     }
-    return other;
+    return other != null || workspace.login() == null;
   }
 
   private static @Nullable Path folder(CommandCall call, Prompt prompt) {
@@ -300,5 +341,13 @@ public final class LoginCommand implements Command {
                 ? call.shell().environment().getOrDefault("HOME", ".") + path.substring(1)
                 : path)
         .normalize();
+  }
+
+  /** Says nothing, since the import has just told why git can't commit, if it can't. */
+  private static void commitSettings(CommandCall call, Path folder) {
+    try (ClusterManager manager =
+        new CommandCall(call.shell().in(folder).silent(), call.parsed()).manager()) {
+      manager.commits().commitAll();
+    }
   }
 }

@@ -1,8 +1,11 @@
 package pivm.cli.install;
 
 import java.io.IOException;
-import java.util.Objects;
-import pivm.cli.terminal.Actors;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEntry;
@@ -11,21 +14,32 @@ import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.install.ProxmoxAccess;
-import pivm.engine.rails.PivmRole;
+import pivm.engine.install.LoginRemoval;
+import pivm.engine.install.LoginSetup;
+import pivm.engine.manager.books.Leftovers;
+import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.observe.ClusterIdentity;
+import pivm.engine.observe.backupserver.ServerTokens;
+import pivm.engine.store.FileStores;
+import pivm.engine.workspace.LoginFiles;
 import pivm.engine.workspace.SavedLogin;
+import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Workspace;
+import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.https.Endpoint;
 
-/** {@code pivm logout}: removes this machine's token, in Proxmox and here. */
+/** {@code pivm logout}: removes this machine's tokens, in Proxmox and here. */
 public final class LogoutCommand implements Command {
   private static final String LOCAL = "--local";
 
   public static CommandEntry entry() {
     return CommandEntry.of(
         "logout",
-        "remove the saved login and its token",
-        "A token can't remove itself, so this asks for a password. Manifests, history and the user pivm@pve stay.",
+        "remove the saved login and its tokens",
+        "The last machine also removes the user pivm@pve and its roles. It only asks for a password if the saved token may not remove tokens. Manifests and history stay.",
         LogoutCommand::new,
         "pivm logout",
         "in Proxmox and on this machine",
@@ -35,44 +49,104 @@ public final class LogoutCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    PersonalLogin.declare(options.flag(LOCAL, "leave the token in Proxmox").dryRun());
+    PersonalLogin.declare(options.flag(LOCAL, "leave the tokens in Proxmox").dryRun());
   }
 
   @Override
   public ExitCode run(CommandCall call) throws IOException {
-    Actors.needPerson(call, "log out");
-    SavedLogin login = call.workspace().login();
-    if (login == null) {
+
+    LoginCommand.needPerson(call, "log out");
+    LoginFiles files = LoginFiles.of(call.workspace());
+    SavedLogin login = files == null ? null : files.read(call.workspace());
+    List<String> tokens =
+        login != null ? login.tokens() : files == null ? List.of() : files.orphans();
+    if (files == null || (login == null && tokens.isEmpty())) {
       call.printProgress("You aren't logged in.");
       return ExitCode.DONE;
     }
-    boolean revokes =
-        !call.parsed().has(LOCAL)
-            && (new Prompt(call).present() || call.parsed().has("--password"));
-    call.stopIfDryRun("remove the token " + login.token() + (revokes ? "" : " from this machine"));
-    if (revokes) {
-      try (Proxmox proxmox =
-          new PersonalLogin(call, new Prompt(call))
-              .connect(LoginCommand.endpoint(login.endpoint(), login.fingerprint()))) {
-        new ProxmoxAccess(proxmox).removeToken(login.token());
-      } catch (ProxmoxException | PivmException failed) {
-        call.printReason(
-            "You are still logged in. To only forget the token here: pivm logout " + LOCAL);
-        throw failed;
-      }
+    boolean local = call.parsed().has(LOCAL);
+    call.stopIfDryRun(
+        "remove "
+            + String.join(" and ", tokens)
+            + (local
+                ? " from this machine"
+                : ", and PIVM's user and roles if nobody else needs them"));
+    LoginRemoval.Remainder left;
+    try (var _ = files.lock()) {
+      left = local || login == null ? null : revoke(call, files, login);
+      files.delete();
     }
-    SavedLogin.delete(Objects.requireNonNull(SavedLogin.file(call.workspace())));
-    call.printProgress(
-        "Logged out of "
-            + login.endpoint()
-            + ". The user "
-            + PivmRole.USER
-            + " and its roles stay, since other machines may use them.");
-    if (!revokes) {
+    call.printProgress("Logged out" + (login == null ? "" : " of " + login.endpoint()) + ".");
+    List<String> commands =
+        left == null ? tokens.stream().map(LoginRemoval::command).toList() : left.refused();
+    if (left != null) {
+      left.kept().forEach(call::printReason);
+    }
+    if (!commands.isEmpty()) {
       call.printReason(
-          "Proxmox still has the token. To remove it, on a node: pveum user token remove "
-              + login.token().replace('!', ' '));
+          "Proxmox still has parts of this login. To remove them, on a node: "
+              + String.join("; ", commands));
     }
-    return ExitCode.DONE;
+    return left == null || commands.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+  }
+
+  /** Returns null if that takes a password, and nobody can type one. */
+  private static LoginRemoval.@Nullable Remainder revoke(
+      CommandCall call, LoginFiles files, SavedLogin login) throws IOException {
+    Endpoint node = login.node(call.workspace());
+    String token = PersonalLogin.isGiven(call) ? null : login.personalToken();
+    try (Proxmox saved = LoginSetup.connect(node, files, token)) {
+      if (saved != null && token != null && new LoginRemoval(saved, token).managesTokens()) {
+        return remove(call, files, login, saved, token);
+      }
+      if (!new Prompt(call).present() && !call.parsed().has("--password")) {
+        return null;
+      }
+      OwnLogin person = PersonalLogin.of(call, login).logIn(node);
+      try (Proxmox proxmox = person.opener().get()) {
+        return remove(call, files, login, proxmox, person.account());
+      }
+    } catch (ProxmoxException | PivmException failed) {
+      call.printReason(
+          "You are still logged in. Run pivm logout again, or only forget the tokens here: pivm logout "
+              + LOCAL);
+      throw failed;
+    }
+  }
+
+  private static LoginRemoval.Remainder remove(
+      CommandCall call, LoginFiles files, SavedLogin login, Proxmox proxmox, String account)
+      throws IOException {
+    var kept = new ArrayList<>(Leftovers.removePools(proxmox, login.tokens(), Instant.now()));
+    if (login.ssh() != null && SavedLogin.trustedIn(call.workspace()) != null) {
+      kept.addAll(Leftovers.removeFiles(call.workspace()));
+    }
+    String cluster = ClusterIdentity.of(proxmox);
+    LoginRemoval.Remainder left = new LoginRemoval(proxmox, account).run(login, files);
+    kept.addAll(left.kept());
+    if (cluster != null) {
+      kept.addAll(forgetBackupServers(call, cluster));
+    }
+    return new LoginRemoval.Remainder(kept, left.refused());
+  }
+
+  /** Without a connection, {@code backup-server logout} could no longer forget their tokens. */
+  private static List<String> forgetBackupServers(CommandCall call, String cluster) {
+    Workspace workspace = call.workspace();
+    var tokens = new ServerTokens(FileStores.of(StateFolder.of(workspace), cluster));
+    Set<String> servers = tokens.all().keySet();
+    if (servers.isEmpty()) {
+      return List.of();
+    }
+    String start = "The token for the backup server " + String.join(", ", servers);
+    if (Machine.isSetUp(call)
+        || ClusterConnection.isConfigured(SavedLogin.ignoredIn(workspace))
+        || !new ManagedClusters(workspace).names().isEmpty()) {
+      return List.of(
+          start
+              + " stays, for this machine's other connection. To forget it: pivm backup-server logout");
+    }
+    servers.forEach(tokens::forget);
+    return List.of(start + " is forgotten here, and stays valid until you delete it there.");
   }
 }

@@ -241,7 +241,7 @@ public final class SetupCommand implements Command {
     }
     String names = String.join(", ", off.stream().map(TimerPart::name).toList());
     String typed = call.parsed().has("--yes") ? null : question(call, machine, names, prompt);
-    if ("yes".equals(typed)) {
+    if (Prompt.isYes(typed)) {
       carryOut(call, installer, installer.plan(off));
       start(machine, off);
     } else {

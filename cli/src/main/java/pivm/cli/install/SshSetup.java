@@ -2,7 +2,6 @@ package pivm.cli.install;
 
 import java.io.Console;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,6 +22,7 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SshKeys;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.workspace.LoginFiles;
 import pivm.engine.workspace.SavedLogin;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.config.WordList;
@@ -38,11 +38,10 @@ final class SshSetup {
     String typed = call.parsed().text(OPTION, "");
     call.stopIfDryRun("log in to " + typed + " with ssh, and use that for what needs root");
     String login = connect(call, typed);
-    SavedLogin saved = call.workspace().login();
-    Path file = SavedLogin.file(call.workspace());
-    if (saved != null && file != null && SavedLogin.namesCluster(call.settings())) {
-      new SavedLogin(saved.endpoint(), saved.fingerprint(), saved.token(), saved.manifests(), login)
-          .write(file, null);
+    LoginFiles files = LoginFiles.of(call.workspace());
+    SavedLogin saved = files == null ? null : files.read(call.workspace());
+    if (files != null && saved != null && SavedLogin.namesCluster(call.settings())) {
+      files.write(saved.withSsh(login));
       return ExitCode.DONE;
     }
     var values = new LinkedHashMap<>(settings(login));
@@ -65,7 +64,7 @@ final class SshSetup {
       call.printReason(
           "Ssh stays off: "
               + Objects.requireNonNullElse(failed.getCause(), failed).getMessage()
-              + "\nTo try again: pivm setup --ssh "
+              + "\nTo try again, also with another host: pivm setup --ssh "
               + login);
       return null;
     }

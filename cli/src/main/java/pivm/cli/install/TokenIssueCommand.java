@@ -10,6 +10,7 @@ import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.install.LoginRemoval;
 import pivm.engine.install.ProxmoxAccess;
 import pivm.engine.kinds.datacenter.access.AccessRows;
 import pivm.engine.manager.connection.ClusterConnection;
@@ -60,10 +61,8 @@ public final class TokenIssueCommand implements Command {
           ExitCode.UNCONFIRMED, "Nothing was changed: a timer would write the secret to its log.");
     }
     var prompt = new Prompt(call);
-    // The saved login's token never has the right to do this.
-    if (call.parsed().has("--login")
-        || (prompt.present() && SavedLogin.namesCluster(call.settings()))) {
-      try (Proxmox proxmox = new PersonalLogin(call, prompt).connect()) {
+    if (call.parsed().has("--login") || (prompt.present() && needsPassword(call))) {
+      try (Proxmox proxmox = PersonalLogin.of(call, call.workspace().login()).connect()) {
         return issue(call, prompt, new ProxmoxAccess(proxmox), id);
       }
     }
@@ -75,6 +74,16 @@ public final class TokenIssueCommand implements Command {
             "Add --login USER@REALM, and give PIVM the new secret afterwards.");
       }
       return issue(call, prompt, new ProxmoxAccess(connection.proxmox()), id);
+    }
+  }
+
+  private static boolean needsPassword(CommandCall call) {
+    if (!SavedLogin.namesCluster(call.settings())) {
+      return false;
+    }
+    try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
+      return !new LoginRemoval(connection.proxmox(), String.valueOf(connection.user()))
+          .managesTokens();
     }
   }
 

@@ -3,7 +3,6 @@ package pivm.cli.install;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.CommandCall;
@@ -11,13 +10,10 @@ import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.install.AccessLimitPart;
-import pivm.engine.install.GrantPart;
 import pivm.engine.install.InstallPart;
 import pivm.engine.install.PartInstaller;
 import pivm.engine.install.PartInstaller.Action;
 import pivm.engine.install.PartInstaller.Intent;
-import pivm.engine.install.RolePart;
 import pivm.engine.install.SetupRecord;
 import pivm.engine.install.ShownTokenPart;
 import pivm.engine.model.settings.SettingKeys;
@@ -32,12 +28,6 @@ import pivm.proxmox.json.Json;
  */
 final class TokenSetup {
   private static final String AUDITOR = "PVEAuditor";
-
-  /**
-   * A role for reading the cluster log, which shows who edited a VM. PVEAuditor lacks that
-   * privilege.
-   */
-  private static final String LOG = PivmRole.NAME + "Log";
 
   /** Options that apply only to a full set-up and have no effect with {@code --token-only}. */
   private static final List<String> OF_MACHINES =
@@ -62,30 +52,6 @@ final class TokenSetup {
     try (Proxmox proxmox = new PersonalLogin(call, setup.prompt).connect()) {
       return setup.make(proxmox);
     }
-  }
-
-  /** Creates or replaces one read-write token of PIVM's user, and returns it with its secret. */
-  static String issue(CommandCall call, Proxmox proxmox, String name) throws IOException {
-    var setup = new TokenSetup(call);
-    var record = SetupRecord.unwritten();
-    var installer = new PartInstaller(record);
-    var token = new ShownTokenPart(proxmox, setup.user(), name, setup.role(), LOG, true);
-    List<Intent> plan = installer.plan(setup.parts(proxmox, record, List.of(token)));
-    List<Intent> left = plan.stream().filter(one -> one.action() == Action.LEAVE).toList();
-    if (!left.isEmpty()) {
-      SetupCommand.show(call, left);
-    }
-    try {
-      installer.carryOut(plan, _ -> {});
-    } catch (IOException failed) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          List.of(
-              failed.getMessage() + ".",
-              "Run the same command again, as a user who may change users and roles."),
-          failed);
-    }
-    return Objects.requireNonNull(token.secret());
   }
 
   private ExitCode make(Proxmox proxmox) throws IOException {
@@ -130,20 +96,12 @@ final class TokenSetup {
     return ExitCode.DONE;
   }
 
-  /**
-   * A token can't have more permissions than its user, so the user gets both roles, and each token
-   * gets one of them.
-   */
   private List<InstallPart> parts(
       Proxmox proxmox, SetupRecord setupRecord, List<ShownTokenPart> tokens) {
-    String user = user();
-    List<InstallPart> parts = new ArrayList<>();
-    parts.add(new RolePart(proxmox, LOG, List.of("Sys.Syslog"), user));
-    parts.addAll(
-        AccessLimitPart.around(proxmox, role(), SetupParts.privileges(call), user, setupRecord));
-    parts.add(new GrantPart(proxmox, user, AUDITOR));
-    parts.add(new GrantPart(proxmox, user, role()));
-    parts.add(new GrantPart(proxmox, user, LOG));
+    var parts =
+        new ArrayList<>(
+            ShownTokenPart.userAndRoles(
+                proxmox, user(), role(), SetupParts.privileges(call), setupRecord));
     parts.addAll(tokens);
     return parts;
   }
@@ -153,8 +111,8 @@ final class TokenSetup {
     String before = name == null ? "" : name + "-";
     boolean renew = call.parsed().has("--new-token");
     return List.of(
-        new ShownTokenPart(proxmox, user(), before + "look", AUDITOR, LOG, renew),
-        new ShownTokenPart(proxmox, user(), before + "change", role(), LOG, renew));
+        new ShownTokenPart(proxmox, user(), before + "look", AUDITOR, PivmRole.LOG, renew),
+        new ShownTokenPart(proxmox, user(), before + "change", role(), PivmRole.LOG, renew));
   }
 
   private String user() {

@@ -6,12 +6,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.cli.CommandLineInterface;
+import pivm.cli.plan.ChangesCommand;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
+import pivm.engine.model.manifest.edit.SectionEditor;
+import pivm.engine.model.settings.FolderKeys;
+import pivm.engine.model.settings.SettingKey;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
+import pivm.engine.workspace.Workspace;
 
 /** {@code pivm init}: creates a manifest folder. */
 public final class InitCommand implements Command {
@@ -41,13 +47,25 @@ public final class InitCommand implements Command {
     call.stopIfDryRun("create the missing manifests and schemas in " + folder);
     var created = new ArrayList<String>();
     boolean hasManifest = Files.exists(folder.resolve(ManifestTree.GUESTS));
+    Path settings = folder.resolve("variables.json");
+    boolean isNew = !folder.equals(Workspace.treeAbove(folder));
+    boolean keeps = new Prompt(call).present() && !Files.exists(settings) && isNew;
     String storage = hasManifest ? null : new StorageQuestion(call).answer();
     for (ManifestTree.Item item : ManifestTree.items(call.shell(), storage, folder)) {
-      // The scripts are written only for an installation, because they expect the program to be
-      // next to them.
-      if (!item.executable()) {
+      // The scripts that install PIVM only belong in an installation.
+      if (!item.executable() || (!hasManifest && item.name().contains("/"))) {
         make(folder, item, created);
       }
+    }
+    if (keeps) {
+      // A script's folder is there to be enforced, while a person also works in Proxmox.
+      SettingKey key = FolderKeys.MANUAL_CHANGES;
+      SafeFile.write(
+          settings,
+          SectionEditor.set(
+              Files.readString(settings), key.section(), key.name(), key.json(FolderKeys.KEEP)));
+      // Otherwise, no plan would see a setting that is added in Proxmox.
+      SafeFile.write(folder.resolve(ManifestTree.GUESTS), ManifestTree.guests(storage, "report"));
     }
     if (created.size() > MOST_NAMED) {
       String files =
@@ -66,6 +84,7 @@ public final class InitCommand implements Command {
     if (hasManifest) {
       EditorFiles.noteOutdated(call, folder);
     }
+    ChangesCommand.beginRecord(call, call::connected);
     if (call.parsed().has("--import")) {
       return new CommandLineInterface(call.shell().in(folder)).run("import");
     }
@@ -83,6 +102,9 @@ public final class InitCommand implements Command {
     Path file = folder.resolve(item.name());
     if (!Files.exists(file)) {
       SafeFile.write(file, item.text());
+      if (item.executable()) {
+        file.toFile().setExecutable(true, false);
+      }
       created.add(item.name());
     }
   }

@@ -43,7 +43,7 @@ public final class ManifestTree {
   public static List<Item> items(CommandEnvironment shell, @Nullable String storage)
       throws IOException {
     List<Item> items = new ArrayList<>();
-    items.add(text(GUESTS, guests(storage)));
+    items.add(text(GUESTS, guests(storage, null)));
     items.addAll(EditorFiles.items());
     items.add(text(".gitignore", IGNORED));
     for (String file : FILES) {
@@ -116,11 +116,13 @@ public final class ManifestTree {
     return new Item(name, text, false);
   }
 
-  private static String guests(@Nullable String storage) {
+  static String guests(@Nullable String storage, @Nullable String others) {
     Json.Builder manifest =
         Json.object().put("$schema", "../../" + EditorFiles.path(ResourceKinds.GUESTS));
-    if (storage != null) {
-      manifest.put("defaults", Json.object().put("storage", storage).build());
+    if (storage != null || others != null) {
+      manifest.put(
+          "defaults",
+          Json.object().putIfPresent("storage", storage).putIfPresent("others", others).build());
     }
     Json.Obj document = manifest.put("guests", Json.array(List.of())).build();
     return ManifestFormatter.format(JsonText.write(document));

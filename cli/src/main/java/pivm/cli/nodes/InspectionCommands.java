@@ -36,7 +36,7 @@ public final class InspectionCommands {
         CommandEntry.of(
             "changes",
             "recent changes on the cluster, made by anyone",
-            "Reads the task lists of all nodes and the cluster log. When run as root on a node, it also reads the nodes' API logs, which include changes that don't appear in the task lists.",
+            "Lists PIVM's runs, Proxmox's logs, and every setting that differs from PIVM's last reading, with its old value. It needs no manifest. pivm undo takes a row's ID. As root on a node, it also finds authors in the nodes' API logs.",
             ChangesCommand::new,
             "pivm changes --since 24h",
             "changes since yesterday",

@@ -12,6 +12,7 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
+import pivm.cli.terminal.Prompt;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
@@ -99,6 +100,9 @@ public final class StatusCommand implements Command {
               ? null
               : CommitWork.open(manager);
       store = manager.context().store();
+      if (new Prompt(call).present()) {
+        manager.changes().readAllIfCheap();
+      }
       last = new History(store).before(null).findFirst().orElse(null);
       waiting = new ArrayList<>(manager.unfinished());
       waiting.addAll(new InterruptedPlans(manager).unfinished());
@@ -287,6 +291,9 @@ public final class StatusCommand implements Command {
     }
     if (!report.isEmpty() || !report.waiting().isEmpty() || !report.coverage().complete()) {
       return "pivm plan";
+    }
+    if (!planned.plan().comparison().kept().isEmpty()) {
+      return "pivm apply     offers to keep what has changed in Proxmox";
     }
     if (!risks.isEmpty()) {
       String growth = growth(planned);

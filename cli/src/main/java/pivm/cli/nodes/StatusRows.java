@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.ReplicaStart;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Side;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.ReviewRequest;
@@ -149,6 +150,22 @@ final class StatusRows {
       add(
           Character.toUpperCase(label.charAt(0)) + label.substring(1),
           names.size() + "  " + GuestStates.some(names));
+    }
+    for (Side side : List.of(Side.PROXMOX, Side.BOTH)) {
+      List<String> names =
+          report.coverage().comparison().differences().stream()
+              .filter(one -> one.side() == side)
+              .map(one -> one.about().name())
+              .distinct()
+              .toList();
+      if (!names.isEmpty()) {
+        add(
+            "Changed",
+            "in "
+                + (side == Side.BOTH ? source.words() + " and in " : "")
+                + "Proxmox: "
+                + GuestStates.some(names));
+      }
     }
     List<Hold> holds = review.activeHolds();
     if (holds.size() > MOST_HOLDS) {

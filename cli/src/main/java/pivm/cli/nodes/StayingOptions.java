@@ -27,10 +27,11 @@ public final class StayingOptions {
   }
 
   /** Reads the options, and asks a person about the other guests that can't leave a node. */
-  public static StayingGuests choose(CommandCall call, ClusterManager manager, String node)
+  public static StayingGuests choose(
+      CommandCall call, ClusterManager manager, String node, boolean restarts)
       throws InterruptedException {
     StayingGuests given = read(call, manager);
-    if (!asks(call)) {
+    if (!asks(call) || (restarts && !manager.maintenance().keepsQuorumWithout(node))) {
       return given;
     }
     var emptying = new Request.Maintenance(node, false, "", given, false);

@@ -3,6 +3,7 @@ package pivm.cli.objects;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
+import pivm.cli.guests.UndeclaredGuest;
 import pivm.cli.plan.EditFlow;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
@@ -55,8 +56,16 @@ public record FirewallEditCommand(String verb, FollowedCluster followed) impleme
     var fields = new LinkedHashMap<FirewallScope, List<String>>();
     try (ClusterManager manager = flow.manager()) {
       var edits = new FirewallAdoption(manager);
+      var lists = edits.lists(words.getFirst());
+      int vmid = lists.size() == 1 ? lists.getFirst().owner().vmid() : 0;
+      if (vmid != 0 && manager.declared().guests().guest(vmid) == null) {
+        if (!new UndeclaredGuest(call, followed, vmid).importFor(List.of()).isEmpty()) {
+          call.stopIfDryRun("import guest " + vmid + ", and edit its firewall");
+        }
+        manager.declared().forget();
+      }
       DesiredFirewall declared = edits.declared();
-      for (FirewallAdoption.RuleList list : edits.lists(words.getFirst())) {
+      for (FirewallAdoption.RuleList list : lists) {
         if (list.owner().vmid() != 0
             && manager.declared().guests().guest(list.owner().vmid()) == null) {
           throw new PivmException(

@@ -36,7 +36,16 @@ public record ActionFlow(CommandCall call, ClusterManager manager, FollowedClust
             ? new WaitingEdits(manager)
                 .with(act, new Prompt(call).present() && !call.parsed().has("--yes"))
             : asked;
-    var flow = new ApplyFlow(call, manager, request);
+    return apply(request, new ApplyFlow(call, manager, request));
+  }
+
+  /** Runs a further request of a command, whose first one has used up {@code --confirm}. */
+  public ExitCode runNext(Request request) throws IOException, InterruptedException {
+    manager.declared().forget();
+    return apply(request, new ApplyFlow(call, manager, request).withoutConfirmations());
+  }
+
+  private ExitCode apply(Request request, ApplyFlow flow) throws IOException, InterruptedException {
 
     ExitCode exit = flow.apply();
     if (request instanceof Request.Act act) {

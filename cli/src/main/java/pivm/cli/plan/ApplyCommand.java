@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -34,7 +35,7 @@ public final class ApplyCommand implements Command {
         .flag(
             "--ask-restarts",
             "ask to restart guests whose entries don't allow it, instead of leaving new values pending");
-    RunOptionFlags.declareAll(options);
+    RunOptionFlags.declareAll(KeepFlow.declare(options));
     ApplyFlow.declare(options).manifest();
   }
 
@@ -42,6 +43,9 @@ public final class ApplyCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     SavedPlan plan = saved(call);
     try (ClusterManager manager = call.manager()) {
+      if (new Prompt(call).present()) {
+        manager.changes().readAllIfCheap();
+      }
       Request.Reconcile request =
           plan == null
               ? SelectedResources.toApply(call, manager)
@@ -49,15 +53,27 @@ public final class ApplyCommand implements Command {
       if (call.parsed().has("--ask-restarts")) {
         request = request.askingRestarts();
       }
+      request = KeepFlow.chosen(call, request);
+      // A saved plan doesn't cover changes to the manifests.
+      KeepFlow keep =
+          plan == null && KeepFlow.keeps(call) && KeepFlow.mayWrite(manager)
+              ? new KeepFlow(call, manager, (Request.Reconcile) request.in(RunOptionFlags.of(call)))
+              : null;
       var flow =
           new ApplyFlow(call, manager, request.in(RunOptionFlags.of(call)))
-              .of(plan == null ? null : plan.id());
+              .of(plan == null ? null : plan.id())
+              .keeping(keep);
       String skipped = call.parsed().parameters().isEmpty() ? SkippedNetwork.of(call, manager) : "";
       boolean dry = call.parsed().has("--dry-run") || call.settings().flag(SettingKeys.DRY_RUN);
       if (dry) {
         flow.show();
       }
-      ExitCode exit = dry ? flow.shown() : flow.partial(!skipped.isEmpty()).apply();
+      ExitCode exit =
+          dry
+              ? flow.shown()
+              : keep != null
+                  ? keep.apply(!skipped.isEmpty())
+                  : flow.partial(!skipped.isEmpty()).apply();
       if (skipped.isEmpty()) {
         if (exit == ExitCode.DONE && !dry && request.resources().contains(ResourceKinds.GUESTS)) {
           new CopyExpiry(call, manager).offer();

@@ -69,6 +69,7 @@ public final class ApplyFlow implements ApplyClient {
   private final Request request;
   private @Nullable String awaited;
   private @Nullable AccessApproval approval;
+  private @Nullable KeepFlow keep;
   private Consumer<@Nullable PlanningResult> check = _ -> {};
   private boolean unchecked;
   private boolean resumes;
@@ -81,6 +82,7 @@ public final class ApplyFlow implements ApplyClient {
   private boolean someLeftOut;
   private boolean partial;
   private boolean speltOut;
+  private boolean offered;
   private boolean asTyped;
 
   /** True if the person knows what the plan is about, so that it needs no summary. */
@@ -93,6 +95,9 @@ public final class ApplyFlow implements ApplyClient {
 
   /** True once root has added a privilege that leads to a better plan. */
   private boolean granted;
+
+  /** True once the person has said whether some guests were replaced. */
+  private boolean identified;
 
   private @Nullable PlanningResult drafted;
   private PlanDecision.@Nullable Run agreed;
@@ -177,6 +182,12 @@ public final class ApplyFlow implements ApplyClient {
     return this;
   }
 
+  /** Says that the person has typed the values, but hasn't asked to apply them. */
+  ApplyFlow offered() {
+    offered = true;
+    return speltOut();
+  }
+
   /**
    * Shows the plan for manifests that aren't written yet, and asks. The answers count for the run
    * if its plan is the same.
@@ -192,6 +203,10 @@ public final class ApplyFlow implements ApplyClient {
       drafted = prepared.planned();
       agreed = run;
       return true;
+    }
+    if (identified) {
+      identified = false;
+      return agreesTo(draft);
     }
     new WithoutBackupHint(call, request).print(prepared.planned(), null);
     return left == ExitCode.NOT_PERMITTED
@@ -216,6 +231,12 @@ public final class ApplyFlow implements ApplyClient {
     return this;
   }
 
+  /** Also shows the changes that were made in Proxmox, and writes them to the manifests. */
+  ApplyFlow keeping(@Nullable KeepFlow changes) {
+    keep = changes;
+    return this;
+  }
+
   /** Gives up if another run is in progress, as {@code --no-wait} does. */
   public ApplyFlow impatient() {
     waits = false;
@@ -236,7 +257,11 @@ public final class ApplyFlow implements ApplyClient {
     if (request instanceof Request.Maintenance) {
       remarks(prepared);
     }
-    PlanPrinter.show(call, prepared);
+    if (keep == null) {
+      PlanPrinter.show(call, prepared);
+    } else {
+      keep.preview(prepared.planned());
+    }
     UndoPrinter.show(call, manager.workspace(), prepared);
     left = ApplyExitCodes.ofPlan(prepared.planned()).orElse(ExitCode.DONE);
     return prepared;
@@ -263,11 +288,17 @@ public final class ApplyFlow implements ApplyClient {
       throw new DryRunEnded(left);
     }
     ExitCode exit = applied();
+    if (identified && outcome().run() == null) {
+      exit = applied();
+    }
     if (exit == ExitCode.NOT_PERMITTED
         && outcome().run() == null
         && (granted
             || new PrivilegeOffer(call, manager).make(outcome().prepared().planned().reviewed()))) {
       exit = applied();
+    }
+    if (exit == ExitCode.DONE && begun && request instanceof Request.Reconcile) {
+      new CopyExpiry(call, manager).noteNewSnapshots(outcome().prepared().planned());
     }
     new WayBackOffer(call, manager).make(outcome(), off);
     RunResult run = outcome().run();
@@ -310,7 +341,8 @@ public final class ApplyFlow implements ApplyClient {
         outcome.prepared().planned().plan().coverage().completeForApply()
             ? ExitCode.DONE
             : ExitCode.PARTLY_DONE);
-    PlanningResult now = outcome.left();
+    PlanningResult now = keep == null ? outcome.left() : keep.after(outcome, run);
+    partial |= keep != null && keep.leavesSome();
     if (request instanceof Request.Undo && !resumes && !off.isEmpty()) {
       ends.add(ExitCode.PARTLY_DONE);
     } else if (now != null && approval == null) {
@@ -353,6 +385,10 @@ public final class ApplyFlow implements ApplyClient {
 
   @Override
   public PlanDecision decide(PreparedPlan prepared) {
+    return keep == null ? decideOn(prepared) : keep.decide(prepared, this::decideOn);
+  }
+
+  private PlanDecision decideOn(PreparedPlan prepared) {
     if (approval != null) {
       return approval.decide(prepared.planned());
     }
@@ -366,13 +402,17 @@ public final class ApplyFlow implements ApplyClient {
     }
     check.accept(prepared.planned());
     checkAwaited(prepared);
+    if (!identified && new IdentityQuestions(call, manager).ask(prepared.planned())) {
+      identified = true;
+      return leave(ExitCode.UNCONFIRMED);
+    }
     PlanningResult planned = prepared.planned();
     if (backsUpFirst() && !planned.reviewed().openConfirmations().isEmpty()) {
       PlanningResult backedUp = PlanPrinter.withBackups(planned);
       ReviewedPlan rest = backedUp.reviewed();
       // Nobody is asked to approve what its impossible backup would then block.
       if (rest.blocked() && rest.runnable().isEmpty() && rest.openConfirmations().isEmpty()) {
-        return decide(prepared.with(backedUp));
+        return decideOn(prepared.with(backedUp));
       }
     }
     boolean person =
@@ -385,7 +425,7 @@ public final class ApplyFlow implements ApplyClient {
     List<Answer> implied = person && speltOut ? PlanWeight.impliedAnswers(planned) : List.of();
     if (!implied.isEmpty()
         && PlanWeight.of(request, planned.answering(implied), true) == PlanWeight.AS_TYPED) {
-      PlanDecision rest = decide(prepared.with(planned.answering(implied)));
+      PlanDecision rest = decideOn(prepared.with(planned.answering(implied)));
       return rest instanceof PlanDecision.Run
           ? new PlanDecision.Run(implied, new TreeSet<>())
           : rest;
@@ -403,12 +443,18 @@ public final class ApplyFlow implements ApplyClient {
     remarks(prepared);
     if (brief) {
       call.output().text(PlanText.brief(PlanPrinter.report(planned), call.output().screen()));
+    } else if (offered && PlanPrinter.report(planned).inSync()) {
+      call.output().line(PlanPrinter.NO_EFFECT);
     } else if (shows
         && (!call.output().json()
             || ApplyExitCodes.ofPlan(planned).isPresent()
             || lacksYes(planned)
             || isHeldUp(planned))) {
-      PlanPrinter.show(call, prepared);
+      if (keep == null) {
+        PlanPrinter.show(call, prepared);
+      } else {
+        keep.screen().show(planned, null);
+      }
     }
     UndoPrinter.show(call, manager.workspace(), prepared);
     ReviewedPlan reviewed = planned.reviewed();
@@ -540,14 +586,17 @@ public final class ApplyFlow implements ApplyClient {
 
   private PlanDecision nothingToDo(PlanningResult planned) {
     printEmptyRun();
-    next(planned);
+    if (keep == null || keep.screen().toWrite().isEmpty()) {
+      next(planned);
+    }
     left = PlanPrinter.left(planned);
     return new PlanDecision.Run();
   }
 
   private void next(PlanningResult planned) {
     String next = PlanPrinter.next(planned);
-    if (!next.isEmpty()) {
+    // A blocked command takes its edit back, so the manifest has nothing to correct.
+    if (!next.isEmpty() && !(speltOut && next.equals(PlanPrinter.CHANGE_MANIFEST))) {
       call.printProgress(next);
     }
   }
@@ -555,6 +604,9 @@ public final class ApplyFlow implements ApplyClient {
   /** None of the changes needs its own approval, so one question covers the whole plan. */
   private PlanDecision start(PlanningResult planned) {
     var prompt = new Prompt(call).afterBriefPlan(brief);
+    if (offered && asTyped && !EditOffer.isAccepted(call)) {
+      return leave(ExitCode.UNCONFIRMED);
+    }
     if (planned.answered() || !asks || asTyped) {
       return new PlanDecision.Run();
     }
@@ -665,7 +717,9 @@ public final class ApplyFlow implements ApplyClient {
 
   @Override
   public void begins(PreparedPlan answered) {
-    approvedPlan = PlanPrinter.report(answered.planned());
+    approvedPlan =
+        PlanPrinter.report(
+            keep == null ? answered.planned() : keep.screen().edits(answered.planned()));
   }
 
   @Override
@@ -720,7 +774,7 @@ public final class ApplyFlow implements ApplyClient {
               ? delayed.text()
               : result.count(StepStatus.FAILED) > 0
                   ? "The configuration is as asked, although a step failed."
-                  : "Verified: "
+                  : (keep == null ? "Verified: " : keep.verified())
                       + (partial || request.isPartial()
                           ? (brief && request instanceof Request.Reconcile && isReversible()
                               ? "in effect. To go back: pivm undo"

@@ -1,26 +1,26 @@
 package pivm.cli.plan;
 
 import java.time.Instant;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.memory.Run;
-import pivm.engine.model.inventory.Inventory;
+import pivm.engine.manager.kind.ObjectName;
+import pivm.engine.manager.observed.Timeline;
+import pivm.engine.manager.observed.TimelineRow;
+import pivm.engine.manager.observed.TimelineUndos;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.observe.ObservationRequest;
+import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
-import pivm.engine.run.activity.ActivityEntry;
-import pivm.engine.run.activity.ClusterActivity;
-import pivm.engine.run.activity.TaskRuns;
-import pivm.engine.run.history.History;
+import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
@@ -34,7 +34,10 @@ public final class ChangesCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters(
-            "GUEST", 0, Integer.MAX_VALUE, "only show these guests: VMIDs, ranges, names, tag:NAME")
+            "GUEST|KIND/ID",
+            0,
+            Integer.MAX_VALUE,
+            "only show these guests: VMIDs, ranges, names, tag:NAME; or objects such as storage/nas")
         .value(SINCE, "TIME", "24h (default), 7d, or a day such as 2026-12-17")
         .value("--by", "USER", "only show changes made by this user or by the user's API tokens")
         .flag("--others", "leave out PIVM's own changes")
@@ -46,21 +49,21 @@ public final class ChangesCommand implements Command {
   public ExitCode run(CommandCall call) throws InterruptedException {
     Instant since = call.parsed().moment(SINCE, "24h", call.output().dates());
     try (ClusterManager manager = call.manager()) {
-      Set<Integer> guests = manager.guests(call.parsed().parameters());
-      Inventory seen =
-          manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
-      ClusterActivity all =
-          ClusterActivity.since(
-                  since, manager.connection().proxmox(), manager.context().shell(), seen)
-              .withOwnEdits(new History(manager.context().store()), since, seen);
-      var runs = new TaskRuns(new History(manager.context().store()), since);
-      List<ActivityEntry> activities =
-          all.entries().stream()
-              .filter(entry -> guests.isEmpty() || guests.contains(entry.vmid()))
-              .filter(entry -> !call.parsed().has("--others") || runs.of(entry) == null)
-              .filter(entry -> isBy(entry, call.parsed().text("--by")))
-              .toList();
-      show(call, since, activities, runs);
+
+      Timeline all = manager.changes().timeline(since);
+      List<TimelineRow> rows =
+          (call.output().json() ? all.rows() : all.brief())
+              .stream()
+                  .filter(selected(call.parsed().parameters(), manager, all))
+                  .filter(row -> !call.parsed().has("--others") || !row.isPivms())
+                  .filter(row -> isBy(row, call.parsed().text("--by")))
+                  .toList();
+      var undos = TimelineUndos.of(all, manager.undoneSince(since));
+      if (call.output().json()) {
+        call.output().json(Json.array(rows.stream().map(undos::json).toList()));
+      } else {
+        show(call, since, rows, undos);
+      }
       if (!all.gaps().isEmpty()) {
         call.printProgress("\nNot known:");
         all.gaps().forEach(gap -> call.printProgress("  " + gap));
@@ -69,64 +72,95 @@ public final class ChangesCommand implements Command {
     }
   }
 
-  private static boolean isBy(ActivityEntry entry, @Nullable String user) {
-    return user == null || entry.by().equals(user) || entry.by().startsWith(user + "!");
+  /** Takes the reading that later changes are compared with, if a cluster is configured. */
+  public static void beginRecord(CommandCall call, Supplier<Workspace> workspace) {
+    try (ClusterManager manager = ClusterManager.open(workspace.get(), call.caller())) {
+      manager.changes().begin();
+    } catch (PivmException unconnected) {
+      // The first command that reaches the cluster begins the record.
+    }
   }
 
-  private static @Nullable String run(ActivityEntry entry, TaskRuns runs) {
-    Run run = runs.of(entry);
-    return run == null ? null : run.id();
+  private static Predicate<TimelineRow> selected(
+      List<String> words, ClusterManager manager, Timeline all) {
+    return words.stream()
+        .map(word -> selected(word, manager, all))
+        .reduce(Predicate::or)
+        .orElse(_ -> true);
+  }
+
+  /** A VMID stands for all guests that have had it, and a name only for its own. */
+  private static Predicate<TimelineRow> selected(
+      String word, ClusterManager manager, Timeline all) {
+    ObjectName object = ObjectName.parse(word);
+    if (object != null) {
+      return row -> row.isAbout(object);
+    }
+    boolean vmids = word.matches("[\\d,-]+");
+    Predicate<TimelineRow> named =
+        row ->
+            row.vmid() > 0
+                && (vmids
+                    ? word.equals(Integer.toString(row.vmid()))
+                    : row.subject().endsWith(" " + word));
+    try {
+      Set<Integer> guests = manager.guests(List.of(word));
+      // An entry may still give its name to the VMID that another guest has now.
+      boolean gone =
+          !vmids
+              && all.rows().stream().anyMatch(named)
+              && all.rows().stream()
+                  .filter(named)
+                  .allMatch(row -> row.earlier() && guests.contains(row.vmid()));
+      return gone ? named : row -> guests.contains(row.vmid()) && (vmids || !row.earlier());
+    } catch (PivmException unknown) {
+      if (all.rows().stream().noneMatch(named)) {
+        throw unknown;
+      }
+      return named;
+    }
+  }
+
+  private static boolean isBy(TimelineRow row, @Nullable String user) {
+    return user == null || row.by().equals(user) || row.by().startsWith(user + "!");
   }
 
   private static void show(
-      CommandCall call, Instant since, List<ActivityEntry> activities, TaskRuns runs) {
-    if (call.output().json()) {
-      call.output()
-          .json(Json.array(activities.stream().map(entry -> (Json) form(entry, runs)).toList()));
+      CommandCall call, Instant since, List<TimelineRow> rows, TimelineUndos undos) {
+    DateText dates = call.output().dates();
+    if (rows.isEmpty()) {
+      call.output().line("No changes have been recorded since " + dates.moment(since) + ".");
       return;
     }
-    var people = new LinkedHashSet<String>();
-    activities.forEach(entry -> people.add(entry.by().replaceFirst("!.*", "")));
+    List<String> people =
+        rows.stream().map(row -> row.by().replaceFirst("!.*", "")).distinct().toList();
     call.output()
         .line(
-            activities.isEmpty()
-                ? "No changes have been recorded since " + call.output().dates().moment(since) + "."
-                : CountedNouns.of(activities.size(), "change")
-                    + " since "
-                    + call.output().dates().moment(since)
-                    + ", by "
-                    + String.join(", ", people)
-                    + ".");
-    if (activities.isEmpty()) {
-      return;
-    }
+            CountedNouns.of(rows.size(), "change")
+                + " since "
+                + dates.moment(since)
+                + (people.contains("") ? "" : ", by " + String.join(", ", people))
+                + ".");
     call.output().line("");
-    TextTable.Builder table = TextTable.of("When", "Who", "What").noWrap("When");
-    for (ActivityEntry entry : activities) {
-      String run = run(entry, runs);
-      String author = run == null ? entry.by() : "PIVM, run " + Run.shortId(run);
+    TextTable.Builder table = TextTable.of("When", "Who", "What", "ID").noWrap("ID");
+    if (rows.stream().noneMatch(row -> row.when(dates).contains(" – "))) {
+      table.noWrap("When");
+    }
+    for (TimelineRow row : rows) {
       table.row(
-          call.output().dates().moment(entry.at()), author, PrintableText.line(describe(entry)));
+          row.when(dates),
+          PrintableText.line(row.who()),
+          PrintableText.line(
+              row.sentence() + (row.failed() ? " (failed)" : "") + undos.noteWithReason(row)),
+          row.id());
     }
     call.output().table(table.build());
-  }
-
-  private static String describe(ActivityEntry entry) {
-    return entry.subject()
-        + (entry.subject().isEmpty() ? "" : ": ")
-        + entry.description()
-        + (entry.failed() ? " (failed)" : "");
-  }
-
-  private static Json.Obj form(ActivityEntry entry, TaskRuns runs) {
-    return Json.object()
-        .put("at", entry.at().toString())
-        .put("by", entry.by())
-        .put("about", entry.subject())
-        .put("what", entry.description())
-        .put("failed", entry.failed())
-        .put("task", entry.task().startsWith("UPID:") ? entry.task() : "")
-        .put("run", run(entry, runs))
-        .build();
+    if (rows.stream().anyMatch(undos::isOpen)) {
+      call.printProgress("\nTo get old values back: pivm undo ID");
+      if (rows.stream().anyMatch(row -> row.id().isEmpty())) {
+        call.printProgress(
+            "A row without an ID is only in Proxmox's logs, which have no old values.");
+      }
+    }
   }
 }

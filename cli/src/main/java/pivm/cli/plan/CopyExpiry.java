@@ -3,8 +3,11 @@ package pivm.cli.plan;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.PivmException;
@@ -12,11 +15,13 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.query.ClusterCopies;
+import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.request.Request;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -78,5 +83,32 @@ public record CopyExpiry(CommandCall call, ClusterManager manager) {
       guests.removeIf(vmid -> planned.request().activeHold(vmid) != null);
     }
     return guests;
+  }
+
+  /** Tells a person what a guest's first safety snapshot means for their work in Proxmox. */
+  void noteNewSnapshots(PlanningResult planned) {
+    if (!call.settings().duration(SettingKeys.EXPIRE_COPIES).isPositive()
+        || !EditOffer.isAttended(call)) {
+      return;
+    }
+    String vmids =
+        planned.reviewed().plan().steps().stream()
+            .filter(step ->
+                step.operation() instanceof Operation.TakeSnapshot taken
+                    && taken.name().equals(OwnSnapshot.NAME))
+            .flatMap(step -> Stream.ofNullable(planned.inventory().guest(step.vmid())))
+            .filter(guest -> List.of().equals(guest.snapshots()))
+            .map(guest -> Integer.toString(guest.vmid()))
+            .collect(Collectors.joining(","));
+    if (!vmids.isEmpty()) {
+      call.printProgress(
+          "note: the snapshot expires after "
+              + call.settings().text(SettingKeys.EXPIRE_COPIES)
+              + ". Before you move a disk or make a template in Proxmox: pivm snapshot "
+              + vmids
+              + " "
+              + OwnSnapshot.NAME
+              + " --delete");
+    }
   }
 }

@@ -3,6 +3,7 @@ package pivm.cli.plan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,20 +24,26 @@ import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Side;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.TextTable;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.DriftLog.Field;
-import pivm.engine.run.history.SyncedValues;
 
 /** {@code pivm drift}: shows the differences field by field, with the commands to resolve them. */
 public final class DriftCommand implements Command {
+
+  private static final List<String> COLUMNS =
+      List.of("Guest", "Node", "Field", "Is", "Declared", "Effect", "Side");
 
   private final FollowedCluster followed;
 
@@ -66,20 +73,17 @@ public final class DriftCommand implements Command {
     SortedMap<Field, Instant> since;
     SortedMap<Field, String> authors = new TreeMap<>();
     boolean watched;
-    SyncedValues synced;
+    boolean keeps;
     PromiseReport promises;
     DeclaredIn source = followed.declaredIn(call);
     try (ClusterManager manager = followed.manager(call)) {
       watched = GitSource.of(manager.context().store()) != null;
-      PreparedPlan prepared = manager.plan(SelectedResources.toPlan(call, manager));
+      PreparedPlan prepared = manager.plan(SelectedResources.toPlan(call, manager).keeping(false));
       planned = prepared.planned();
       manager.openRestarts().forEach(one -> call.printProgress(one + "."));
       since = since(planned, manager);
       promises = PromiseReport.read(manager, planned.inventory());
-      if (manager.context().actor() instanceof Actor.Human) {
-        prepared.recordSynced(manager.context().store());
-      }
-      synced = SyncedValues.of(manager.context().store());
+      keeps = FolderKeys.keeps(manager.workspace().settings());
       if (!since.isEmpty() && call.format() == CommandCall.Format.TABLE) {
         authors = authors(planned, manager);
       }
@@ -99,7 +103,7 @@ public final class DriftCommand implements Command {
       promises.problems().forEach(one -> call.output().line(one.sentence()));
     }
     if (call.format() != CommandCall.Format.TABLE) {
-      call.output().table(forPrograms(plan, promises));
+      call.output().table(forPrograms(plan, promises, call.output().json()));
     } else if (none && plan.coverage().complete()) {
       boolean onlyPromises = plan.coverage().declared() == 0 && !promises.results().isEmpty();
       call.output()
@@ -108,11 +112,11 @@ public final class DriftCommand implements Command {
                   ? promises.totals() + " Nothing else is declared here."
                   : PlanPrinter.report(planned).status());
     } else {
-      var table = new DriftTable(plan, planned.inventory(), since, authors, synced);
+      var table = new DriftTable(plan, since, authors);
       call.output().line(answer(plan, source) + table.edits());
       call.output().line("");
       call.output().table(table.forPeople(source, call.output().dates()));
-      answers(call, planned, watched, synced);
+      answers(call, planned, watched, keeps);
     }
     return ExitCode.of(
         List.of(
@@ -181,14 +185,13 @@ public final class DriftCommand implements Command {
    * @param watched true if the cluster follows git, so that changes are proposed
    */
   private static void answers(
-      CommandCall call, PlanningResult planned, boolean watched, SyncedValues synced) {
+      CommandCall call, PlanningResult planned, boolean watched, boolean keeps) {
     Plan plan = planned.plan();
     for (Change change : plan.changes()) {
       for (FieldChange field : change.compared()) {
         String name = SETTABLE.get(field.path());
         boolean settable = name != null && field.from() != null && field.to() != null;
-        boolean edited =
-            synced.side(change, field, planned.inventory()) == SyncedValues.Side.MANIFEST;
+        boolean edited = plan.comparison().side(change, field) == Side.MANIFEST;
         if (change.vmid() != null && (watched || (settable && !edited))) {
           String set = "pivm guest set " + change.vmid() + " " + name + "=";
           Hold hold = planned.request().activeHold(change.vmid());
@@ -201,8 +204,16 @@ public final class DriftCommand implements Command {
               watched,
               field.path().equals("node")
                   ? "pivm guest migrate " + change.vmid() + " " + field.to()
-                  : release + (watched ? "pivm gitops reset " : "pivm apply ") + change.vmid(),
-              watched ? "pivm gitops update " + change.vmid() : set + field.from(),
+                  : release
+                      + (watched
+                          ? "pivm gitops reset "
+                          : keeps ? "pivm apply --revert " : "pivm apply ")
+                      + change.vmid(),
+              watched
+                  ? "pivm gitops update " + change.vmid()
+                  : field.path().equals("node")
+                      ? set + field.from()
+                      : "pivm import " + change.vmid(),
               (watched
                       ? "pivm gitops ignore " + change.vmid() + " " + field.path()
                       : "pivm guest set "
@@ -210,13 +221,28 @@ public final class DriftCommand implements Command {
                           + " ignore="
                           + ignored(planned.desired().guest(change.vmid()), name))
                   + "     no longer compared");
+          if (!watched && changedInProxmox(plan) > 1) {
+            call.printProgress("Declare all    pivm import     at a terminal");
+          }
           return;
         }
       }
     }
     if (!plan.changes().isEmpty()) {
       call.printProgress("\nNext: pivm plan     shows what an apply would change");
+      if (!watched && changedInProxmox(plan) > 0) {
+        call.printProgress(
+            "      pivm import     at a terminal, offers to keep the changes in Proxmox");
+      }
     }
+  }
+
+  private static long changedInProxmox(Plan plan) {
+    return plan.differences().stream()
+        .filter(one -> one.side() == Side.PROXMOX)
+        .map(Difference::about)
+        .distinct()
+        .count();
   }
 
   /** Returns the fields that the entry already ignores, plus one more. */
@@ -239,41 +265,62 @@ public final class DriftCommand implements Command {
   }
 
   /** Other programs parse this output, so the format and the column titles must not change. */
-  private static TextTable forPrograms(Plan plan, PromiseReport promises) {
-    TextTable.Builder table = TextTable.of("Guest", "Node", "Field", "Is", "Declared", "Effect");
-    plan.changes().forEach(change -> rows(change, table));
+  private static TextTable forPrograms(Plan plan, PromiseReport promises, boolean withSides) {
+    List<List<String>> rows = new ArrayList<>();
+    plan.changes().forEach(change -> rows(change, plan.comparison(), rows));
     for (Obstacle obstacle : plan.obstacles()) {
-      table.row(obstacle.subject(), "", "", "", "", obstacle.sentence());
+      String side =
+          plan.comparison().differences(obstacle.about().address()).stream()
+              .map(Difference::side)
+              .reduce(Side::and)
+              .map(Side::word)
+              .orElse("");
+      rows.add(List.of(obstacle.subject(), "", "", "", "", obstacle.sentence(), side));
     }
     for (UnreadPart unseen : plan.coverage().unseen()) {
-      table.row(unseen.subject(), "", "", "not known", "", unseen.reason());
+      rows.add(List.of(unseen.subject(), "", "", "not known", "", unseen.reason(), ""));
     }
     promises
         .problems()
         .forEach(one ->
-            table.row(
-                "promise",
-                "",
-                "",
-                one.isBroken() ? "broken" : "not known",
-                one.promise(),
-                one.finding()));
+            rows.add(
+                List.of(
+                    "promise",
+                    "",
+                    "",
+                    one.isBroken() ? "broken" : "not known",
+                    one.promise(),
+                    one.finding(),
+                    "")));
+    int columns = COLUMNS.size() - (withSides ? 0 : 1);
+    TextTable.Builder table = TextTable.of(COLUMNS.subList(0, columns).toArray(String[]::new));
+    rows.forEach(row -> table.row(row.subList(0, columns).toArray(String[]::new)));
     return table.build();
   }
 
-  private static void rows(Change change, TextTable.Builder table) {
+  private static void rows(Change change, Comparison sides, List<List<String>> rows) {
     String node = change.node() == null ? "" : change.node();
     if (change.fields().isEmpty()) {
-      table.row(change.subject(), node, "", "", change.action().word(), "");
+      rows.add(
+          List.of(
+              change.subject(),
+              node,
+              "",
+              "",
+              change.action().word(),
+              "",
+              sides.side(change, null).word()));
     }
     for (FieldChange field : change.fields()) {
-      table.row(
-          change.subject(),
-          node,
-          field.path(),
-          field.from() == null ? "" : field.recorded(field.from()),
-          field.to() == null ? "" : field.recorded(field.to()),
-          field.effect().word());
+      rows.add(
+          List.of(
+              change.subject(),
+              node,
+              field.path(),
+              field.from() == null ? "" : field.recorded(field.from()),
+              field.to() == null ? "" : field.recorded(field.to()),
+              field.effect().word(),
+              sides.side(change, field).word()));
     }
   }
 }

@@ -2,45 +2,45 @@ package pivm.cli.plan;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Side;
 import pivm.engine.report.DateText;
 import pivm.engine.report.DeclaredIn;
 import pivm.engine.report.NameList;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
 import pivm.engine.run.history.DriftLog.Field;
-import pivm.engine.run.history.SyncedValues;
 
 /** The differences for people: each field, where it was changed, since when and by whom. */
-record DriftTable(
-    Plan plan,
-    Inventory seen,
-    SortedMap<Field, Instant> since,
-    SortedMap<Field, String> authors,
-    SyncedValues synced) {
+record DriftTable(Plan plan, SortedMap<Field, Instant> since, SortedMap<Field, String> authors) {
+
   /** Returns a further sentence about the guests that nobody changed in Proxmox; may be empty. */
   String edits() {
     long edited =
         plan.changes().stream()
             .filter(change -> change.action() != ChangeAction.PENDING && !change.isLeft())
             .filter(change ->
-                change.fields().isEmpty()
-                    ? synced.side(change, null, seen) == SyncedValues.Side.MANIFEST
-                    : change.compared().stream()
-                        .allMatch(field ->
-                            synced.side(change, field, seen) == SyncedValues.Side.MANIFEST))
+                change.action() != ChangeAction.REPORT
+                    && plan.comparison().side(change, null) == Side.MANIFEST
+                    && change.compared().stream()
+                        .allMatch(field -> plan.comparison().side(change, field) == Side.MANIFEST))
             .count();
     return edited == 0
         ? ""
@@ -83,6 +83,26 @@ record DriftTable(
             change.vmid() == null
                 ? ""
                 : authors.getOrDefault(new Field(change.vmid(), field.path()), ""));
+      }
+    }
+    // An object that can't be planned has no change.
+    Set<Address> blocked =
+        plan.obstacles().stream()
+            .map(one -> one.about().address())
+            .collect(Collectors.toCollection(HashSet::new));
+    plan.changes().forEach(change -> blocked.remove(change.about().address()));
+    for (Difference one : plan.differences()) {
+      if (blocked.contains(one.about().address())) {
+        var field =
+            new FieldChange(one.field(), one.actual(), one.declared(), ChangeEffect.NONE, "");
+        table.row(
+            one.about().text(),
+            one.field(),
+            shown(field, field.from()),
+            shown(field, field.to()),
+            one.side().shown(),
+            "",
+            "");
       }
     }
     for (List<Obstacle> same : SameReasons.groups(plan.obstacles(), Obstacle::message)) {
@@ -142,11 +162,7 @@ record DriftTable(
   }
 
   private String side(Change change, @Nullable FieldChange field) {
-    return switch (synced.side(change, field, seen)) {
-      case MANIFEST -> "manifest";
-      case PROXMOX -> "Proxmox";
-      case UNKNOWN -> "unknown";
-    };
+    return plan.comparison().side(change, field).shown();
   }
 
   private static String shown(FieldChange field, @Nullable String value) {

@@ -19,11 +19,11 @@ import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.request.Request;
 import pivm.engine.workspace.AllManifests;
+import pivm.engine.workspace.FileEdits;
 import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
@@ -36,8 +36,20 @@ public final class EditFlow {
   private final @Nullable GitProposals git;
   private final boolean needsCommit;
   private List<Edit> named = List.of();
+  private @Nullable Report report;
+
+  /** Says what a command has written, in its own words. */
+  public interface Report {
+    /**
+     * @param offered true if the offer to apply the edit follows, in place of the next step
+     */
+    void print(boolean offered) throws IOException;
+  }
 
   public EditFlow(CommandCall call, FollowedCluster followed) {
+    if (call.parsed().has(APPLY) && call.parsed().has(EditOffer.NO_APPLY)) {
+      throw call.parsed().usage("give " + APPLY + " or " + EditOffer.NO_APPLY + ", not both");
+    }
     this.call = call;
     this.git = followed.proposals(call);
     this.needsCommit = followed.repository(call) != null;
@@ -45,7 +57,12 @@ public final class EditFlow {
 
   /** Declares the options of a command whose edit can be applied at once. */
   public static CommandOptions declare(CommandOptions options) {
-    return ApplyFlow.declare(options.flag(APPLY, "also apply this edit, and no other difference"))
+    return ApplyFlow.declare(
+            options
+                .flag(APPLY, "also apply this edit, and no other difference")
+                .flag(
+                    EditOffer.NO_APPLY,
+                    "only edit the manifest; a terminal otherwise offers to apply the edit"))
         .manifest();
   }
 
@@ -59,6 +76,12 @@ public final class EditFlow {
    */
   public EditFlow naming(Edit edit) {
     named = List.of(edit);
+    return this;
+  }
+
+  /** Replaces the usual report of an edit that is only written. */
+  public EditFlow reporting(Report own) {
+    report = own;
     return this;
   }
 
@@ -88,11 +111,14 @@ public final class EditFlow {
     if (isPlanned(call)) {
       return call.isDryRun() ? preview(call, changes, named) : apply(changes);
     }
-    List<String> files =
-        ManifestTexts.write(call.workspace(), changes).files().stream()
-            .map(call.shell()::relative)
-            .toList();
-    if (call.output().json()) {
+    EditOffer offer = needsCommit ? null : EditOffer.of(call, changes, named);
+    FileEdits written = ManifestTexts.write(call.workspace(), changes);
+    List<String> files = written.files().stream().map(call.shell()::relative).toList();
+    List<Finding> errors = errors();
+    offer = errors.isEmpty() ? offer : null;
+    if (report != null) {
+      report.print(offer != null);
+    } else if (call.output().json()) {
       call.output()
           .json(
               Json.object()
@@ -105,24 +131,35 @@ public final class EditFlow {
                   ? "The manifest already says so."
                   : "Edited " + String.join(", ", files) + ".");
     }
-    noteUnusedYes(call);
-    reportErrors(call);
-    call.printProgress(needsCommit ? "Commit and push it, because the cluster follows git." : next);
-    return ExitCode.DONE;
-  }
-
-  public static void noteUnusedYes(CommandCall call) {
     if (call.parsed().has("--yes")) {
       call.printReason(
           "note: --yes has no effect without " + APPLY + ", so only the manifest was edited.");
     }
+    errors.forEach(one -> call.printProgress("correct this before you apply: " + one));
+    if (offer != null) {
+      return offer.make(written, next);
+    }
+    if (report == null) {
+      call.printProgress(
+          needsCommit ? "Commit and push it, because the cluster follows git." : next);
+    }
+    return ExitCode.DONE;
   }
 
   /** Shows an edit and its plan, and writes nothing. */
   public static ExitCode preview(CommandCall call, List<ManifestChange> changes, List<Edit> named)
       throws InterruptedException {
     try (var draft = new DraftedEdit(call.workspace())) {
-      Request request = draft.edit(changes, named, SelectedResources.network(call, false));
+      Request request =
+          draft.edit(
+              changes,
+              named,
+              SelectedResources.network(call, false),
+              wanted -> {
+                try (ClusterManager manager = call.manager()) {
+                  return manager.connection().observer().observe(wanted);
+                }
+              });
       draft
           .lines()
           .forEach(line -> call.printProgress(PrintableText.line(RedactedValue.ofText(line))));
@@ -160,9 +197,7 @@ public final class EditFlow {
                 : "The manifest was edited, which changes nothing in Proxmox.");
         return ExitCode.DONE;
       }
-      if (call.settings().flag(SettingKeys.DRY_RUN)
-          || (request.resources().contains(ResourceKinds.IMAGES)
-              && call.settings().flag(SettingKeys.IMAGE_DRY_RUN))) {
+      if (EditOffer.isOnlyPlanned(call, request)) {
         throw call.parsed().usage("the setting DRY_RUN only allows plans here; leave out " + APPLY);
       }
       ApplyFlow flow = new ApplyFlow(call, manager, request).speltOut();
@@ -198,19 +233,12 @@ public final class EditFlow {
   }
 
   /**
-   * Says where the manifests contradict each other after an edit. That doesn't refuse the edit,
+   * Finds where the manifests contradict each other after an edit. That doesn't refuse the edit,
    * because some changes take two.
-   *
-   * @return the manifests; null if one can't be read
    */
-  public static @Nullable AllManifests reportErrors(CommandCall call) {
+  private List<Finding> errors() {
     AllManifests all = manifests(call);
-    if (all != null) {
-      all.findings().stream()
-          .filter(Finding::isError)
-          .forEach(one -> call.printProgress("correct this before you apply: " + one));
-    }
-    return all;
+    return all == null ? List.of() : all.findings().stream().filter(Finding::isError).toList();
   }
 
   /** Returns null if a manifest can't be read, which must not prevent an edit of another. */

@@ -37,7 +37,7 @@ public final class PlanCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options
+    KeepFlow.declare(options)
         .parameters(
             "GUEST|KIND", 0, Integer.MAX_VALUE, SelectedResources.EXAMPLES + "; default: all")
         .flag(
@@ -91,12 +91,14 @@ public final class PlanCommand implements Command {
     PlanningResult planned;
     boolean follows;
     boolean isNew;
+    KeepScreen kept;
     try (ClusterManager manager = followed.manager(call)) {
-      Request.Reconcile request = SelectedResources.toPlan(call, manager);
+      Request.Reconcile request = KeepFlow.chosen(call, SelectedResources.toPlan(call, manager));
       guests = request.guests();
       prepared = plan(manager, request);
       isNew = !manager.identityCheck().problem().isEmpty();
       planned = prepared.planned();
+      kept = KeepScreen.ofPlan(call, manager, request, planned);
       keep(call, manager, prepared);
       diff = withDiff ? new FileDiffs(manager, planned).lines() : List.of();
       GitSource git = GitSource.of(manager.context().store());
@@ -106,10 +108,14 @@ public final class PlanCommand implements Command {
     // No timer applies the network.
     Instant applied =
         planned.plan().steps().stream().anyMatch(SkippedNetwork::includes) ? null : applied(call);
-    if (guests.size() == 1 && call.format() == CommandCall.Format.TABLE) {
-      PlanPrinter.details(call, planned, guests.first());
+    PlanningResult edits = kept.edits(planned);
+    if (guests.size() == 1
+        && call.format() == CommandCall.Format.TABLE
+        && (kept.changes().isEmpty() || !edits.plan().changes().isEmpty())) {
+      PlanPrinter.details(call, edits, guests.first());
+      call.output().text(kept.text().sections());
     } else {
-      PlanPrinter.show(call, planned, applied);
+      kept.show(edits, applied);
     }
     diff.forEach(line -> call.output().line(PrintableText.line(line.replace("\t", "    "))));
     PlanReport report = PlanPrinter.report(planned);
@@ -125,12 +131,18 @@ public final class PlanCommand implements Command {
       SafeFile.write(
           call.shell().directory().resolve(file), JsonText.write(PlanJson.of(report)) + "\n");
       call.printProgress(
-          "Saved as " + file + ". Next: " + call.parsed().lineOf("apply", List.of(file)));
+          "Saved as "
+              + file
+              + ". Next: "
+              + call.parsed().lineOf(KeepFlow.withChoice(call, "apply"), List.of(file)));
+    } else if (!PlanPrinter.isApplyNext(edits.reviewed())
+        && (!kept.toWrite().isEmpty() || kept.hasConflicts())) {
+      call.printProgress("\nNext: " + call.parsed().lineOf(KeepFlow.withChoice(call, "apply")));
     } else if (tried != ExitCode.FAILED
         && !isNew
         && call.format() == CommandCall.Format.TABLE
         && !PlanPrinter.next(planned).isEmpty()) {
-      call.printProgress("\n" + next(call, planned, follows));
+      call.printProgress("\n" + next(call, edits, follows));
       if (guests.size() != 1 && call.output().terminal()) {
         report.changes().stream()
             .filter(change -> change.vmid() != null && !ValueText.omitted(change).isEmpty())
@@ -172,7 +184,9 @@ public final class PlanCommand implements Command {
   private static String next(CommandCall call, PlanningResult planned, boolean follows) {
     if (!follows || !PlanPrinter.isApplyNext(planned.reviewed())) {
       return PlanPrinter.next(
-          planned, call.parsed()::lineOf, !call.parsed().parameters().isEmpty());
+          planned,
+          command -> call.parsed().lineOf(KeepFlow.withChoice(call, command)),
+          !call.parsed().parameters().isEmpty());
     }
     return FollowedCluster.usesRepository(call)
         ? "Next: pivm drift     shows how to resolve the drift"

@@ -44,6 +44,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /** Shows judged plans. */
 public final class PlanPrinter {
+  static final String CHANGE_MANIFEST = "Next: change the manifest, then pivm plan";
+  static final String NO_EFFECT = "This edit changes nothing in Proxmox.";
 
   public static PlanReport report(PlanningResult planned) {
     return PlanReport.of(
@@ -71,7 +73,7 @@ public final class PlanPrinter {
             call.parsed().has(CommandOptions.APPLY)
                 ? PlanText.brief(report, output.screen())
                 : PlanText.of(report, output.screen(), applied);
-        output.text(text.isEmpty() ? "This edit changes nothing in Proxmox.\n" : text);
+        output.text(text.isEmpty() ? NO_EFFECT + "\n" : text);
         if (call.parsed().has("--commands") && !report.steps().isEmpty()) {
           output.text(
               "\nEquivalent commands:\n"
@@ -231,10 +233,7 @@ public final class PlanPrinter {
     }
     if (reviewed.blocked()) {
       return unblocking(reviewed)
-          .orElse(
-              planned.plan().coverage().compares()
-                  ? "Next: change the manifest, then pivm plan"
-                  : "");
+          .orElse(planned.plan().coverage().compares() ? CHANGE_MANIFEST : "");
     }
     if (!planned.plan().steps().isEmpty()) {
       return unblocking(reviewed).orElse("Next: pivm plan, once that has changed");

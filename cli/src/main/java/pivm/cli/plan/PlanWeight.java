@@ -71,6 +71,8 @@ enum PlanWeight {
   private static boolean isPlainAction(Request request, Plan plan) {
     return switch (request) {
       case Request.BackUp _ -> true;
+      case Request.Restore(_, var options) -> options.as() != null;
+      case Request.Act(_, GuestActionPlanner.MoveDisk _, _) -> plan.changes().size() == 1;
       case Request.Act(var vmids, var action, _) ->
           (action instanceof GuestActionPlanner.Start
                   || action instanceof GuestActionPlanner.Snapshot

@@ -16,11 +16,13 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation;
 import pivm.engine.model.operation.ReplicationRun;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.PivmRole;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.workspace.SavedLogin;
 import pivm.proxmox.Proxmox;
 
 /** Offers root to add the optional privileges that a plan lacks to PIVM's own role. */
@@ -44,6 +46,15 @@ record PrivilegeOffer(CommandCall call, ClusterManager manager) {
                 one.isBlocked()
                     && !(one.rail() == Rail.RIGHTS
                         && one.detail() instanceof VerdictDetail.Missing));
+    if (!missing.isEmpty()
+        && reviewed.actor() instanceof Actor.Human
+        && SavedLogin.supplies(manager.workspace().settings(), SettingKeys.TOKEN)
+        && SavedLogin.personalSecret(manager.workspace()) == null) {
+      call.printReason(
+          "This login only has the role "
+              + PivmRole.NAME
+              + ". To work with your own privileges from now on: pivm login");
+    }
     return suffices && offer(missing, "", reviewed);
   }
 
@@ -97,7 +108,7 @@ record PrivilegeOffer(CommandCall call, ClusterManager manager) {
     try (Proxmox root =
         node == null
             ? new PersonalLogin(call, prompt)
-                .connect(ConfiguredEndpoints.named(manager.workspace().settings()).getFirst())
+                .connect(ConfiguredEndpoints.named(manager.workspace()).getFirst())
             : node.connection().proxmox()) {
       AccessLimitPart.extend(root, PivmRole.NAME, missing, PivmRole.USER);
       return true;

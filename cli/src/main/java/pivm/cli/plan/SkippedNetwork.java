@@ -36,8 +36,10 @@ final class SkippedNetwork {
       plan =
           manager
               .plan(
-                  SelectedResources.of(
-                      call, alone ? List.of(ResourceKinds.NETWORK) : ResourceKinds.planned()))
+                  KeepFlow.chosen(
+                      call,
+                      SelectedResources.of(
+                          call, alone ? List.of(ResourceKinds.NETWORK) : ResourceKinds.planned())))
               .planned()
               .plan();
     } catch (PivmException invalid) {
@@ -53,7 +55,7 @@ final class SkippedNetwork {
       return "Left out: the network of "
           + nodes
           + " differs, and is only changed on request.\nNext: "
-          + call.parsed().lineOf("network apply", List.of());
+          + call.parsed().lineOf(KeepFlow.withChoice(call, "network apply"), List.of());
     }
     return Stream.concat(
                 plan.obstacles().stream().map(Obstacle::about),

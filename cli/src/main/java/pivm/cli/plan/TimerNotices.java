@@ -82,9 +82,10 @@ final class TimerNotices {
     }
   }
 
-  /** Reports what is broken, and gaps in the backups. */
+  /** Records the latest changes, and reports what is broken, and gaps in the backups. */
   static void health(CommandCall call, ClusterManager manager, Inventory seen)
       throws InterruptedException {
+    manager.changes().keepCurrent(seen);
     HealthNotices.send(
         manager,
         seen,

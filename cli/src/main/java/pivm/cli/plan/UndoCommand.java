@@ -10,6 +10,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.order.Resumption;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Hold;
@@ -17,7 +18,7 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
 import pivm.gitops.proposal.GitProposals;
 
-/** {@code pivm undo}: reverts the changes of a run. */
+/** {@code pivm undo}: reverts the changes of a run, or a change that was made in Proxmox. */
 public final class UndoCommand implements Command {
   private final FollowedCluster followed;
 
@@ -28,10 +29,10 @@ public final class UndoCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options.parameters(
-        "RUN|GUEST",
+        "RUN|CHANGE|GUEST",
         0,
         Integer.MAX_VALUE,
-        "a run from pivm history (the last characters of its id are enough), optionally followed by guests. By default, PIVM undoes all of the last run that made changes");
+        "a run from pivm history (the last characters of its id are enough), optionally followed by guests; or the id of a change in Proxmox, from pivm changes. By default, PIVM undoes all of the last run that made changes");
     ApplyFlow.declare(options).manifest();
   }
 
@@ -46,10 +47,18 @@ public final class UndoCommand implements Command {
           .passedOver(call.parsed().parameters(), request)
           .map(PrintableText::line)
           .ifPresent(call::printReason);
-      call.printProgress("Undoing run " + request.run() + ".");
+      boolean manual = ObservedChange.isId(request.run());
+      String undone = (manual ? "change " : "run ") + request.run();
+      call.printProgress("Undoing " + undone + ".");
       var flow = new ApplyFlow(call, manager, request);
 
       ExitCode exit = flow.apply();
+      if (manual
+          && exit == ExitCode.DONE
+          && flow.outcome().prepared().revertsNothing()
+          && !flow.outcome().prepared().editsManifests()) {
+        return ExitCode.BLOCKED;
+      }
       if (git != null && exit != ExitCode.DONE && flow.outcome().run() != null) {
         call.printReason(Resumption.notProposed(request));
       }
@@ -69,7 +78,7 @@ public final class UndoCommand implements Command {
             .propose(git, Hold.Cause.CHANGED, "undone", guests, changes);
       } else if (!changes.isEmpty()) {
         new ProposalPrinter(call)
-            .send(git, git.draft(changes, "Undo run " + request.run(), Actors.of(call.shell())));
+            .send(git, git.draft(changes, "Undo " + undone, Actors.of(call.shell())));
       }
       return exit;
     }

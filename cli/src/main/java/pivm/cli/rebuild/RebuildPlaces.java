@@ -87,6 +87,7 @@ record RebuildPlaces(CommandCall call) {
             SettingKeys.TOKEN,
             SettingKeys.READ_ONLY_TOKEN,
             SettingKeys.FINGERPRINT,
+            SettingKeys.AUTHORITY,
             SettingKeys.PMXCFS)) {
       text = SectionEditor.remove(text, key.section(), key.name());
     }

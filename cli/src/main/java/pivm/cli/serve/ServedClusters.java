@@ -135,7 +135,7 @@ record ServedClusters(CommandCall call, @Nullable Fleet fleet) {
             ClusterManager.open(
                 site.now(),
                 new ManagerCaller(actor, CommandCall.version(), NetworkConfirmation.NOBODY)),
-        ConfiguredEndpoints.named(settings.settings()),
+        ConfiguredEndpoints.named(settings),
         Set.copyOf(List.of(realms.strip().split("[,\\s]+"))),
         wakeUp,
         proposals);

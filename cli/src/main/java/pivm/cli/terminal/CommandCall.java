@@ -19,6 +19,7 @@ import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.backup.WithoutBackup;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.TextTable;
@@ -42,6 +43,10 @@ public final class CommandCall {
 
   /** What these commands set up outlasts a person's login, and needs a connection of its own. */
   private static final Set<String> INSTALLING = Set.of("setup", "uninstall", "gitops enable");
+
+  /** These commands work for others, whoever has started them. */
+  private static final Set<String> SERVICES =
+      Set.of("serve", "mcp", "gitops run", "assistant run-scheduled", "assistant connect");
 
   private final CommandEnvironment shell;
   private final ParsedArguments parsed;
@@ -71,6 +76,9 @@ public final class CommandCall {
             shell.environment(),
             parsed.places(),
             this::printRemark);
+    if (Actors.of(shell) instanceof Actor.Human && !SERVICES.contains(parsed.command())) {
+      local = local.personal();
+    }
     this.workspace =
         ManagedClusters.chosen(
             INSTALLING.contains(parsed.command())

@@ -8,6 +8,7 @@ import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.connection.LoginTicket;
 import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.workspace.SavedLogin;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.https.Credentials;
@@ -23,6 +24,19 @@ public final class PersonalLogin {
 
   public PersonalLogin(CommandCall call, Prompt prompt) {
     this(call, prompt, call.parsed().text("--login", "root@pam"));
+  }
+
+  /** Logs in as the saved login's person, unless the command names another. */
+  public static PersonalLogin of(CommandCall call, @Nullable SavedLogin saved) {
+    return new PersonalLogin(
+        call,
+        new Prompt(call),
+        call.parsed().text("--login", saved == null ? "root@pam" : saved.person()));
+  }
+
+  /** True if the command line says how to log in. */
+  public static boolean isGiven(CommandCall call) {
+    return call.parsed().has("--login") || call.parsed().has("--password");
   }
 
   private PersonalLogin(CommandCall call, Prompt prompt, String user) {
@@ -44,7 +58,7 @@ public final class PersonalLogin {
       return connected != null || !prompt.present()
           ? connected
           : new PersonalLogin(call, prompt, "root@pam")
-              .logIn(ConfiguredEndpoints.named(need.manager().workspace().settings()), "root@pam");
+              .logIn(ConfiguredEndpoints.named(need.manager().workspace()), "root@pam");
     }
     String against =
         connected == null
@@ -58,7 +72,7 @@ public final class PersonalLogin {
     return user == null || user.isEmpty()
         ? connected
         : new PersonalLogin(call, prompt, user)
-            .logIn(ConfiguredEndpoints.named(need.manager().workspace().settings()), "USER@REALM");
+            .logIn(ConfiguredEndpoints.named(need.manager().workspace()), "USER@REALM");
   }
 
   public static void declare(CommandOptions options) {
@@ -74,12 +88,16 @@ public final class PersonalLogin {
    * @throws PivmException if the login fails
    */
   public Proxmox connect() {
-    return logIn(ConfiguredEndpoints.named(call.settings()), "--login USER@REALM").opener().get();
+    return logIn(ConfiguredEndpoints.named(call.workspace()), "--login USER@REALM").opener().get();
   }
 
   /** Variant for an address that isn't in the settings. */
   public Proxmox connect(Endpoint node) {
-    return logIn(List.of(node), "--login USER@REALM").opener().get();
+    return logIn(node).opener().get();
+  }
+
+  public OwnLogin logIn(Endpoint node) {
+    return logIn(List.of(node), "--login USER@REALM");
   }
 
   /**
@@ -96,7 +114,7 @@ public final class PersonalLogin {
     }
     // Proxmox accepts a valid ticket in place of the password, so the password and the one-time
     // code only have to be sent once.
-    String ticket;
+    LoginTicket ticket;
     try (var api = new HttpsProxmox(HttpsSettings.of(nodes, login("")))) {
       ticket = ticket(api);
     } catch (ProxmoxException.Unauthenticated refused) {
@@ -110,17 +128,27 @@ public final class PersonalLogin {
                   + " one."),
           refused);
     }
-    return OwnLogin.ofTicket(nodes, user, ticket);
+    return OwnLogin.ofTicket(nodes, ticket.user().isEmpty() ? user : ticket.user(), ticket.text());
   }
 
   private Credentials.Login login(String password) {
     return new Credentials.Login(user, password);
   }
 
-  private String ticket(Proxmox api) {
+  private LoginTicket ticket(Proxmox api) {
     LoginTicket ticket = LoginTicket.of(api, user, password());
     if (!ticket.needsCode()) {
-      return ticket.text();
+      return ticket;
+    }
+    if (ticket.requiresProxmoxLoginPage()) {
+      throw new PivmException(
+          ExitCode.NOT_PERMITTED,
+          List.of(
+              "The second factor of "
+                  + user
+                  + " is a passkey or security key, which only works in a browser.",
+              "Add TOTP or recovery keys under Datacenter > Permissions > Two Factor, and try again."),
+          null);
     }
     String code = prompt.answer("Code from " + user + "'s authenticator app: ");
     if (code == null) {
@@ -132,7 +160,7 @@ public final class PersonalLogin {
               "Run it in a terminal, or log in as another user: --login USER@REALM"),
           null);
     }
-    return ticket.with(api, user, code).text();
+    return ticket.with(api, user, code);
   }
 
   private String password() {

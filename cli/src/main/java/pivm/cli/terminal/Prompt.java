@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -31,6 +30,8 @@ public final class Prompt {
   /** Requests a backup of everything that will be destroyed. */
   public static final String BACKUP_FIRST = "--backup-first";
 
+  private static final String NO_BACKUP = " without backup";
+
   private final CommandCall call;
   private final boolean present;
 
@@ -55,7 +56,7 @@ public final class Prompt {
       call.printReason("\nNothing was changed: without a terminal, this needs --yes.");
       return false;
     }
-    return confirmInPerson(question);
+    return confirmed(isYes(answer(typeYes(question))));
   }
 
   /** Like {@link #confirmPlan}, where nothing can be lost, so that a y is enough. */
@@ -63,20 +64,43 @@ public final class Prompt {
     if (call.parsed().has("--yes") || !present()) {
       return confirmPlan(question);
     }
-    boolean confirmed = yes(question);
-    if (!confirmed) {
-      call.printReason("Declined. Nothing was changed.");
-    }
-    return confirmed;
+    return confirmed(yes(question));
   }
 
   /** Asks for a confirmation that only a person at the terminal can give. */
   public boolean confirmInPerson(String question) {
-    if ("yes".equals(answer((brief ? "" : "\n") + question + " Type yes: "))) {
-      return true;
+    return confirmed(Question.YES.equals(inFull(answer(typeYes(question)), Question.YES)));
+  }
+
+  private String typeYes(String question) {
+    return (brief ? "" : "\n") + question + " Type yes: ";
+  }
+
+  private boolean confirmed(boolean agreed) {
+    if (!agreed) {
+      call.printReason("Declined. Nothing was changed.");
     }
-    call.printReason("Declined. Nothing was changed.");
-    return false;
+    return agreed;
+  }
+
+  /** True for y and yes, in any case. */
+  public static boolean isYes(@Nullable String typed) {
+    return "y".equalsIgnoreCase(typed) || Question.YES.equalsIgnoreCase(typed);
+  }
+
+  /** Somebody who agrees with another word than the required one hasn't declined. */
+  private @Nullable String inFull(@Nullable String typed, String word) {
+    return isYes(typed) && !word.equals(typed)
+        ? ask("That isn't enough here. Type " + word + " to approve: ")
+        : typed;
+  }
+
+  /** A y is enough for restarts, which lose nothing. */
+  private @Nullable String answerTo(List<Question> questions, String text) {
+    String typed = ask(text);
+    return isYes(typed) && questions.stream().allMatch(Question::restart)
+        ? Question.YES
+        : inFull(typed, questions.getFirst().word());
   }
 
   /** For questions that follow a brief plan, which a single one needn't repeat. */
@@ -169,7 +193,8 @@ public final class Prompt {
     String list =
         plain.stream().map(one -> "  " + one.question() + "\n").collect(Collectors.joining());
     String typed =
-        ask(
+        answerTo(
+            plain,
             "\n"
                 + list
                 + (window == null ? "" : "For the next window (" + window + "), pick.\n")
@@ -182,8 +207,7 @@ public final class Prompt {
   }
 
   private Answer approved(Question question, @Nullable String typed, ReviewRequest request) {
-    return Answer.typed(question, Answer.When.NOW, typed)
-        .withBackup(backupFirst(question, request));
+    return Answer.typed(question, Answer.When.NOW, typed).withBackup(backsUp(question, request));
   }
 
   /** Returns the steps that the user declined to approve. */
@@ -193,21 +217,22 @@ public final class Prompt {
     return plan.withWrites(steps);
   }
 
-  /**
-   * Asks the user to confirm by typing the required word, then offers a backup of anything that
-   * would be destroyed.
-   */
+  /** Asks the user to confirm by typing the required word. */
   private Answer confirm(Question question, ReviewRequest request) {
     return confirm(question, request, true);
   }
 
   private Answer confirm(Question question, ReviewRequest request, boolean withSentence) {
     String typed =
-        ask(
-            ((withSentence ? question.question() : "")
-                    + words(question, request, call.parsed().has(BACKUP_FIRST)))
-                .stripLeading());
+        answerTo(
+            List.of(question),
+            ((withSentence ? question.question() : "") + words(question, request)).stripLeading());
     declined |= "no".equals(typed);
+    if ((question.word() + NO_BACKUP).equals(typed)
+        && backsUp(question, request)
+        && !call.parsed().has(BACKUP_FIRST)) {
+      return Answer.typed(question, Answer.When.NOW, question.word());
+    }
     return question.isApprovedBy(typed)
         ? approved(question, typed, request)
         : Answer.inThisRun(question, Answer.When.NEVER);
@@ -243,6 +268,7 @@ public final class Prompt {
               answers.isEmpty()
                   ? "\nApprove this? Type yes to approve or no to decline: "
                   : "\nApprove the rest? Type yes to approve, or no to decline the whole plan: ");
+      typed = inFull(typed, Question.YES);
       declined |= "no".equals(typed);
       return Question.YES.equals(typed) ? answers : null;
     }
@@ -254,42 +280,28 @@ public final class Prompt {
     return declined;
   }
 
-  /**
-   * Offers a backup of anything that would be destroyed, unless the command line already requests
-   * backups of everything.
-   */
-  private boolean backupFirst(Question question, ReviewRequest request) {
+  /** What is destroyed is backed up first if possible, unless the answer says otherwise. */
+  private boolean backsUp(Question question, ReviewRequest request) {
     BackupFirst.Offer offer = BackupFirst.offer(question, request);
-    if (offer == null || call.parsed().has(BACKUP_FIRST)) {
-      return offer != null;
-    }
-    if (!offer.possible()) {
-      return false;
-    }
-    String typed =
-        answer(
-            "Back up "
-                + question.name()
-                + " first? "
-                + offer.terms()
-                + "\nIf the backup fails, nothing is destroyed. [Y/n] ");
-    // Just pressing Enter must never cause data loss.
-    return typed == null || !typed.toLowerCase(Locale.ROOT).startsWith("n");
+    return offer != null && (offer.possible() || call.parsed().has(BACKUP_FIRST));
   }
 
-  private static String words(Question question, ReviewRequest request, boolean backedUp) {
-    return backupTerms(question, request, backedUp)
+  private String words(Question question, ReviewRequest request) {
+    return backupTerms(question, request)
+        + (backsUp(question, request) && !call.parsed().has(BACKUP_FIRST)
+            ? "\nTo skip this new backup, answer \"" + question.word() + NO_BACKUP + "\"."
+            : "")
         + "\nType "
         + question.word()
         + " to approve, or press Enter to decline: ";
   }
 
-  private static String backupTerms(Question question, ReviewRequest request, boolean backedUp) {
+  private static String backupTerms(Question question, ReviewRequest request) {
     BackupFirst.Offer offer = BackupFirst.offer(question, request);
     return offer == null
         ? ""
         : offer.possible()
-            ? (backedUp ? "\n" + offer.statement() : "")
+            ? "\n" + offer.statement()
             : "\nIt can't be backed up first: " + offer.refusal() + ".";
   }
 
@@ -299,7 +311,8 @@ public final class Prompt {
    */
   private Answer restart(Question question, @Nullable String window) {
     String typed =
-        ask(
+        answerTo(
+            List.of(question),
             question.question()
                 + "\nType now"
                 + (window == null ? "" : ", window (" + window + ")")
@@ -316,8 +329,7 @@ public final class Prompt {
 
   /** Asks a question whose default answer is no. */
   public boolean yes(String question) {
-    String typed = answer((brief ? "" : "\n") + question + " [y/N] ");
-    return typed != null && (typed.equalsIgnoreCase("y") || typed.equalsIgnoreCase("yes"));
+    return isYes(answer((brief ? "" : "\n") + question + " [y/N] "));
   }
 
   /**
@@ -353,7 +365,7 @@ public final class Prompt {
                 ? "\nAdd " + BACKUP_FIRST + " to make a backup before anything is destroyed."
                 : ""));
     for (Question question : call.parsed().has(BACKUP_FIRST) ? open : List.<Question>of()) {
-      String terms = backupTerms(question, planned.request(), true).strip();
+      String terms = backupTerms(question, planned.request()).strip();
       if (!terms.isEmpty()) {
         call.printProgress(question.name() + ": " + terms);
       }

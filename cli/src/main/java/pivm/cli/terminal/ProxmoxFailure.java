@@ -34,6 +34,12 @@ public final class ProxmoxFailure {
   private static List<String> untrusted(ProxmoxException.Untrusted refusal) {
     ProxmoxException.Certificate certificate = refusal.certificate();
     String place = refusal.endpoint();
+    if (certificate.remedy() != null) {
+      return List.of(
+          place + " presented a different certificate from the one you trust. Not connected.",
+          "  Its fingerprint: " + certificate.shown(),
+          "  " + certificate.remedy());
+    }
     if (certificate.expected().isEmpty()) {
       return List.of(
           place + " presented a certificate that this machine doesn't trust. Not connected.",

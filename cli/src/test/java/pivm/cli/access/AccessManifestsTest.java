@@ -235,10 +235,7 @@ class AccessManifestsTest extends CollectionsFixture {
     var site = new Workspace(folder, folder, folder, here().environment(), Map.of(), _ -> {});
     try (var page =
         new ClusterApi(
-            this::manager,
-            ConfiguredEndpoints.named(site.settings()),
-            "test",
-            TimeSource.system())) {
+            this::manager, ConfiguredEndpoints.named(site), "test", TimeSource.system())) {
       var visitor = Objects.requireNonNull(page.login("root@pam", "simulated", "").visitor());
       assertThat(page.datacenter(visitor, "permissions").toString())
           .contains("maria@pve:db-101, state=DIFFERS")

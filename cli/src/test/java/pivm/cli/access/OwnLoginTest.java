@@ -87,7 +87,7 @@ class OwnLoginTest extends GrantingFixture {
         actor ->
             ClusterManager.open(
                 workspace, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-        ConfiguredEndpoints.named(workspace.settings()),
+        ConfiguredEndpoints.named(workspace),
         "test",
         TimeSource.system());
   }
@@ -234,7 +234,7 @@ class OwnLoginTest extends GrantingFixture {
     declare("users", "{'id': 'anna@pve', 'groups': []}");
     InProcess timer = service("timer:nightly");
     assertThat(ended(ExitCode.UNCONFIRMED, timer.run("apply", "--yes")))
-        .contains("waits for a person")
+        .contains("Once a person approves")
         .doesNotContain("pveum");
     grant("pivm@pve", "Administrator", "/");
     writes.clear();

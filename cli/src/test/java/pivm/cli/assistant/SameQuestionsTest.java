@@ -71,10 +71,7 @@ class SameQuestionsTest {
             folder.resolve("state").toString());
     page =
         new ClusterApi(
-            this::manager,
-            ConfiguredEndpoints.named(workspace().settings()),
-            "test",
-            TimeSource.system());
+            this::manager, ConfiguredEndpoints.named(workspace()), "test", TimeSource.system());
     visitor = Objects.requireNonNull(page.login("root@pam", "simulated", "").visitor());
   }
 
@@ -173,7 +170,8 @@ class SameQuestionsTest {
                 .sentence())
         .contains("doesn't match the name ct102");
 
-    assertThat(run(PERSON, "ct102\nn\n", "approve", plan).exit()).isEqualTo(ExitCode.DONE);
+    assertThat(run(PERSON, "ct102 without backup\n", "approve", plan).exit())
+        .isEqualTo(ExitCode.DONE);
   }
 
   @Test

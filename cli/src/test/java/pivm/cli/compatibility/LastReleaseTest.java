@@ -130,7 +130,10 @@ class LastReleaseTest {
               "Declined by root: destroy with its disks: lxc 108",
               "destroy with its disks: vm 105");
       run(pivm, ExitCode.UNCONFIRMED, "apply 108 111 --yes");
-      run(typing(release, "vm111\nn\n"), ExitCode.DONE, "approve " + release.plan("unanswered"));
+      run(
+          typing(release, "vm111 without backup\n"),
+          ExitCode.DONE,
+          "approve " + release.plan("unanswered"));
 
       run(pivm, ExitCode.DONE, "apply 105 111 --yes");
       assertThat(guest(release, 105) + ", " + guest(release, 111)).isEqualTo("gone, gone");

@@ -53,7 +53,13 @@ class FirstHourTest {
 
   /** What the tutorial tells the reader to type. No other command may ask anything. */
   private static final Map<String, String> ANSWERS =
-      Map.of("pivm init infra", "", "pivm guest remove 103 --backup-first", "vm103");
+      Map.of(
+          "pivm init infra",
+          "",
+          "pivm apply",
+          "y",
+          "pivm guest remove 103 --backup-first",
+          "vm103");
 
   @TempDir Path folder;
   private final Map<String, String> environment = new HashMap<>();
@@ -80,6 +86,8 @@ class FirstHourTest {
     environment.put("USER", "root");
     directory = folder.resolve("home");
     environment.put("HOME", directory.toString());
+    SafeFile.write(
+        folder.resolve("home/.gitconfig"), "[user]\nname = Anna\nemail = anna@example.org\n");
     SafeFile.write(folder.resolve("home/.ssh/id_ed25519.pub"), KEY + "\n");
   }
 
@@ -127,8 +135,7 @@ class FirstHourTest {
     var shell = new ProcessBuilder("sh", "-c", command).directory(directory.toFile());
     shell.environment().put("HOME", folder.resolve("home").toString());
     try {
-      SafeFile.write(
-          folder.resolve("home/.gitconfig"), "[user]\nname = Anna\nemail = anna@example.org\n");
+
       Process git = shell.redirectErrorStream(true).start();
       String printed = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       assertThat(git.waitFor()).as("%s", printed).isZero();

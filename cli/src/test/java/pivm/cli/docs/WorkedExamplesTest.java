@@ -134,7 +134,8 @@ class WorkedExamplesTest extends WorkedExampleFixture {
   @Test
   void aHeldGuestIsReleased() throws IOException {
     earlier.addAll(
-        List.of("pivm import", "pivm guest set web-1 memory=2G", "pivm guest hold web-1"));
+        List.of(
+            "pivm import", "pivm guest set web-1 memory=2G --no-apply", "pivm guest hold web-1"));
     exits.put("pivm apply", ExitCode.PARTLY_DONE);
     check("guides/troubleshooting.md", container(nodes("pve-1"), 210, "web-1"));
   }
@@ -185,18 +186,24 @@ class WorkedExamplesTest extends WorkedExampleFixture {
   }
 
   @Test
-  void aScriptsContainerIsImportedAndKeepsAManualChange() throws IOException {
+  void changesInProxmoxAreKept() throws IOException {
+    environment.put("PIVM_FOLDER_MANUAL_CHANGES", "keep");
+    earlier.addAll(List.of("pivm import vpn wiki", "pivm guest set vpn cores=2 --json"));
     before.put(
-        "pivm drift",
+        "pivm apply",
         cluster ->
-            call(cluster, SimRequest.of("PUT", "/nodes/pve-1/lxc/210/config").with("cores", "4")));
+            call(
+                cluster,
+                SimRequest.of("PUT", "/nodes/pve-1/lxc/101/config").with("memory", "3072")));
     before.put(
-        "pivm guest forget photos",
+        "pivm import",
         cluster -> {
-          call(cluster, SimRequest.of("DELETE", "/nodes/pve-1/lxc/210").with("force", "1"));
+          call(cluster, SimRequest.of("DELETE", "/nodes/pve-1/lxc/109").with("force", "1"));
           cluster.advance(Duration.ofMinutes(1));
         });
-    check("guides/community-scripts.md", container(nodes("pve-1"), 210, "photos"));
+    check(
+        "guides/beside-proxmox.md",
+        container(container(container(nodes("pve-1"), 100, "vpn"), 101, "wiki"), 109, "photos"));
   }
 
   @Test

@@ -208,4 +208,28 @@ class CommitFieldsTest extends FollowedScene {
                 all -> all.options().get("keyboard") + " " + all.node("pve-2").dns().get("search"));
     assertThat(now).isEqualTo("fr all.example");
   }
+
+  @Test
+  void aChangeBeforeTheRunIsVerifiedIsManual() throws Exception {
+    begin(memory(100, 512));
+    String entry =
+        "{'type': 'lxc', 'vmid': 230, 'hostname': 'new', 'memory': 256, 'state': 'running', 'storage': 'local-lvm:1', 'template': 'local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst'%s}";
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.path().endsWith("/230/status/start")) {
+            byHand(230, 640);
+          }
+          return answer.apply(request);
+        });
+    commit("Add it", memory(100, 512), entry.formatted("").replace('\'', '"'));
+    pivm().run("gitops", "run", "--once");
+    commit(
+        "Tag it",
+        memory(100, 512),
+        entry.formatted(", 'options': {'tags': 'a'}").replace('\'', '"'));
+    pivm().run("gitops", "run", "--once");
+
+    assertThat(value(230, "tags") + " " + value(230, "memory")).isEqualTo("a 640");
+  }
 }

@@ -44,7 +44,7 @@ class KilledApprovedRunTest extends FollowedScene {
             folder,
             pivm().environment(),
             new Terminal(true, true, true, 120, false),
-            "ct301\nn\nct302\nn\nyes\n");
+            "ct301 without backup\nct302 without backup\nyes\n");
     assertThat(person.run("approve", id).toString()).contains("Approved for the next apply");
 
     killAfterFirstRemoval();

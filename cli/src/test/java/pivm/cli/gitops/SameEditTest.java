@@ -103,7 +103,7 @@ class SameEditTest extends GitScene {
             actor ->
                 ClusterManager.open(
                     followed, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-            ConfiguredEndpoints.named(followed.settings()),
+            ConfiguredEndpoints.named(followed),
             "test",
             TimeSource.system())) {
       page.proposeBy(

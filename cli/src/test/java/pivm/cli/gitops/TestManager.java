@@ -96,7 +96,7 @@ final class TestManager implements AutoCloseable {
                   ClusterManager.open(
                       FollowedManifests.shown(one.settings(), one.store()),
                       new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-              ConfiguredEndpoints.named(one.settings().settings()),
+              ConfiguredEndpoints.named(one.settings()),
               Set.of(),
               () -> {},
               new GitProposals(one.settings(), "test", TimeSource.system()),

@@ -99,6 +99,8 @@ class GuestFilesTest extends GuestFilesScene {
         .cluster()
         .putSnippet("pve-2", volume(FileRole.VENDOR), "#cloud-config\nfirst: hunter3\n");
     assertThat(said("drift")).contains("edited on pve-2, missing on pve-3");
+    assertThat(said("apply", "--keep", "--yes")).contains("web-1");
+    assertThat(said("drift")).contains("edited on pve-2");
     done("apply", "--yes");
     assertInSync();
   }

@@ -37,7 +37,10 @@ class ImportOfBlockedGuestTest {
       scene.run("guest set 300 " + edit);
       assertThat(scene.run("plan")).contains(refusal);
 
-      assertThat(scene.run("import 300")).doesNotContain("already matches");
+      assertThat(scene.run("import 300"))
+          .contains("keeps your unapplied edit")
+          .doesNotContain("already matches");
+      assertThat(scene.run("import 300 --discard-edits")).doesNotContain("already matches");
       assertThat(scene.run("plan --detailed-exitcode")).endsWith("exit DONE");
     }
   }

@@ -9,19 +9,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess;
+import pivm.cli.fixture.GitFolder;
 import pivm.cli.fixture.Typist;
-import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.identity.IdentityFile;
 import pivm.engine.observe.Observer;
@@ -36,56 +31,11 @@ import pivm.simulator.fault.Faults;
 import pivm.simulator.shape.Shape;
 import pivm.simulator.state.SimulatedTime;
 
-class LoginTest {
-  private static final Terminal TERMINAL = new Terminal(true, true, true, 80, false, true, false);
-
-  @TempDir Path home;
-  private Simulation simulation;
-
-  @BeforeEach
-  void start() throws IOException {
-    simulation = Simulation.start(Simulation.Options.standard().withSpeed(200), Shape.HOMELAB);
-  }
-
-  @AfterEach
-  void stop() {
-    simulation.close();
-  }
-
-  private InProcess.Result run(String line, String typed, String... variables) {
-    var environment =
-        new HashMap<>(
-            Map.of(
-                "HOME", home.toString(), "PIVM_SETUP_STATE_DIR", home.resolve("state").toString()));
-    Stream.of(variables)
-        .forEach(one -> environment.put(one.split("=", 2)[0], one.split("=", 2)[1]));
-    return new InProcess(home, environment, TERMINAL, typed).run(line.split(" "));
-  }
-
-  private String done(String line, String typed) {
-    InProcess.Result result = run(line, typed);
-    assertThat(result.exit()).as("%s", result).isEqualTo(ExitCode.DONE);
-    return result.out() + result.err();
-  }
-
-  private String logIn() {
-    return done("login " + simulation.endpoint() + "/#v1:0", "y\nsimulated\nn\n\n");
-  }
-
-  private List<String> tokens() {
-    return simulation
-        .cluster()
-        .with(cluster ->
-            cluster.access().users().values().stream()
-                .flatMap(user -> user.tokens().keySet().stream())
-                .filter(one -> one.startsWith("login-"))
-                .toList());
-  }
-
+class LoginTest extends LoginFixture {
   @Test
   void oneLoginConnectsImportsAndWorksOutsideTheFolder() throws IOException {
     String shown = logIn();
-    Path token = home.resolve(".config/pivm/token");
+    Path token = home.resolve(".config/pivm/personal-token");
     assertThat(shown)
         .contains(simulation.fingerprint(), "Imported 7 guests")
         .doesNotContain(Files.readString(token).strip().replaceFirst(".*=", ""));
@@ -94,9 +44,9 @@ class LoginTest {
     assertThat(done("guest set wiki cores=3 --apply", "")).contains("Verified");
     done("plan --detailed-exitcode", "");
 
-    done("login", "simulated\n");
-    assertThat(tokens()).hasSize(1);
-    done("logout", "simulated\n");
+    done("login", "");
+    assertThat(tokens()).hasSize(2);
+    done("logout", "");
     assertThat(tokens()).isEmpty();
     assertThat(token).doesNotExist();
   }
@@ -107,7 +57,7 @@ class LoginTest {
     Faults faults =
         Faults.in(simulation.cluster())
             .once(
-                call -> call.isWrite() && tokens().isEmpty(),
+                call -> call.isWrite() && tokens().size() == 1,
                 new Fault.ErrorResponse(403, "refused"));
 
     done("logout", "simulated\n");
@@ -190,10 +140,10 @@ class LoginTest {
   }
 
   @Test
-  void rootAddsAMissingPrivilegeWithoutLettingTheTokenEditRoles() {
-    logIn();
+  void rootAddsAMissingPrivilegeWithoutLettingTheTokenEditRoles() throws IOException {
+    logInAsReleased();
     assertThat(done("backup-job set nightly comment=all --apply", "y\nsimulated\ny\n"))
-        .contains("Sys.Modify to the role PIVM", "Verified");
+        .contains("Sys.Modify to the role PIVM", "pivm login", "Verified");
     var root = new SimulatedProxmox(simulation.cluster(), null);
     assertThat(
             requireNonNull(Observer.rightsOf(root, "pivm@pve!" + tokens().getFirst()))
@@ -209,7 +159,7 @@ class LoginTest {
     var root = new SimulatedProxmox(simulation.cluster(), null);
     root.call(ApiCall.put("/nodes/pve-2/lxc/103/config").with("mp0", "local-zfs:5,mp=/data"));
     simulation.cluster().advance(Duration.ofHours(1));
-    logIn();
+    logInAsReleased();
 
     assertThat(done("guest restore " + name + " --start", "y\nsimulated\n" + name + "\n"))
         .containsIgnoringWhitespaces("add VM.Replicate to the role");
@@ -240,8 +190,8 @@ class LoginTest {
   }
 
   @Test
-  void noPrivilegeIsOfferedThatWouldNotSuffice() {
-    logIn();
+  void noPrivilegeIsOfferedThatWouldNotSuffice() throws IOException {
+    logInAsReleased();
     InProcess.Result result = run("network add pve-1/vmbr7 type=bridge --apply", "");
     assertThat(result.out()).contains("root shell");
     assertThat(result.err()).doesNotContain("to the role");
@@ -253,5 +203,22 @@ class LoginTest {
     var result = run("guest set files cores=3 --apply", "\n");
     assertThat(result.exit()).isEqualTo(ExitCode.DONE);
     assertThat(result.out()).contains("backed up first");
+  }
+
+  @Test
+  void aLoginWithoutAFolderBeginsTheRecordOfChanges() {
+    done("login " + simulation.endpoint(), "y\nsimulated\nn\nnone\n");
+    simulation.cluster().change(cluster -> cluster.options().put("keyboard", "fi"));
+    assertThat(run("changes", "").out()).contains("keyboard");
+  }
+
+  @Test
+  void theNewFolderIsCommittedWhole() throws Exception {
+    GitFolder git = GitFolder.in(home.resolve("proxmox"));
+    git.run("config", "user.name", "Anna");
+    git.run("config", "user.email", "anna@example.org");
+    logIn();
+    assertThat(git.run("status", "--porcelain")).isEmpty();
+    assertThat(git.run("ls-files")).contains("cluster/identity.json", "variables.json");
   }
 }

@@ -60,7 +60,6 @@ class BackupJourneyTest extends Journey {
 
   /** Lets Proxmox's scheduler run a job for each storage, and returns their backups. */
   private List<String> nightlyBackups(Guest guest) throws Exception {
-    type("pivm login --also Sys.Modify");
     String soon = node.run("date -d '2 minutes' +%H:%M");
     for (String storage : STORAGES) {
       type(

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,7 +23,6 @@ import pivm.proxmox.json.Json;
 /** Logs in before each journey, has the steps that several take, and cleans up afterwards. */
 @ResourceLock("the real cluster")
 abstract class Journey {
-  private static final String ROLE = "/access/roles/PIVM";
 
   Laptop laptop;
   Node node;
@@ -66,20 +63,6 @@ abstract class Journey {
             + " --fingerprint "
             + node.fingerprint());
     afterwards(() -> type("pivm logout"));
-    Set<String> before = privileges();
-    afterwards(() -> withdrawPrivileges(before));
-  }
-
-  private Set<String> privileges() {
-    return api.call(ApiCall.get(ROLE)).asObject().members().keySet();
-  }
-
-  /** Takes back what this journey has let PIVM add to its role. */
-  private void withdrawPrivileges(Set<String> before) throws IOException {
-    String said = laptop.transcript();
-    List<String> kept =
-        privileges().stream().filter(one -> before.contains(one) || !said.contains(one)).toList();
-    api.call(ApiCall.put(ROLE).with("privs", String.join(",", kept)));
   }
 
   private void claimNames() throws Exception {

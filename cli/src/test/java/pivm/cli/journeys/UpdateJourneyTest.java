@@ -18,7 +18,6 @@ class UpdateJourneyTest extends Journey {
 
   @Test
   void aVmIsRolledBack() throws Exception {
-    type("pivm login --also VM.GuestAgent.Unrestricted");
     Guest app = vm("journey-app");
     update("vms", app);
 

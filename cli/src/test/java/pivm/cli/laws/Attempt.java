@@ -115,7 +115,7 @@ final class Attempt {
   /** Law 1 only gets what the person saw. The other judges also read the plan's unwrapped lines. */
   private Run typed() {
     Result shown = planOf(scene.pivm(command));
-    Run run = ended(true, scene.atTerminal(command, plan));
+    Run run = ended(true, scene.atTerminal(command, Person.agreeingTo(plan)));
     String all = shown.out() + shown.err() + run.text();
     report.accept(WholeStory.judge(run), all);
     return run.withText(all);
@@ -128,7 +128,7 @@ final class Attempt {
     if (ids.isEmpty()) {
       return plain();
     }
-    Result approval = scene.atTerminal(List.of("approve", ids.getFirst()), plan);
+    Result approval = scene.atTerminal(List.of("approve", ids.getFirst()), Person.agreeingTo(plan));
     if (approval.exit() != ExitCode.DONE || (!applies && !before.until(scene.dump()).isEmpty())) {
       return ended(true, planOf(shown), approval);
     }

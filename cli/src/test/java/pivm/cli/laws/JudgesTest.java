@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,22 @@ class JudgesTest {
         true,
         before,
         after);
+  }
+
+  @Test
+  void anEntryOnlyGoesWithItsGuest() {
+    String file = "compute/guest/all.json";
+    Map<String, String> both = Map.of(file, "[{\"vmid\": 101}, {\"vmid\": 1010}]");
+    assertThat(SeeingLess.judge(dump(""), both, Map.of(file, "[{\"vmid\": 101}]"))).isEmpty();
+    assertThat(SeeingLess.judge(dump(""), both, Map.of(file, "[{\"vmid\": 1010}]"))).hasSize(1);
+  }
+
+  @Test
+  void aNodeMustAlsoBlameProxmoxForAManualChange() {
+    Map<String, String> laptop = Map.of("wiki memory", "proxmox");
+    Map<String, String> node = Map.of("wiki memory", "manifest");
+    assertThat(Installation.compareSides(laptop, laptop, Set.of())).isEmpty();
+    assertThat(Installation.compareSides(laptop, node, Set.of())).hasSize(1);
   }
 
   @Test

@@ -73,7 +73,7 @@ final class OtherFrontEnds {
             actor ->
                 ClusterManager.open(
                     workspace, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-            ConfiguredEndpoints.named(workspace.settings()),
+            ConfiguredEndpoints.named(workspace),
             "test",
             TimeSource.system())) {
       T answer =

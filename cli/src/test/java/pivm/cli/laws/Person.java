@@ -4,10 +4,11 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.function.UnaryOperator;
 import pivm.cli.terminal.Terminal;
 import pivm.simulator.Simulation;
 
-/** Sits at a terminal, and agrees to the plan, but to no restart, backup or clean-up beyond it. */
+/** Sits at a terminal, and answers questions. */
 final class Person extends InputStream {
   static final Terminal TERMINAL = new Terminal(true, true, true, 120, false, true, false);
 
@@ -15,15 +16,27 @@ final class Person extends InputStream {
   private static final int MOST_ANSWERS = 20;
 
   final ByteArrayOutputStream screen = new ByteArrayOutputStream();
-  private final ShownPlan plan;
+  private final UnaryOperator<String> answer;
   private ByteArrayInputStream typed = new ByteArrayInputStream(new byte[0]);
   private int answers;
 
-  Person(ShownPlan plan) {
-    this.plan = plan;
+  /**
+   * @param answer gets all that is on the screen
+   */
+  Person(UnaryOperator<String> answer) {
+    this.answer = answer;
   }
 
-  private String answer(String shown) {
+  /** Agrees to the plan, but to no restart, backup or clean-up beyond it. */
+  static Person agreeingTo(ShownPlan plan) {
+    return new Person(shown -> answer(plan, shown));
+  }
+
+  int questions() {
+    return answers;
+  }
+
+  private static String answer(ShownPlan plan, String shown) {
     String question = shown.substring(shown.lastIndexOf('\n') + 1);
     if (shown.contains("safety copies have expired")) {
       return "n";
@@ -37,9 +50,11 @@ final class Person extends InputStream {
     if (question.startsWith("Type now") && plan.toString().contains("\"effect\":\"pending\"")) {
       return "later";
     }
-    return Words.all("Type (.+?)(?::|,| to | or )", question).stream()
-        .findFirst()
-        .orElse(question.startsWith("If the backup fails") ? "n" : "y");
+    String unsaved = "answer \"([^\"\\n]+ without backup)\"\\.\\n[^\\n]*\\z";
+    if (!Words.all(unsaved, shown).isEmpty()) {
+      return Words.all(unsaved, shown).getFirst();
+    }
+    return Words.all("Type (.+?)(?::|,| to | or )", question).stream().findFirst().orElse("y");
   }
 
   @Override
@@ -53,7 +68,7 @@ final class Person extends InputStream {
   public int read(byte[] into, int from, int length) {
     if (typed.available() == 0 && answers++ < MOST_ANSWERS) {
       String shown = screen.toString(StandardCharsets.UTF_8);
-      byte[] line = (answer(shown) + "\n").getBytes(StandardCharsets.UTF_8);
+      byte[] line = (answer.apply(shown) + "\n").getBytes(StandardCharsets.UTF_8);
       screen.writeBytes(line);
       typed = new ByteArrayInputStream(line);
     }

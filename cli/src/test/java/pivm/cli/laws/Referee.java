@@ -124,6 +124,9 @@ final class Referee {
       checkSync(
           run, order.command().equals("apply") ? !scene.followsGit() || wasInSync : wasInSync);
     }
+    if (done && scene.inSync && scene.keeps() && order.command().equals("apply")) {
+      checkCaughtUp(run, manner, random);
+    }
     if (!breaches.isEmpty() || scene.followsGit()) {
       return done && !manner.undoes();
     }
@@ -136,6 +139,45 @@ final class Referee {
       checkSync(undo, wasApplied && undo.exit() == ExitCode.DONE);
     }
     return !(manner == Manner.ADVISED && follow(run, random)) && done && !manner.undoes();
+  }
+
+  /** After a person's apply, all is committed, and no failed read finds more to write. */
+  private void checkCaughtUp(Run run, Manner manner, Random random) {
+    if (manner == Manner.TIMER || manner == Manner.APPROVED) {
+      return;
+    }
+    String left = scene.git("status", "--short", "compute", "cluster", "network", "storage");
+    if (!left.isEmpty() && !Words.says(run.text(), "not committed")) {
+      add(
+          List.of(Law.SILENCE_MEANS_FINE.broken("applied, but not committed: " + left)),
+          run.text());
+      scene.note(scene.git("diff", "-U1"));
+    }
+    if (manner == Manner.BLIND) {
+      add(
+          SeeingLess.withFailedReads(
+              scene,
+              List.of("apply", "--yes"),
+              reads -> random.ints(3, 0, reads.size()).mapToObj(reads::get).toList()),
+          "");
+    }
+  }
+
+  /** Undoes the rows that {@code pivm changes} has for a manual change. */
+  void undoObserved(Run change, List<String> rows, Manner manner, Random random) {
+    var said = new StringBuilder();
+    Run undo = change;
+    for (int i = 0; i < rows.size() && !undo.plan().isBlocked(); i++) {
+      undo =
+          judged(
+              Order.of("undo " + rows.get(i)),
+              manner == Manner.UNDO_KILLED ? Manner.KILLED : Manner.PLAIN,
+              random);
+      said.append(undo.text());
+    }
+    undo = undo.withText(said.toString());
+    add(WayBack.judge(change, undo), undo.text());
+    checkSync(undo, scene.inSync && undo.exit() == ExitCode.DONE);
   }
 
   private void expect(List<String> expectations, Run run, Manner manner, String edited) {
@@ -221,7 +263,10 @@ final class Referee {
     if (expected && breaches.isEmpty()) {
       Result second = scene.pivm(List.of(scene.followsGit() ? "plan" : "apply", "--json"));
       ShownPlan plan = ShownPlan.in(second);
-      scene.inSync = second.exit() == ExitCode.DONE && !plan.hasSteps();
+      scene.inSync =
+          second.exit() == ExitCode.DONE
+              && !plan.hasSteps()
+              && (!scene.keeps() || plan.list("differences").isEmpty());
       String listed = WayBack.listed(run);
       List<String> steps =
           plan.stepIds().stream()
@@ -268,8 +313,14 @@ final class Referee {
     if (manner == Manner.BLIND && !byCommit) {
       add(Silence.withFailedRead(scene, planning, random), "");
     }
+    scene.lost.requested(Words.join(command));
+    boolean adopts = order.isApply() && scene.keeps();
+    Map<String, String> texts = adopts ? scene.manifestTexts() : Map.of();
     Map<String, String> failover = Failover.forecast(scene);
     Result asked = byCommit ? scene.besideAgent(planning) : scene.pivm(planning);
+    if (adopts && !texts.equals(scene.manifestTexts())) {
+      add(List.of(Law.NOT_OURS_STAYS.broken("a plan has written manifests")), asked.err());
+    }
     if (manner == Manner.COMPARED) {
       add(OneVerdict.judge(scene, order, ShownPlan.in(asked)), asked.err());
     }
@@ -289,6 +340,13 @@ final class Referee {
         NotOurs.judge(run, command.contains(scene.vmid()) && !order.isApply() ? scene.vmid() : ""));
     found.addAll(Dangling.judge(run, scene.manifestTexts()));
     found.addAll(WayBack.leftovers(run));
+    found.addAll(scene.lost.judge(run, scene));
+    if (adopts) {
+      found.addAll(SeeingLess.judge(run.after(), texts, scene.manifestTexts()));
+      if (manner == Manner.TIMER && !texts.equals(scene.manifestTexts())) {
+        found.add(Law.NOT_OURS_STAYS.broken("a timer has written manifests"));
+      }
+    }
     if (run.exit() == ExitCode.DONE && command.getFirst().equals("network")) {
       scene
           .testbed

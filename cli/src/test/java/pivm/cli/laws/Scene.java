@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +33,23 @@ final class Scene {
   private static final Duration BETWEEN_COMMANDS = Duration.ofSeconds(20);
 
   final Testbed testbed;
-  final Path manifests;
+  final NothingLost lost = new NothingLost();
+
+  /** The lines that clear up the manual changes, once a request has met them. */
+  final List<String> cleanUp = new ArrayList<>();
+
   private final Path folder;
   private final Map<String, String> environment;
   private final List<String> transcript = new ArrayList<>();
   private @Nullable GitFolder git;
   private @Nullable Installation node;
+  private boolean keeps;
+
+  /** The folder in which the administrator works. */
+  Path manifests;
+
+  /** What {@code {number}} stands for. */
+  int number = 260;
 
   /** The guest that {@code {guest}} stands for. */
   Target target = Target.CT;
@@ -88,6 +100,10 @@ final class Scene {
       case "twin" -> Integer.toString(first + (target == Target.VM ? 21 : 22));
       case "base" -> Integer.toString(first + (target == Target.VM ? 23 : 24));
       case "new" -> Integer.toString(first + 30);
+      case "extra" -> Integer.toString(first + 31);
+      case "number" -> Integer.toString(number);
+      case "card" -> config("net0").replaceFirst(",rate=\\d+", "");
+      case "backup" -> newestBackup();
       case "owner" -> Integer.toString(first + 39);
       case "guests" ->
           guests().stream()
@@ -133,6 +149,16 @@ final class Scene {
     return testbed.get(fill("/nodes/{node}/{type}/{guest}/config")).asObject().text(key, "none");
   }
 
+  private String newestBackup() {
+    return testbed
+        .get(fill("/nodes/{node}/storage/{backups}/content"), "content", "backup", "vmid", vmid())
+        .objects()
+        .stream()
+        .max(Comparator.comparingLong(one -> one.integer("ctime", 0)))
+        .map(one -> one.text("volid", ""))
+        .orElse("none");
+  }
+
   private String peer() {
     String own = value("node");
     return testbed.get("/nodes").objects().stream()
@@ -166,6 +192,7 @@ final class Scene {
     inSync = false;
     return switch (words.getFirst()) {
       case "pivm" -> {
+        lost.requested(Words.join(rest));
         Result result = confirmed(rest);
         yield result.exit() == ExitCode.DONE ? "" : result.exit() + ": " + result.err().strip();
       }
@@ -186,6 +213,7 @@ final class Scene {
       }
       case "login" -> login();
       case "on-node" -> installation().type(rest);
+      case "keep" -> keep();
       case "follow" -> follow();
       case "push" -> {
         push();
@@ -244,7 +272,7 @@ final class Scene {
     }
   }
 
-  /** Timers and the git agent don't use a login, so its token is also exported. */
+  /** Timers and the git agent don't use a login, so all front ends get its limited token. */
   private String login() {
     Path home = folder.resolve("home");
     environment.put("HOME", home.toString());
@@ -287,6 +315,52 @@ final class Scene {
         || testbed.get("/nodes").objects().stream()
             .anyMatch(one -> !"online".equals(one.text("status")))
         || !isValid();
+  }
+
+  private String keep() {
+    git("init", "-q", "-b", "main");
+    nameAuthor();
+    String error = type("pivm config set folder.manual_changes keep");
+    git("add", "-A");
+    git("commit", "-q", "-m", "Import");
+    keeps = true;
+    return error;
+  }
+
+  private void nameAuthor() {
+    git("config", "user.name", "Anna");
+    git("config", "user.email", "anna@example.org");
+  }
+
+  /** True if an apply writes manual changes into the manifests, and commits. */
+  boolean keeps() {
+    return keeps && !followsGit();
+  }
+
+  /** Runs git in the folder, and returns its output. */
+  String git(String... words) {
+    try {
+      return new GitFolder(manifests).run(words).strip();
+    } catch (IOException | InterruptedException failed) {
+      throw new IllegalStateException(failed);
+    }
+  }
+
+  /**
+   * Goes on in another checkout, which is cloned if it is new.
+   *
+   * @param elsewhere true if it is on another machine
+   */
+  void enter(String name, boolean elsewhere) {
+    note("cd ../" + name);
+    Path other = folder.resolve(name);
+    if (!Files.exists(other)) {
+      git("clone", "-q", ".", other.toString());
+    }
+    manifests = other;
+    nameAuthor();
+    environment.put(
+        "PIVM_SETUP_STATE_DIR", folder.resolve(elsewhere ? "desk" : "state").toString());
   }
 
   private String follow() {
@@ -367,10 +441,8 @@ final class Scene {
     return Map.copyOf(all);
   }
 
-  /** Runs PIVM for a person who agrees to the plan. */
-  Result atTerminal(List<String> words, ShownPlan plan) {
+  Result atTerminal(List<String> words, Person person) {
     testbed.pass(BETWEEN_COMMANDS);
-    var person = new Person(plan);
     return noted(
         "terminal",
         words,
@@ -410,9 +482,14 @@ final class Scene {
         .run(words.toArray(String[]::new));
   }
 
-  /** The manifests and PIVM's stored data. */
+  /** The manifests, PIVM's stored data, and its commits. */
   SavedFiles save() {
-    return SavedFiles.of(manifests, folder.resolve("state"), folder.resolve("desk"));
+    var places =
+        new ArrayList<>(List.of(manifests, folder.resolve("state"), folder.resolve("desk")));
+    if (keeps()) {
+      places.addAll(List.of(manifests.resolve(".git/refs"), manifests.resolve(".git/index")));
+    }
+    return SavedFiles.of(places.toArray(Path[]::new));
   }
 
   /** Returns the text of each manifest. */

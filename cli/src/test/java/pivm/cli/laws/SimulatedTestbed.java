@@ -194,6 +194,7 @@ final class SimulatedTestbed implements Testbed, TimeSource {
   private void alter(Cluster cluster, String verb, String what, String value) {
     switch (verb) {
       case "lock" -> guest(cluster, what).config().put("lock", "backup");
+      case "crash" -> guest(cluster, what).stopped();
       case "version" -> cluster.node(what).version(value);
       case "sectors" ->
           cluster.node(what).disks().all().getFirst().pendingSectors = Long.parseLong(value);

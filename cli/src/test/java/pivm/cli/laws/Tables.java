@@ -16,15 +16,24 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
-/** The traits and requests, and the walks that are made of them. */
-record Tables(List<Block> traits, List<Block> requests) {
+/** The traits, requests and manual changes, and the walks that are made of them. */
+record Tables(List<Block> traits, List<Block> requests, List<Block> manualChanges) {
+  private static final String KEEPS = "a folder that keeps";
+
+  /** The percentage of walks and pairs in a folder that keeps. */
+  private static final int KEEPING = Integer.getInteger("pivm.laws.keeping", 25);
+
+  /** The percentage of a walk's requests that follow a manual change. */
+  private static final int MANUAL = Integer.getInteger("pivm.laws.manual", 15);
+
   static final Tables ALL =
       new Tables(
           Block.read("traits.txt"),
           Stream.concat(
                   Block.read("requests.txt").stream(),
                   ClusterCollections.ALL.stream().map(Tables::life))
-              .toList());
+              .toList(),
+          Block.read("manual-changes.txt"));
 
   /** Leaves out what changes the nodes, or needs what only the simulator can do. */
   Tables forRealCluster() {
@@ -34,7 +43,8 @@ record Tables(List<Block> traits, List<Block> requests) {
             .filter(one -> !one.needsSimulator())
             .map(Tables::withoutRunningVms)
             .filter(one -> one.suits(Target.CT) || one.suits(Target.VM))
-            .toList());
+            .toList(),
+        manualChanges.stream().filter(one -> !one.needsSimulator()).toList());
   }
 
   /** A real cluster's VMs have no system that could shut down, and some can't be restored. */
@@ -124,7 +134,10 @@ record Tables(List<Block> traits, List<Block> requests) {
             : String.valueOf(value.asText()).replace("\n", " ");
   }
 
-  /** Returns a walk for each trait with each request. The seed picks their guests and manners. */
+  /**
+   * Returns a walk for each trait with each request or manual change. The seed picks their guests
+   * and manners.
+   */
   List<Walk> pairs(long seed) {
     var only = Pattern.compile(System.getProperty("pivm.laws.only", ".*")).asMatchPredicate();
     var random = new Random(seed);
@@ -139,7 +152,38 @@ record Tables(List<Block> traits, List<Block> requests) {
         }
       }
     }
+    Block apply = named(requests, "the timer's round");
+    for (Block trait : traits) {
+      for (Block change : manualChanges) {
+        Step manual = manualStep(change, target(trait, anyTarget(random)), random);
+        Step step = step(apply, manual.target(), random);
+        if (only.test(trait.name()) || only.test(change.name())) {
+          walks.add(
+              new Walk(
+                  List.of(new Trait(trait, target(trait, step.target()))), List.of(manual, step)));
+        }
+      }
+    }
+    walks.replaceAll(walk -> sometimesKeeping(walk, random));
     return walks;
+  }
+
+  /** Most people's folders keep, so this trait is more frequent than the others. */
+  private Walk sometimesKeeping(Walk walk, Random random) {
+    Block keeps = named(traits, KEEPS);
+    var all = new ArrayList<>(walk.traits());
+    if (random.nextInt(100) < KEEPING && all.stream().noneMatch(one -> one.block().equals(keeps))) {
+      all.add(new Trait(keeps, Target.CT));
+    }
+    return new Walk(all, walk.steps());
+  }
+
+  private static Step manualStep(Block change, Target wanted, Random random) {
+    return new Step(
+        change,
+        target(change, wanted),
+        ManualStep.MANNERS.get(random.nextInt(ManualStep.MANNERS.size())),
+        random.nextInt(1_000_000));
   }
 
   /** Returns a walk with a few traits and this many requests. */
@@ -161,10 +205,14 @@ record Tables(List<Block> traits, List<Block> requests) {
       Block request = requests.get(random.nextInt(requests.size()));
       // The collections' samples have little to do with the guests.
       if (!request.name().startsWith("life of ") || random.nextInt(4) == 0) {
+        if (random.nextInt(100) < MANUAL) {
+          steps.add(
+              manualStep(manualChanges.get(random.nextInt(manualChanges.size())), main, random));
+        }
         steps.add(step(request, random.nextInt(4) == 0 ? main.other() : main, random));
       }
     }
-    return new Walk(chosen, steps);
+    return sometimesKeeping(new Walk(chosen, steps), random);
   }
 
   private static Step step(Block request, Target wanted, Random random) {
@@ -203,7 +251,7 @@ record Tables(List<Block> traits, List<Block> requests) {
       } else {
         steps.add(
             new Step(
-                named(requests, words[0]),
+                named(Stream.concat(requests.stream(), manualChanges.stream()).toList(), words[0]),
                 target,
                 Manner.valueOf(words[2]),
                 Long.parseLong(words[3])));

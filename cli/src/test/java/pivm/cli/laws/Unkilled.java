@@ -10,7 +10,7 @@ final class Unkilled {
   private static final Pattern CHANCE =
       Pattern.compile(
           "(\\p{XDigit}{2}:){5,}\\p{XDigit}{2}|[0-9a-f-]{36}|\\b[0-9a-f]{8,}\\b|\\d{4}[_-]\\d\\d[_-]\\d\\d[-T][\\d_:]+"
-              + "|(?<=-disk-|unused)\\d+|(?<=[!=]login-)[\\w-]+");
+              + "|(?<=-disk-|unused)\\d+|(?<=[!=-]login-)[\\w-]+");
 
   private Unkilled() {}
 

@@ -160,7 +160,8 @@ record Walk(List<Trait> traits, List<Step> steps) {
     traits.stream()
         .sorted(
             Comparator.comparing((Trait one) -> !one.block().all("group").contains("declared"))
-                .thenComparing(one -> one.block().lines().contains("follow")))
+                .thenComparing(one -> one.block().lines().contains("follow"))
+                .thenComparing(one -> one.block().lines().contains("keep")))
         .forEach(trait -> type(scene, trait, true, tally));
     scene.inSync = scene.pivm(List.of("plan", "--detailed-exitcode")).exit() == ExitCode.DONE;
   }
@@ -203,6 +204,10 @@ record Walk(List<Trait> traits, List<Step> steps) {
       typeEdit("pivm import {guest}", scene, referee);
       scene.push();
     }
+    if (Tables.ALL.manualChanges().contains(step.request())) {
+      new ManualStep(step, scene, referee, tally).take();
+      return null;
+    }
     var random = new Random(step.seed());
     List<String> lines = step.request().linesFor(step.target());
     List<String> cleanUp =
@@ -236,6 +241,11 @@ record Walk(List<Trait> traits, List<Step> steps) {
           // Otherwise, the rest of the walk would only meet this refusal again.
           scene.note("git checkout .");
           unedited.restore();
+          if (scene.keeps()) {
+            // That also takes back what the run has adopted.
+            scene.lost.forget();
+            scene.git("commit", "-qam", "Go back", "--allow-empty");
+          }
         }
         unedited = SavedFiles.of(scene.manifests);
         texts = scene.manifestTexts();
@@ -273,6 +283,9 @@ record Walk(List<Trait> traits, List<Step> steps) {
     }
     if (referee.breaches().isEmpty()) {
       cleanUp.forEach(line -> typeEdit(line, scene, referee));
+      scene.cleanUp.forEach(line -> typeEdit(line, scene, referee));
+      scene.cleanUp.clear();
+      referee.add(scene.lost.judge(scene.manifestTexts()), said.toString());
     }
     return inManner;
   }

@@ -60,7 +60,9 @@ class InitTest {
     InProcess.Result made = typing("\n").run("init", "--no-git");
     assertThat(made.exit()).as(made.toString()).isEqualTo(ExitCode.DONE);
     assertThat(made.err()).contains("thin provisioning and snapshots", "[ceph]");
-    assertThat(manifest()).containsIgnoringWhitespaces("\"defaults\": {\"storage\": \"ceph\"}");
+    assertThat(manifest())
+        .containsIgnoringWhitespaces(
+            "\"defaults\": {\"storage\": \"ceph\", \"others\": \"report\"}");
     assertThat(nobody().run("validate").exit()).isEqualTo(ExitCode.DONE);
     assertThat(nobody().run("fmt", "--check").exit()).isEqualTo(ExitCode.DONE);
   }
@@ -74,7 +76,7 @@ class InitTest {
   @Test
   void thePersonMayWantNone() throws IOException {
     typing("none\n").run("init", "--no-git");
-    assertThat(manifest()).doesNotContain("defaults");
+    assertThat(manifest()).doesNotContain("storage");
   }
 
   @Test

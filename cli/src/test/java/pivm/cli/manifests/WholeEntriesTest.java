@@ -73,7 +73,8 @@ class WholeEntriesTest {
   /** Deletes the records, as if another machine had taken over. */
   private void forget() throws IOException {
     try (Stream<Path> kept = Files.walk(folder.resolve("state"))) {
-      for (Path file : kept.filter(path -> path.endsWith("declared.json")).toList()) {
+      for (Path file :
+          kept.filter(path -> path.toString().matches(".*/(declared|bases/.*)\\.json")).toList()) {
         Files.delete(file);
       }
     }

@@ -48,8 +48,8 @@ class MonthOfChoresTest {
       destroy notes
       backup-job set nightly schedule=03:30 --apply
       firewall add wiki IN~ACCEPT~-p~tcp~-dport~443 --apply
-      user add eva@pve
-      permission add eva@pve:wiki roles=PVEVMUser
+      user add eva@pve --no-apply
+      permission add eva@pve:wiki roles=PVEVMUser --no-apply
       apply access permissions
       guest restore wiki --start
       update hosts
@@ -67,6 +67,32 @@ class MonthOfChoresTest {
       show 101
       """;
 
+  /** The first guesses of somebody who knows qm, pct, pvesm and vzdump, but not --apply. */
+  private static final String IN_PROXMOX_WORDS =
+      """
+      create 120 local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst --hostname dns --start 1
+      set 101 --memory 2048
+      resize 101 rootfs +2G
+      set 100 --cdrom local:iso/debian-13.iso
+      snapshot 101 before
+      rollback 101 before --start
+      vzdump 101 --storage tank --mode snapshot --compress zstd
+      restore 101 --as 201
+      clone 101 202 --hostname copy --full
+      destroy 202 --purge
+      pvesm add dir extra --path /mnt/extra --content images
+      move-disk 100 scsi0 extra --delete 1
+      create 130 --name test --scsi0 local-lvm:8
+      template 130
+      pveam download local alpine
+      set 102 --memory 256 --apply
+      vzdump --all
+      rehearse 102 --yes
+      update 120
+      """;
+
+  private static final String QUESTION = ".*(Type \\S+|\\[[yY]/[nN]]).*";
+
   private final StringBuilder screen = new StringBuilder();
 
   @Test
@@ -76,11 +102,18 @@ class MonthOfChoresTest {
     Files.writeString(Path.of("target/chores.txt"), screen);
     List<String> lines =
         screen.toString().lines().filter(line -> !line.startsWith("$ pivm")).toList();
-    assertThat(lines)
-        .filteredOn(line -> line.matches(".*(Type \\S+|\\[[yY]/[nN]]).*"))
-        .hasSizeBetween(10, 15);
+    assertThat(lines).filteredOn(line -> line.matches(QUESTION)).hasSizeBetween(10, 15);
     assertThat(lines.size()).as("lines in target/chores.txt").isLessThanOrEqualTo(300);
     assertThat(screen).contains("mv /etc/pve/nodes/pve-2/lxc/101.conf /etc/pve/nodes/pve-1/lxc/");
+  }
+
+  @Test
+  void proxmoxsOwnLinesWorkWithAtMostOneQuestion(@TempDir Path folder) throws IOException {
+    live(Shape.HOMELAB, IN_PROXMOX_WORDS, folder);
+    assertThat(screen).doesNotContain("The edit stays");
+    assertThat(screen.toString().lines()).filteredOn(line -> line.matches(QUESTION)).hasSize(11);
+    assertThat(screen.toString().split("\\$ pivm"))
+        .allMatch(chore -> chore.lines().filter(line -> line.matches(QUESTION)).count() <= 1);
   }
 
   /** A line with {@code !} needs root or breaks a rail, and {@code ~} is a space within a word. */

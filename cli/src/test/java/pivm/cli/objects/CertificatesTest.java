@@ -78,7 +78,7 @@ class CertificatesTest extends CollectionsFixture {
     applied(here().confirmed("apply", "--yes"));
 
     simulation.cluster().change(cluster -> cluster.node("pve-2").certificate(null));
-    applied(here().confirmed("apply", "--yes"));
+    applied(here().confirmed("apply", "--keep", "--yes"));
     domains("", "'b.example.org;a.example.org'");
     applied(here().confirmed("apply", "--yes"));
     assertThat(names()).containsOnly("a.example.org", "b.example.org");

@@ -238,10 +238,7 @@ class NodeSystemTest extends CollectionsFixture {
     var site = new Workspace(folder, folder, folder, here().environment(), Map.of(), _ -> {});
     try (var page =
         new ClusterApi(
-            this::manager,
-            ConfiguredEndpoints.named(site.settings()),
-            "test",
-            TimeSource.system())) {
+            this::manager, ConfiguredEndpoints.named(site), "test", TimeSource.system())) {
       for (String user : List.of("eva@pve", "root@pam")) {
         var visitor = Objects.requireNonNull(page.login(user, Simulation.PASSWORD, "").visitor());
         PlanView plan = page.plans().plan(visitor, PageRequest.ALL);

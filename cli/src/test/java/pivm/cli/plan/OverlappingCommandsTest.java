@@ -226,8 +226,8 @@ class OverlappingCommandsTest {
     Ended applied = person("apply --yes");
     assertThat(applied.done()).as(applied.text()).isTrue();
 
-    assertThat(person("changes 101").text()).contains("tags web");
-    assertThat(person("changes 101 --others").text()).doesNotContain("tags web");
+    assertThat(person("changes 101").text()).contains("tags none → web");
+    assertThat(person("changes 101 --others").text()).doesNotContain("tags none → web");
   }
 
   @Test

@@ -494,8 +494,7 @@ public class RebuildTest {
         .as(result.toString())
         .containsExactly(100, 101, 102);
     done(manager.run("guest", "start", "103", "--yes"));
-    assertThat(manager.run("apply", "103", "--yes").toString())
-        .contains("seems to be another guest");
+    assertThat(manager.run("apply", "103", "--yes").toString()).contains("is another guest");
     done(manager.run("guest", "set", "103", "net0=name=eth0,bridge=vmbr0,ip=dhcp"));
     assertThat(manager.run("apply", "103", "--yes").toString()).contains("has the VMID of");
     assertThat(guests(fresh, one -> one.name().equals("other"))).containsExactly(103);

@@ -54,11 +54,11 @@ class BackupAnswerTest {
   }
 
   @Test
-  void enterBacksItUpAndTheEndSaysHowToRestoreIt() {
-    InProcess.Result apply = run(PERSON, "ct102\n\n", "apply");
+  void theNameBacksItUpAndTheEndSaysHowToRestoreIt() {
+    InProcess.Result apply = run(PERSON, "ct102\n", "apply");
     assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
     assertThat(apply.err())
-        .contains("Back up ct102 first? To local, at most", "nothing is destroyed. [Y/n]");
+        .contains("It is backed up to local, at most", "answer \"ct102 without backup\"");
     assertThat(apply.out().replaceAll("\\s+", " "))
         .contains("backup local:backup/vzdump-lxc-102-", "to restore it: pivm guest restore 102");
     assertThat(isThere()).isFalse();
@@ -67,8 +67,8 @@ class BackupAnswerTest {
   }
 
   @Test
-  void noHasItDestroyedWithout() {
-    InProcess.Result apply = run(PERSON, "ct102\nn\n", "apply");
+  void theAnswerCanHaveItDestroyedWithout() {
+    InProcess.Result apply = run(PERSON, "ct102 without backup\n", "apply");
     assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);
     assertThat(apply.out()).doesNotContain("vzdump");
     assertThat(isThere()).isFalse();
@@ -80,7 +80,7 @@ class BackupAnswerTest {
     String plan = run(Terminal.none(), "", "apply").err();
     Matcher id = Pattern.compile("pivm approve (\\w+)").matcher(plan);
     assertThat(id.find()).as(plan).isTrue();
-    assertThat(run(PERSON, "ct102\n\n", "approve", id.group(1)).exit()).isEqualTo(ExitCode.DONE);
+    assertThat(run(PERSON, "ct102\n", "approve", id.group(1)).exit()).isEqualTo(ExitCode.DONE);
     assertThat(run(PERSON, "", "approve").out()).contains("ct102, after a backup");
 
     InProcess.Result apply = run(Terminal.none(), "", "apply");
@@ -93,7 +93,8 @@ class BackupAnswerTest {
     String plan = run(Terminal.none(), "", "apply").err();
     Matcher id = Pattern.compile("pivm approve (\\w+)").matcher(plan);
     assertThat(id.find()).as(plan).isTrue();
-    assertThat(run(PERSON, "ct102\nn\n", "approve", id.group(1)).exit()).isEqualTo(ExitCode.DONE);
+    assertThat(run(PERSON, "ct102 without backup\n", "approve", id.group(1)).exit())
+        .isEqualTo(ExitCode.DONE);
 
     InProcess.Result apply = run(Terminal.none(), "", "apply", "--backup-first");
     assertThat(apply.exit()).as(apply.toString()).isEqualTo(ExitCode.DONE);

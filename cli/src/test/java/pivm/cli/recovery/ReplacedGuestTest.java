@@ -66,7 +66,10 @@ class ReplacedGuestTest extends StorageScene {
     InProcess assistant = pivm.with(environment);
     var person =
         new InProcess(
-            folder, pivm.environment(), new Terminal(true, true, true, 400, false), "app\nno\n");
+            folder,
+            pivm.environment(),
+            new Terminal(true, true, true, 400, false),
+            "app without backup\n");
     Result approved = person.run("approve", id("pivm approve", assistant.run(DESTROY)));
     assertThat(approved.out()).as(approved.toString()).contains("Approved");
     replace();

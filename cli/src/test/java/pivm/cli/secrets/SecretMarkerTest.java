@@ -206,7 +206,7 @@ class SecretMarkerTest extends CollectionsFixture {
                 actor ->
                     ClusterManager.open(
                         workspace, new ManagerCaller(actor, "test", NetworkConfirmation.NOBODY)),
-                ConfiguredEndpoints.named(api.settings()),
+                ConfiguredEndpoints.named(api),
                 "test",
                 TimeSource.system());
         var assistant = new AssistantTools(workspace, "test", TimeSource.system())) {

@@ -22,6 +22,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 import pivm.simulator.LocalSshd;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.config.Kind;
 
 /** A laptop and a node, each with its own manifests, give the same answer. */
@@ -160,7 +161,13 @@ class LaptopAndNodeTest {
   }
 
   private void deleteGuest() {
-    simulation.cluster().change(all -> all.removeGuest(Objects.requireNonNull(all.findGuest(100))));
+    for (SimRequest request :
+        List.of(
+            SimRequest.of("POST", "/nodes/pve-1/lxc/100/status/stop"),
+            SimRequest.of("DELETE", "/nodes/pve-1/lxc/100"))) {
+      assertThat(simulation.cluster().handle(request.root()).isOk()).isTrue();
+      simulation.cluster().advance(Duration.ofSeconds(30));
+    }
   }
 
   @Test

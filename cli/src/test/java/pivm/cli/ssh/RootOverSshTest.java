@@ -206,6 +206,13 @@ class RootOverSshTest {
         .contains("pve-2: through", "root on the whole cluster");
     done("guest set 102 features=keyctl=1 --apply --yes --via cli");
     assertThat(config(102)).contains("keyctl=1");
+
+    done("guest hold 102");
+    done("guest release 102");
+    Path records = folder.resolve("sshd/pve-1/priv/pivm");
+    assertThat(records).exists();
+    done("logout");
+    assertThat(records).doesNotExist();
   }
 
   @Test

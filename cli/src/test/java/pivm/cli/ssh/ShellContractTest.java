@@ -52,9 +52,19 @@ class ShellContractTest {
   }
 
   private SshShell shell(String user, Map<String, SshHost> hosts) {
+    return shell(user, hosts, true);
+  }
+
+  private SshShell shell(String user, Map<String, SshHost> hosts, boolean failsOver) {
     return new SshShell(
         new SshSettings(
-            sshd.program(), user, null, hosts, List.of(host(1)), folder.resolve("state")),
+            sshd.program(),
+            user,
+            null,
+            hosts,
+            List.of(host(1)),
+            folder.resolve("state"),
+            failsOver),
         AUTHORITY);
   }
 
@@ -178,6 +188,27 @@ class ShellContractTest {
                 .lines()
                 .filter(line -> line.contains("Accepted") || line.contains("authenticating user")))
         .hasSizeLessThan(2);
+  }
+
+  @Test
+  void theOtherNodesAnswerWhileTheFirstIsDown() throws Exception {
+    try (SshShell earlier = shell("root", Map.of())) {
+      assertThat(earlier.anyNode()).isEqualTo("pve-1");
+    }
+    sshd.trust("user.pub");
+    assertThatThrownBy(shell("root", Map.of())::anyNode).hasMessageContaining("has changed");
+
+    sshd.write("config", sshd.read("config") + "Match host 127.0.0.1\nProxyCommand false\n");
+    sshd.write("pve-2/pve-root-ca.pem", PEM.replace("AAAA", "BBBB"));
+    assertThatThrownBy(shell("root", Map.of(), false)::anyNode).hasMessageContaining("has failed");
+    try (SshShell shell = shell("root", Map.of())) {
+      assertThat(shell.anyNode()).isEqualTo("pve-3");
+      assertThat(shell.route("pve-8")).isEqualTo("root@127.0.0.8");
+      assertThat(shell.runAnew("pve-8", Task.of("true")).ok()).isTrue();
+      for (String node : List.of("pve-1", "pve-2")) {
+        assertThatThrownBy(() -> shell.route(node)).hasMessageContaining(host(1) + " has failed");
+      }
+    }
   }
 
   private SshHost host(int node) {

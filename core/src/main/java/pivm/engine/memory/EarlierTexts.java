@@ -224,6 +224,16 @@ public final class EarlierTexts {
       return;
     }
     if (edit.to().cause().isWrite()) {
+      // Proxmox has deleted these with another object, so the request's plan didn't have them.
+      FieldSet along =
+          edit.fields()
+              .only(one ->
+                  one.vmid() == 0
+                      && one.isWhole()
+                      && reverted.covers(one)
+                      && !requested.touches(one));
+      requested = requested.and(along);
+      open = open.and(along);
       typed = typed.and(edit.fields().only(one -> whole || requested.touches(one.whole())));
     }
     List<Part> own = own(parts.changed(edit.from(), edit.to().texts()), edit, whole);
@@ -240,7 +250,7 @@ public final class EarlierTexts {
         ? FieldSet.NONE
         : own.stream()
             .filter(part -> part.vmids().size() != 1)
-            .flatMap(part -> smallest(part, edit))
+            .flatMap(part -> parts.smallest(part, edit.from(), edit.to().texts()))
             .limit(MOST_ATTEMPTS)
             .flatMap(part -> Stream.ofNullable(effect(part, edit)))
             .map(this::alike)
@@ -260,11 +270,6 @@ public final class EarlierTexts {
             && undone.test(one)
             && !requested.touches(one)
             && !concerns(one));
-  }
-
-  private Stream<Part> smallest(Part part, Edit edit) {
-    List<Part> inner = parts.split(part, edit.from(), edit.to().texts());
-    return inner.isEmpty() ? Stream.of(part) : inner.stream().flatMap(one -> smallest(one, edit));
   }
 
   /** A plan may name a field differently than its entry, such as the cloud-init drive. */

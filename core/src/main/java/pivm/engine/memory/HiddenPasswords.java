@@ -3,11 +3,14 @@ package pivm.engine.memory;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.manifest.Notes;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.text.JsonParts;
 import pivm.engine.text.JsonTree;
@@ -25,8 +28,65 @@ public final class HiddenPasswords {
       Pattern.compile(
           "(?i)passw|pass\\s*[=:]|secret|token|credential|(?:api|auth).?key|psk|bearer|private.?key|//[^/@\\s:]*:[^/@\\s]+@");
 
+  /** Words of most cloud-init data and sshd settings, which announce no password. */
+  private static final Pattern HARMLESS =
+      Pattern.compile(
+          "NOPASSWD|lock_passwd|PasswordAuthentication|PermitEmptyPasswords|prohibit-password");
+
+  private static final Pattern FREE_TEXT = Pattern.compile("description|comments?|//.*");
+
+  /** A URL with a password, or with a long random word, as those of most webhooks have. */
+  private static final Pattern SECRET_URL =
+      Pattern.compile(
+          "://(?:[^/@\\s:\"]*:[^/@\\s\"]+@|[^\\s\"]*(?:\\w{20}|-\\p{XDigit}{12}|(?i:token|key|auth)=))[^\\s\"]*");
+
+  private final boolean inNotes;
+
   /** The hidden values of the present manifests, by what stands for them. */
   private final Map<String, String> known = new HashMap<>();
+
+  /** For PIVM's private records, which keep notes so that an undo can bring them back. */
+  public HiddenPasswords() {
+    this(false);
+  }
+
+  private HiddenPasswords(boolean inNotes) {
+    this.inNotes = inNotes;
+  }
+
+  /** For texts that others may get to read. */
+  static HiddenPasswords includingNotes() {
+    return new HiddenPasswords(true);
+  }
+
+  /**
+   * True if a file other than a manifest may have gained a password.
+   *
+   * @param earlier null if the file is new
+   */
+  static boolean areAdded(String file, @Nullable String earlier, String text) {
+    if (earlier == null) {
+      return isSuspect(file + "\n" + text);
+    }
+    Set<String> old = Set.copyOf(earlier.lines().toList());
+    return text.lines().anyMatch(line -> !old.contains(line) && isSuspect(line));
+  }
+
+  /**
+   * True if a text has gained a URL that seems to hold a secret.
+   *
+   * @param earlier null if the file is new
+   */
+  public static boolean areInNewUrl(@Nullable String earlier, String text) {
+    return SECRET_URL
+        .matcher(text)
+        .results()
+        .anyMatch(url -> earlier == null || !earlier.contains(url.group()));
+  }
+
+  private static boolean isSuspect(String text) {
+    return SUSPECT.matcher(HARMLESS.matcher(text).replaceAll("")).find();
+  }
 
   /** Returns the texts to store. Other files than manifests are left out if they may hold one. */
   public SortedMap<String, String> hide(Map<String, String> texts) {
@@ -41,7 +101,7 @@ public final class HiddenPasswords {
       } else if (manifest) {
         // A manifest that can't be parsed is of no use, but must not seem to be missing.
         stored.put(file, MARK);
-      } else if (!SUSPECT.matcher(file + "\n" + text).find()) {
+      } else if (!isSuspect(file + "\n" + text)) {
         stored.put(file, text);
       }
     });
@@ -63,9 +123,14 @@ public final class HiddenPasswords {
     }
   }
 
-  private static boolean isPassword(String name, String value) {
+  private boolean isPassword(String name, String value) {
+    if (inNotes
+        && FREE_TEXT.matcher(name).matches()
+        && Notes.seemToHoldPassword(Notes.KEY, value)) {
+      return true;
+    }
     if (name.equals("text")) {
-      return SUSPECT.matcher(value).find();
+      return isSuspect(value);
     }
     boolean variable = !name.equals(name.toLowerCase(Locale.ROOT)) || SUSPECT.matcher(name).find();
     return RedactedValue.hasPassword(name, value)

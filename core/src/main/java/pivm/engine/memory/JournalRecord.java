@@ -182,6 +182,7 @@ public sealed interface JournalRecord {
    * @param pending by VMID, the values that a guest runs with, and that its restart replaces
    * @param manifests the id of the {@link ManifestVersion} at which the request began; null if
    *     there is none
+   * @param guests the identities of its guests by VMID, unless the run changes them
    */
   record Requested(
       Instant at,
@@ -190,11 +191,23 @@ public sealed interface JournalRecord {
       boolean bringsBack,
       Map<String, String> offSince,
       Map<String, List<FieldChange>> pending,
-      @Nullable String manifests)
+      @Nullable String manifests,
+      Map<String, String> guests)
       implements JournalRecord {
     public Requested withManifests(String version) {
       return new Requested(
-          at, first, undoes, bringsBack, offSince, pending, version.isEmpty() ? null : version);
+          at,
+          first,
+          undoes,
+          bringsBack,
+          offSince,
+          pending,
+          version.isEmpty() ? null : version,
+          guests);
+    }
+
+    public Requested withGuests(Map<String, String> identities) {
+      return new Requested(at, first, undoes, bringsBack, offSince, pending, manifests, identities);
     }
 
     /**
@@ -215,7 +228,8 @@ public sealed interface JournalRecord {
               || request instanceof Request.Rebuild,
           offSince,
           pending,
-          null);
+          null,
+          Map.of());
     }
   }
 }

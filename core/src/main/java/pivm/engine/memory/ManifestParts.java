@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
@@ -71,7 +72,7 @@ public final class ManifestParts {
 
   ManifestParts() {}
 
-  private @Nullable JsonParts at(Map<String, String> texts, Part part) {
+  @Nullable JsonParts at(Map<String, String> texts, Part part) {
     String text = texts.get(part.file());
     return text == null ? null : parsed.computeIfAbsent(text, JsonParts::new).at(part.path());
   }
@@ -112,7 +113,28 @@ public final class ManifestParts {
         : split(part, one, other).stream().flatMap(inner -> changed(inner, one, other));
   }
 
-  static boolean isManifest(String file) {
+  /** Returns the differing fields, and the entries that only one version has. */
+  List<Part> smallestChanged(Map<String, String> one, Map<String, String> other) {
+    return changed(one, other).stream().flatMap(part -> smallest(part, one, other)).toList();
+  }
+
+  Stream<Part> smallest(Part part, Map<String, String> earlier, Map<String, String> later) {
+    List<Part> inner = split(part, earlier, later);
+    return inner.isEmpty()
+        ? Stream.of(part)
+        : inner.stream().flatMap(one -> smallest(one, earlier, later));
+  }
+
+  /** Returns the entry that a part belongs to; its file if there is none. */
+  Part entry(Part part, Map<String, String> texts) {
+    return IntStream.rangeClosed(1, part.path().size())
+        .mapToObj(length -> new Part(part.file(), part.path().subList(0, length)))
+        .filter(one -> isEntry(one, texts))
+        .findFirst()
+        .orElse(new Part(part.file(), List.of()));
+  }
+
+  public static boolean isManifest(String file) {
     return ResourceKinds.ALL.stream().anyMatch(kind -> kind.path().equals(file))
         || file.matches(ResourceKinds.GUESTS.location().folder() + "/[^/]+\\.json");
   }

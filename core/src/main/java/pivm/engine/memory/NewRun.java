@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.Address;
-import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -104,7 +104,8 @@ public record NewRun(
                 .toList());
       }
     }
-    return JournalRecord.Requested.of(now, first, request, offSince, pending);
+    return JournalRecord.Requested.of(now, first, request, offSince, pending)
+        .withGuests(identities(steps, seen));
   }
 
   /**
@@ -272,7 +273,7 @@ public record NewRun(
           && config != null
           && config.pending().keySet().stream().noneMatch(GuestIdentity::dependsOn)) {
         identities.computeIfAbsent(
-            Integer.toString(guest.vmid()), _ -> GuestIdentity.withoutName(guest));
+            Integer.toString(guest.vmid()), _ -> GuestIdentity.of(guest, null).text());
       }
     }
     return identities;

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.Address;
-import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Change;
@@ -128,13 +128,17 @@ public record OpenRequest(
     return duties(Duty.Restore.class).stream().map(one -> one.restore().vmid()).toList();
   }
 
-  /** True if a guest isn't the one that had its VMID when the work began. */
-  public boolean isReplaced(@Nullable ObservedGuest guest) {
-    return guest != null
-        && duties(Duty.Changes.class).stream()
-            .anyMatch(work ->
-                GuestIdentity.differs(
-                    guest, work.identities().get(Integer.toString(guest.vmid()))));
+  /** Returns the guest that had a VMID when the work began; null if that isn't known. */
+  public @Nullable GuestIdentity identity(int vmid) {
+    return Stream.concat(
+            duties(Duty.Changes.class).stream()
+                .flatMap(work -> Stream.ofNullable(work.identities().get(Integer.toString(vmid)))),
+            duties(Duty.Restore.class).stream()
+                .filter(one -> one.restore().vmid() == vmid)
+                .flatMap(one -> Stream.ofNullable(one.identity())))
+        .findFirst()
+        .map(GuestIdentity::parseOrNull)
+        .orElse(null);
   }
 
   /** Returns what the work acts on. */
@@ -164,8 +168,18 @@ public record OpenRequest(
    * @param rest the plan for the rest of the work
    * @param told gets a sentence for each such object
    */
-  public OpenRequest sparingOthersWork(Plan rest, Inventory seen, Consumer<String> told) {
+  public OpenRequest sparingOthersWork(
+      Plan rest, Inventory seen, Predicate<ObservedGuest> isAnother, Consumer<String> told) {
     OpenRequest less = this;
+    for (int vmid : guests()) {
+      ObservedGuest guest = seen.guest(vmid);
+      if (guest != null && isAnother.test(guest)) {
+        told.accept(
+            guest.subject()
+                + " isn't the guest that the run began with, so resume leaves it alone.");
+        less = less.without(Set.of(Address.guest(vmid)));
+      }
+    }
     for (Change change : rest.changes()) {
       for (Duty.Changes work : less.duties(Duty.Changes.class)) {
         less = less.sparing(work, change, rest, seen, told);
@@ -177,12 +191,7 @@ public record OpenRequest(
   private OpenRequest sparing(
       Duty.Changes work, Change change, Plan rest, Inventory seen, Consumer<String> told) {
     Address address = change.about().address();
-    if (work.objects().contains(address) && isReplaced(seen.guest(address.vmid()))) {
-      told.accept(
-          change.subject()
-              + " isn't the guest that the run began with, so resume leaves it alone.");
-      return without(Set.of(address));
-    }
+
     FoundValues found = work.found();
     List<FieldChange> fields = found == null ? List.of() : found.changedSince(rest, seen, change);
     if (found == null || fields.isEmpty()) {

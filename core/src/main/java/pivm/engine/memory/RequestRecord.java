@@ -3,6 +3,7 @@ package pivm.engine.memory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
@@ -16,6 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.memory.observed.ObservedUndo;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.BootDevices;
@@ -28,6 +31,7 @@ import pivm.engine.model.plan.GuestRunChanges;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.PendingChange;
+import pivm.engine.rails.rule.RootSteps;
 import pivm.engine.request.Request;
 import pivm.proxmox.GuestType;
 
@@ -39,9 +43,14 @@ import pivm.proxmox.GuestType;
  * @param runs oldest first
  * @param open what it still owes
  * @param undoing what the unfinished attempts to go back still owe, oldest first
+ * @param observed for a change in Proxmox, which goes back like a request without runs; else null
  */
 public record RequestRecord(
-    JournalRecord.Requested asked, List<Run> runs, List<Owed> open, List<Owed> undoing) {
+    JournalRecord.Requested asked,
+    List<Run> runs,
+    List<Owed> open,
+    List<Owed> undoing,
+    @Nullable ObservedUndo observed) {
   /** Picks a request's own from all open requests. */
   public static RequestRecord of(JournalRecord.Requested asked, List<Run> runs, List<Owed> all) {
     Set<String> ids = runs.stream().map(Run::id).collect(Collectors.toSet());
@@ -49,10 +58,25 @@ public record RequestRecord(
         asked,
         runs,
         all.stream().filter(one -> ids.contains(one.run().id())).toList(),
-        all.stream()
-            .filter(one ->
-                one.open().request() instanceof Request.Undo undo && ids.contains(undo.run()))
-            .toList());
+        undoing(ids, all),
+        null);
+  }
+
+  /** Variant for a change in Proxmox. */
+  public static RequestRecord of(ObservedUndo observed, List<Owed> all) {
+    return new RequestRecord(
+        JournalRecord.Requested.of(observed.change().at(), null, null, Map.of(), Map.of()),
+        List.of(),
+        List.of(),
+        undoing(Set.of(observed.change().id()), all),
+        observed);
+  }
+
+  private static List<Owed> undoing(Set<String> ids, List<Owed> all) {
+    return all.stream()
+        .filter(
+            one -> one.open().request() instanceof Request.Undo undo && ids.contains(undo.run()))
+        .toList();
   }
 
   /** Returns the runs that did what was asked, without the revert after a failed health check. */
@@ -72,6 +96,9 @@ public record RequestRecord(
   }
 
   public boolean isComplete() {
+    if (observed != null) {
+      return true;
+    }
     JournalRecord.RunEnded end = runs.getLast().ended();
     return end != null
         && end.result().equals("done")
@@ -119,7 +146,7 @@ public record RequestRecord(
   public RunChanges changes(
       Set<Integer> guests, IntPredicate isOff, IntFunction<Iterable<Run>> history) {
     runs.forEach(Run::requireIntact);
-    RunChanges all = RunChanges.of(forward());
+    RunChanges all = observed == null ? RunChanges.of(forward()) : observed.asRun();
     var changed = new TreeMap<>(all.guests());
     for (int vmid : broken(isOff)) {
       changed.compute(vmid, (_, _) -> sinceItWorked(vmid, history));
@@ -132,8 +159,8 @@ public record RequestRecord(
       GuestRunChanges whole = withBootOrder(owed ? done.with(RunChanges.LEFT_OFF) : done);
       return asked.bringsBack() ? whole.asBroughtBack() : whole;
     });
-    if (guests.isEmpty()) {
-      return new RunChanges(changed, all.objects(), all.works());
+    if (guests.isEmpty() || observed != null) {
+      return new RunChanges(changed, all.objects(), all.works(), all.observed());
     }
     changed.keySet().retainAll(guests);
     List<Work> checks =
@@ -146,7 +173,8 @@ public record RequestRecord(
         Stream.<Work>concat(
                 checks.stream(),
                 all.firewalls().stream().filter(one -> guests.contains(one.vmid())))
-            .toList());
+            .toList(),
+        null);
   }
 
   /** Returns the guests that didn't start, or haven't passed their health check. */
@@ -274,6 +302,21 @@ public record RequestRecord(
     return end == null
         ? Stream.empty()
         : Stream.concat(Stream.of(end.message()), end.log().stream());
+  }
+
+  /** Returns, by VMID, the keys that were pending before the request, and only go back as root. */
+  public Map<Integer, List<String>> pendingForRoot(List<ObservedGuest> guests) {
+    RunChanges own = RunChanges.of(forward());
+    var keys = new TreeMap<Integer, List<String>>();
+    for (ObservedGuest guest : guests) {
+      asked.pending().getOrDefault(Integer.toString(guest.vmid()), List.of()).stream()
+          .filter(one ->
+              !own.changing(one.path()).contains(guest.vmid())
+                  && RootSteps.isNeeded(guest, one.path(), one.from()))
+          .forEach(
+              one -> keys.computeIfAbsent(guest.vmid(), _ -> new ArrayList<>()).add(one.path()));
+    }
+    return keys;
   }
 
   /** True if an attempt to go back has left this change pending. */

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.KeptMacAddresses;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.UnfinishedRestore;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.model.identity.SameGuest;
 import pivm.engine.model.inventory.DiskKeeper;
-import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -110,7 +111,8 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
             before != null && before.hasLeft(old));
 
     return duties(
-        record, old == null || old.config() == null ? null : GuestIdentity.withoutName(old));
+        record,
+        old == null || !SameGuest.showsMarks(old) ? null : GuestIdentity.of(old, null).text());
   }
 
   public static List<Duty> duties(UnfinishedRestore restore, @Nullable String identity) {
@@ -226,14 +228,6 @@ public record RestoreProgress(Owed owed, UnfinishedRestore begun, Iterable<Run> 
   public boolean isHarmless() {
     UnfinishedRestore left = left();
     return !left.made() && !left.unused() && touching().noneMatch(Run.StepRecord::mayHaveEffect);
-  }
-
-  /** True if somebody has put another guest in the place of the one that was to be replaced. */
-  public boolean hasLostVmidTo(@Nullable ObservedGuest guest) {
-    return !owed.run().planned().isEmpty()
-        && steps().stream().noneMatch(step -> operation(step).makesGuest())
-        && owed.open().duties(Duty.Restore.class).stream()
-            .anyMatch(one -> GuestIdentity.differs(guest, one.identity()));
   }
 
   /**

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.access.DeletedPermissions;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.FirewallOperation;
@@ -38,9 +41,13 @@ import pivm.proxmox.GuestType;
  * @param guests the changes to each guest, by VMID
  * @param objects the changes of storages, pools and the like whose old values were recorded
  * @param works the work done on nodes and images, and inside containers
+ * @param observed the change in Proxmox that these stand for; null for a run's
  */
 public record RunChanges(
-    SortedMap<Integer, GuestRunChanges> guests, List<ObjectRunChanges> objects, List<Work> works) {
+    SortedMap<Integer, GuestRunChanges> guests,
+    List<ObjectRunChanges> objects,
+    List<Work> works,
+    @Nullable ObservedChange observed) {
 
   static final FieldChange LEFT_OFF =
       new FieldChange("power", "running", "stopped", ChangeEffect.NONE, "");
@@ -90,7 +97,7 @@ public record RunChanges(
         byGuest.put(vmid, one.done());
       }
     });
-    return new RunChanges(byGuest, List.copyOf(objects.values()), works);
+    return new RunChanges(byGuest, List.copyOf(objects.values()), works, null);
   }
 
   private static void add(
@@ -113,13 +120,14 @@ public record RunChanges(
       switch (step.intents().getLast().operation()) {
         case RehearsalOperation _ -> {}
         case ObjectOperation write when fields.containsKey(step.step()) ->
-            objects.putIfAbsent(
-                write.subject(),
-                new ObjectRunChanges(
-                    ClusterCollections.get(write.kind().word()),
-                    write.id(),
-                    Objects.requireNonNull(fields.get(step.step())),
-                    failed));
+            DeletedPermissions.with(
+                    new ObjectRunChanges(
+                        ClusterCollections.get(write.kind().word()),
+                        write.id(),
+                        Objects.requireNonNull(fields.get(step.step())),
+                        failed),
+                    fields.get(step.step() + DeletedPermissions.RECORD))
+                .forEach(one -> objects.putIfAbsent(one.subject(), one));
         case Transaction commit ->
             commit
                 .writes()
@@ -161,6 +169,14 @@ public record RunChanges(
     }
   }
 
+  /** Leaves out some fields, given by VMID. */
+  public RunChanges without(Map<Integer, List<String>> fields) {
+    var rest = new TreeMap<>(guests);
+    fields.forEach((vmid, paths) ->
+        paths.forEach(path -> rest.computeIfPresent(vmid, (_, one) -> one.without(path))));
+    return new RunChanges(rest, objects, works, observed);
+  }
+
   public boolean isEmpty() {
     return guests.isEmpty() && objects.isEmpty() && works.isEmpty();
   }
@@ -198,6 +214,7 @@ public record RunChanges(
   public SortedSet<Integer> vmids() {
     var all = new TreeSet<>(guests.keySet());
     firewalls().forEach(one -> all.add(one.vmid()));
+    all.add(observed == null ? 0 : observed.object().vmid());
     all.remove(0);
     return all;
   }

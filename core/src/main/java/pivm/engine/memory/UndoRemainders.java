@@ -2,6 +2,7 @@ package pivm.engine.memory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.RestoreAdvice;
 import pivm.engine.model.inventory.Inventory;
@@ -38,6 +39,8 @@ public final class UndoRemainders {
                 .flatMap(run -> actions(run, request, changes, inventory).stream())
                 .distinct()
                 .toList());
+    Optional.ofNullable(record.observed())
+        .ifPresent(observed -> remains.addAll(observed.remainsBesidePlan()));
     for (Work work : changes.works()) {
       GuestRunChanges guest = changes.guests().get(work.vmid());
       // If the run created the guest, the undo destroys the whole guest.

@@ -4,8 +4,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.identity.Fate;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.model.identity.GuestMatches;
+import pivm.engine.model.identity.SameGuest;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
 
@@ -18,7 +21,8 @@ import pivm.engine.model.manifest.DesiredGuest;
  * @param entry hash of the guest's entry at that time, see {@link #entry}; a hold without an end is
  *     valid until the entry changes
  * @param until the end; null if a user has to release it
- * @param guest null if it didn't exist or couldn't be read, or an earlier release has set the hold
+ * @param guest masked, since people who may not see a guest may see its hold; null if it didn't
+ *     exist or couldn't be read, or an earlier release has set the hold
  */
 public record Hold(
     int vmid,
@@ -27,7 +31,7 @@ public record Hold(
     String reason,
     String entry,
     @Nullable Instant until,
-    @Nullable HeldGuest guest) {
+    @Nullable GuestIdentity guest) {
 
   /** The entry of a hold that no edit ends, because it was set with another machine's manifests. */
   public static final String ANY_ENTRY = "*";
@@ -84,21 +88,22 @@ public record Hold(
     this(vmid, since, cause, reason, entry, until, null);
   }
 
-  public Hold on(@Nullable HeldGuest seen) {
+  public Hold on(@Nullable GuestIdentity seen) {
     return new Hold(vmid, since, cause, reason, entry, until, seen);
   }
 
   /**
-   * True if the held guest neither exists nor is declared. No edit would end such a hold, which
-   * would go on to bind the next guest with its VMID.
+   * True if the held guest was replaced, or neither exists nor is declared. No edit would end such
+   * a hold, which would go on to bind the next guest with its VMID.
    */
-  public boolean hasLostItsGuest(@Nullable DesiredGuest declared, Inventory seen) {
-    ObservedGuest present = seen.guest(vmid);
+  public boolean hasLostItsGuest(
+      @Nullable DesiredGuest declared, Inventory seen, GuestMatches found) {
+    if (seen.guest(vmid) != null) {
+      return found.replacedSinceHold().contains(vmid);
+    }
     // Another machine may hold a guest that it has yet to create or restore.
     boolean gone =
-        present == null
-            ? seen.wouldShow(vmid) && (declared != null || !isForAnyEntry())
-            : guest != null && !guest.mayBe(present);
+        SameGuest.missing(vmid, seen) == Fate.GONE && (declared != null || !isForAnyEntry());
 
     return gone
         && (guest == null

@@ -19,6 +19,9 @@ import pivm.engine.model.operation.RequiredPrivileges;
 public final class PivmRole {
   public static final String NAME = "PIVM";
 
+  /** The role for reading the cluster log, which shows who edited a VM. PVEAuditor can't. */
+  public static final String LOG = NAME + "Log";
+
   /** The user that set-up and login create. */
   public static final String USER = "pivm@pve";
 

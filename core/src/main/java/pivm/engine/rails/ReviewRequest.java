@@ -406,7 +406,7 @@ public record ReviewRequest(
   public @Nullable Hold activeHold(int vmid) {
     Hold hold = holds().get(vmid);
     DesiredGuest entry = entry(vmid);
-    if (hold == null || hold.hasLostItsGuest(entry, inventory())) {
+    if (hold == null || hold.hasLostItsGuest(entry, inventory(), plan().guests())) {
       return null;
     }
     boolean active =

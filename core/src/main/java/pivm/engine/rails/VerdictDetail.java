@@ -29,8 +29,8 @@ public sealed interface VerdictDetail {
     NEW_BACKUP,
 
     /**
-     * Only tags, the description or the choice of disks for backups change, and the journal has
-     * their old values.
+     * Only tags, the description or the choice of disks for backups change, or the settings of a VM
+     * that can't start go back, and the journal has their old values.
      */
     NOT_NEEDED,
     /** A person goes on without a backup, for this run. */

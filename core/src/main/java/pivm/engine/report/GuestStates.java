@@ -88,7 +88,7 @@ public final class GuestStates {
     return switch (category) {
       case APPROVAL, TOGETHER -> GuestState.APPROVAL;
       case BLOCKED -> GuestState.BLOCKED;
-      case APPROVED, FREE, SCHEDULED -> GuestState.DIFFERS;
+      case APPROVED, FREE, SCHEDULED, KEPT -> GuestState.DIFFERS;
       case HELD -> GuestState.HELD;
       case WAITING -> GuestState.PENDING;
       case DECLINED -> GuestState.DECLINED;

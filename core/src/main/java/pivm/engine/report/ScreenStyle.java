@@ -35,6 +35,7 @@ public record ScreenStyle(boolean colour, boolean unicode) {
   private static String ascii(char sign) {
     return switch (sign) {
       case '→' -> "->";
+      case '←' -> "<-";
       case '…' -> "...";
       case '█' -> "#";
       case '░' -> "/";

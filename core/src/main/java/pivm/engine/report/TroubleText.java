@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -11,8 +12,28 @@ import pivm.proxmox.json.Json;
 
 /** Words what is broken, alike for the terminal, the web page and assistants. */
 public record TroubleText(DateText dates) {
+  /** Begins the sentence about the change that came before. */
+  public static final String BEFORE = ". Changed before: ";
+
   public String message(ClusterHealth.Risk risk) {
-    return PrintableText.line(dates.moments(risk.message()));
+    return PrintableText.line(dates.moments(risk.message())) + before(risk);
+  }
+
+  /** Returns the end of a message, with the change that came before; empty if none is known. */
+  public String before(ClusterHealth.Risk risk) {
+    ClusterHealth.Preceding change = risk.before();
+    return change == null
+        ? ""
+        : BEFORE
+            + PrintableText.line(
+                (risk.subject().contains(change.subject()) ? "" : change.subject() + ": ")
+                    + change.what())
+            + " ("
+            + (ObservedChange.isId(change.id()) ? "change " : "run ")
+            + change.id()
+            + ", "
+            + ObservedText.span(change.earliest(), change.latest(), dates)
+            + ")";
   }
 
   public String line(ClusterHealth.Risk risk) {
@@ -52,6 +73,7 @@ public record TroubleText(DateText dates) {
 
   private static Json json(ClusterHealth.Risk risk) {
     NodeTask task = risk.task();
+    ClusterHealth.Preceding before = risk.before();
     return Json.object()
         .put("subject", risk.subject())
         .putIfPresent("node", risk.node())
@@ -68,6 +90,9 @@ public record TroubleText(DateText dates) {
             Json.array(
                 risk.guests().stream().<Json>map(vmid -> Json.of(vmid.longValue())).toList()))
         .putIfPresent("task", task == null ? null : task.upid().text())
+        .putIfPresent("change", before == null ? null : before.id())
+        .putIfPresent(
+            "changed_before", before == null ? null : before.subject() + ": " + before.what())
         .putIfPresent("next", risk.next().isEmpty() ? null : risk.next())
         .build();
   }

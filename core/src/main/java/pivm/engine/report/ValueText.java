@@ -90,7 +90,8 @@ public final class ValueText {
   }
 
   private static boolean isShown(Change change, FieldChange field) {
-    if (Objects.equals(field.from(), field.to()) && !field.changesHidden()) {
+    if ((Objects.equals(field.from(), field.to()) && !field.changesHidden())
+        || (field.isKept() && change.action() != ChangeAction.REPORT)) {
       return false;
     }
     return switch (change.action()) {
@@ -110,6 +111,10 @@ public final class ValueText {
       return isOfCluster(change) && to.length() > LONGEST
           ? field.path() + " " + cut(to)
           : created(field, to);
+    }
+    if (field.isKept()
+        && (inFull(field).length() > LONGEST || field.path().equals("description"))) {
+      return field.path();
     }
     if (field.effect() == ChangeEffect.REPORTED) {
       return field.path()

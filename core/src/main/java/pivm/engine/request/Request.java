@@ -11,6 +11,8 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.RebuildPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.model.plan.Difference;
+import pivm.engine.model.plan.ManualChoice;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.model.settings.Settings;
@@ -44,8 +46,16 @@ public sealed interface Request {
     }
     if (this
         instanceof
-        Reconcile(var resources, var guests, var network, boolean reset, _, var only, var asks)) {
-      return new Reconcile(resources, guests, network, reset, runOptions, only, asks);
+        Reconcile(
+            var resources,
+            var guests,
+            var network,
+            boolean reset,
+            _,
+            var only,
+            var asks,
+            var manual)) {
+      return new Reconcile(resources, guests, network, reset, runOptions, only, asks, manual);
     }
     if (this instanceof Act(var vmids, var action, _)) {
       return new Act(vmids, action, runOptions);
@@ -118,6 +128,7 @@ public sealed interface Request {
    * @param fields the only fields to change; null for all that the manifests declare
    * @param asksRestarts true to ask for a restart that a new value needs, instead of leaving the
    *     value pending, if the guest's entry doesn't allow restarts; otherwise null
+   * @param manual null to do what the folder's setting says
    */
   record Reconcile(
       SortedSet<ResourceKind<?>> resources,
@@ -126,28 +137,47 @@ public sealed interface Request {
       boolean reset,
       @Nullable RunOptions manner,
       @Nullable RequestedFields fields,
-      @Nullable Boolean asksRestarts)
+      @Nullable Boolean asksRestarts,
+      @Nullable ManualChoice manual)
       implements Request {
     public Reconcile(
         SortedSet<ResourceKind<?>> resources,
         SortedSet<Integer> guests,
         NetworkOptions network,
         boolean reset) {
-      this(resources, guests, network, reset, null, null, null);
+      this(resources, guests, network, reset, null, null, null, null);
     }
 
     /** Returns a copy that leaves all other fields as they are; see {@link ManifestDifference}. */
     public Reconcile only(RequestedFields only) {
-      return new Reconcile(resources, guests, network, reset, manner, only, asksRestarts);
+      return new Reconcile(resources, guests, network, reset, manner, only, asksRestarts, manual);
     }
 
     /** Returns a copy for other guests. */
     public Reconcile on(SortedSet<Integer> others) {
-      return new Reconcile(resources, others, network, reset, manner, fields, asksRestarts);
+      return new Reconcile(resources, others, network, reset, manner, fields, asksRestarts, manual);
     }
 
     public Reconcile askingRestarts() {
-      return new Reconcile(resources, guests, network, reset, manner, fields, true);
+      return new Reconcile(resources, guests, network, reset, manner, fields, true, manual);
+    }
+
+    /** Returns a copy that keeps or reverts changes made in Proxmox, whatever the setting says. */
+    public Reconcile keeping(boolean keeps) {
+      return with(choice().keeping(keeps));
+    }
+
+    /** Returns a copy in which the manifest wins for some differences that a plan has spared. */
+    public Reconcile overwriting(List<Difference> differences) {
+      return with(choice().overwriting(differences));
+    }
+
+    private Reconcile with(ManualChoice other) {
+      return new Reconcile(resources, guests, network, reset, manner, fields, asksRestarts, other);
+    }
+
+    public ManualChoice choice() {
+      return manual == null ? ManualChoice.USUAL : manual;
     }
 
     public RequestedFields requested() {
@@ -322,7 +352,7 @@ public sealed interface Request {
   /**
    * Undoes the changes that a run made, including its edits to manifests.
    *
-   * @param run the run's full name
+   * @param run the run's full name, or the id of a change in Proxmox
    * @param guests selected guests; empty for all that it changed
    */
   record Undo(String run, SortedSet<Integer> guests) implements Request {

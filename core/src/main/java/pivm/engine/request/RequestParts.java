@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -16,6 +17,8 @@ import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Plan;
@@ -45,7 +48,13 @@ public final class RequestParts {
     RequestedFields fields = RequestedFields.NONE;
     for (Change change : plan.changes()) {
       Address address = change.about().address();
-      if (address.isGuest() && objects.contains(address)) {
+      if (objects.contains(address)
+          && change.keeps()
+          && (address.isGuest() || ClusterCollections.ofEntry(change.kind().entry()) != null)) {
+        fields =
+            fields.and(
+                RequestedFields.of(change.kind(), Map.of(address.id(), besidesKept(change, plan))));
+      } else if (address.isGuest() && objects.contains(address)) {
         guests.merge(
             address.id(),
             GuestValues.open(asked.ofGuest(address.vmid()), change).and(bootOrder(plan, address)),
@@ -68,6 +77,22 @@ public final class RequestParts {
       }
     }
     return only(request, fields.and(RequestedFields.of(ObjectKind.GUESTS, guests)));
+  }
+
+  /** Naming a whole key would also revert those of its parts that were changed in Proxmox. */
+  private static FieldSelection besidesKept(Change change, Plan plan) {
+    var paths = new TreeSet<String>();
+    Address address = change.about().address();
+    change.fields().stream()
+        .filter(one -> one.effect() != ChangeEffect.REPORTED)
+        .map(one -> FieldSelection.key(one.path()))
+        .forEach(key -> paths.add(address.isGuest() ? GuestValues.field(key) : key));
+    List<Difference> all = plan.comparison().differences(address);
+    all.stream()
+        .filter(Difference::spared)
+        .forEach(one -> paths.remove(FieldSelection.key(one.paths().getFirst())));
+    all.stream().filter(one -> !one.spared()).forEach(one -> paths.addAll(one.paths()));
+    return FieldSelection.of(paths).and(bootOrder(plan, address));
   }
 
   /** A plan may set a boot order that doesn't differ yet, because an earlier step changes it. */

@@ -276,6 +276,7 @@ final class PaperCluster {
     UndoPlanner.Result back =
         UndoPlanner.plan(
             changes.guests().values(),
+            false,
             seen,
             PlanningWorld.read(text),
             PlanOptions.defaults(),

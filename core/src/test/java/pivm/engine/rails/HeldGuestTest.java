@@ -3,10 +3,14 @@ package pivm.engine.rails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.kinds.guest.PlanningWorld;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
 
@@ -48,9 +52,19 @@ class HeldGuestTest {
                 Hold.Cause.HELD,
                 "",
                 heldEntry == null ? Hold.ANY_ENTRY : Hold.entry(entry(heldEntry)))
-            .on(HeldGuest.of(cluster(held).guest(210)));
+            .on(
+                held == null
+                    ? null
+                    : GuestIdentity.of(
+                            Objects.requireNonNull(cluster(held).guest(210)), Instant.EPOCH)
+                        .masked());
 
-    assertThat(hold.hasLostItsGuest(entry == null ? null : entry(entry), cluster(now)))
+    assertThat(
+            hold.hasLostItsGuest(
+                entry == null ? null : entry(entry),
+                cluster(now),
+                GuestMatches.NONE.withReplacedSinceHold(
+                    name.startsWith("replaced") ? Set.of(210) : Set.of())))
         .as(name)
         .isEqualTo(ends);
   }

@@ -108,6 +108,18 @@ public final class ProxmoxAccess {
     return credentials(id, create(AccessRows.TOKENS, id, "privsep", separated ? "1" : "0"));
   }
 
+  /** Replaces a token with one that may do whatever its user may, and returns {@code ID=SECRET}. */
+  String newPersonalToken(String id, String comment) {
+    removeToken(id);
+    return credentials(
+        id,
+        proxmox.call(
+            AccessRows.TOKENS
+                .call(ApiCall.Method.POST, id)
+                .with("privsep", false)
+                .with("comment", comment)));
+  }
+
   /** Replaces only a token's secret, and returns {@code ID=SECRET}. */
   public String newSecret(String id) {
     return credentials(

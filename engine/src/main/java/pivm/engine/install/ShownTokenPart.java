@@ -1,7 +1,9 @@
 package pivm.engine.install;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.PivmRole;
 import pivm.proxmox.Proxmox;
@@ -36,6 +38,20 @@ public final class ShownTokenPart implements InstallPart {
     this.other = other;
     this.renew = renew;
     this.limit = AccessLimitPart.reading(proxmox, user + "!" + token);
+  }
+
+  /**
+   * Returns what such tokens need first. A token can't have more permissions than its user, so the
+   * user gets all roles.
+   */
+  public static List<InstallPart> userAndRoles(
+      Proxmox proxmox, String user, String role, List<String> privileges, SetupRecord setupRecord) {
+    List<InstallPart> parts = new ArrayList<>();
+    parts.add(new RolePart(proxmox, PivmRole.LOG, List.of("Sys.Syslog"), user));
+    parts.addAll(AccessLimitPart.around(proxmox, role, privileges, user, setupRecord));
+    Stream.of("PVEAuditor", role, PivmRole.LOG)
+        .forEach(one -> parts.add(new GrantPart(proxmox, user, one)));
+    return parts;
   }
 
   @Override

@@ -15,9 +15,12 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.pipeline.EntryIdentities;
 import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -64,7 +67,7 @@ public record ActionFollowUp(
       done.addAll(reached(manager, others, act.action()));
     }
     try {
-      return of(manager, done, act.action(), outcome.prepared().planned().inventory().guests());
+      return of(manager, done, act.action(), outcome.prepared().planned().inventory());
     } catch (ProxmoxException unread) {
       manager.keepHolds();
       throw unread;
@@ -108,7 +111,7 @@ public record ActionFollowUp(
         manager.source() != null
             ? act.vmids()
             : new ActionHolds(manager.books()).among(act.vmids(), manager.declared().guests());
-    return of(manager, reached(manager, held, act.action()), act.action(), Map.of());
+    return of(manager, reached(manager, held, act.action()), act.action(), null);
   }
 
   /**
@@ -160,7 +163,7 @@ public record ActionFollowUp(
       ClusterManager manager,
       SortedSet<Integer> vmids,
       GuestActionPlanner action,
-      Map<Integer, ObservedGuest> before) {
+      @Nullable Inventory before) {
     String done =
         switch (action) {
           case GuestActionPlanner.Start _ -> "started";
@@ -172,10 +175,38 @@ public record ActionFollowUp(
         };
     return new ActionFollowUp(
         // An empty selection would mean all guests.
-        vmids.isEmpty() ? new TreeMap<>() : fields(manager, vmids, action),
-        action instanceof GuestActionPlanner.Destroy ? names(vmids, before) : Map.of(),
+        vmids.isEmpty()
+            ? new TreeMap<>()
+            : ofOwnGuests(manager, fields(manager, vmids, action), before),
+        action instanceof GuestActionPlanner.Destroy
+            ? names(vmids, before == null ? Map.of() : before.guests())
+            : Map.of(),
         action.power() == null ? Hold.Cause.CHANGED : Hold.Cause.SWITCHED,
         done);
+  }
+
+  /** Leaves out the entries whose VMIDs other guests may have now. */
+  private static SortedMap<Integer, List<String>> ofOwnGuests(
+      ClusterManager manager, SortedMap<Integer, List<String>> fields, @Nullable Inventory before) {
+    if (fields.isEmpty()) {
+      return fields;
+    }
+    EntryIdentities identities =
+        before == null
+            ? EntryIdentities.read(manager.context(), fields.keySet())
+            : EntryIdentities.in(manager.context(), before);
+    var own = new TreeMap<>(fields);
+    for (DesiredGuest entry :
+        manager.declared().guests().only(new TreeSet<>(fields.keySet())).guests()) {
+      String refusal = identities.refusal(entry);
+      if (refusal != null) {
+        own.remove(entry.vmid());
+        manager
+            .workspace()
+            .remark("The entry of " + entry.subject() + " stays as it is. " + refusal + ".");
+      }
+    }
+    return own;
   }
 
   private static Map<Integer, String> names(
@@ -199,6 +230,7 @@ public record ActionFollowUp(
 
   /** Edits the manifests, and returns a sentence for each edit. */
   public List<String> write(ClusterManager manager) throws IOException {
+    manager.base().watch();
     try {
       List<Hold> others =
           manager.books().holds().values().stream()

@@ -20,10 +20,14 @@ import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.manager.edit.FolderCommits;
 import pivm.engine.manager.edit.FoundImage;
 import pivm.engine.manager.edit.ImageFinder;
 import pivm.engine.manager.edit.PlannedFields;
 import pivm.engine.manager.identity.IdentityCheck;
+import pivm.engine.manager.keep.OfferLog;
+import pivm.engine.manager.observed.ClusterChanges;
+import pivm.engine.manager.observed.Readings;
 import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.rebuild.RebuildRecord;
@@ -31,6 +35,7 @@ import pivm.engine.memory.Owed;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.EarlierObservation;
@@ -40,7 +45,6 @@ import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.procedures.power.ClusterPower;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
-import pivm.engine.run.activity.ChangeAuthors;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
@@ -60,6 +64,9 @@ public final class ClusterManager implements AutoCloseable {
   private final ManagerCaller caller;
   private final ClusterConnection connection;
   private final DeclaredResources declared;
+  private final ClusterChanges changes;
+  private final FolderCommits commits;
+  private final FolderBase base;
   private volatile @Nullable String identity;
   private @Nullable ClusterParts parts;
   private @Nullable RequestPlanner planner;
@@ -80,8 +87,16 @@ public final class ClusterManager implements AutoCloseable {
     }
     this.workspace = workspace;
     this.caller = caller;
-    this.connection = connection;
+    this.connection = Readings.through(connection);
+    this.changes = new ClusterChanges(this.connection, () -> context().store());
     this.declared = new DeclaredResources(workspace);
+    this.base = new FolderBase(workspace, this::parts);
+    this.commits =
+        new FolderCommits(
+            workspace,
+            caller.actor(),
+            (other, entries, request) -> parts().compared(other, entries, request),
+            base);
   }
 
   /**
@@ -90,14 +105,20 @@ public final class ClusterManager implements AutoCloseable {
    * @throws PivmException if the settings do not define how to reach a cluster
    */
   public static ClusterManager open(Workspace workspace, ManagerCaller caller) {
-    return caller.rebuilds()
-        ? openForManyReads(workspace, caller)
-        : new ClusterManager(workspace, caller, ClusterConnection.open(workspace));
+    return open(workspace, caller, caller.rebuilds());
+  }
+
+  private static ClusterManager open(Workspace given, ManagerCaller caller, boolean manyReads) {
+    // A person's command may plan or run for a commit or an assistant.
+    Workspace workspace = caller.actor() instanceof Actor.Human ? given : given.limited();
+    ClusterConnection connection = ClusterConnection.open(workspace);
+    return new ClusterManager(
+        workspace, caller, manyReads ? connection.forManyReads() : connection);
   }
 
   /** See {@link ClusterConnection#forManyReads}. */
   public static ClusterManager openForManyReads(Workspace workspace, ManagerCaller caller) {
-    return new ClusterManager(workspace, caller, ClusterConnection.open(workspace).forManyReads());
+    return open(workspace, caller, true);
   }
 
   /**
@@ -125,6 +146,16 @@ public final class ClusterManager implements AutoCloseable {
     return open(workspace, caller.inTurn());
   }
 
+  /** Returns what commits the manifests, at the latest when this manager is closed. */
+  public FolderCommits commits() {
+    return commits;
+  }
+
+  /** Returns what records where the entries and the cluster agree. */
+  public FolderBase base() {
+    return base;
+  }
+
   /** Returns the declared resources. */
   public DeclaredResources declared() {
     return declared;
@@ -146,7 +177,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   private SortedSet<Integer> guests(List<String> all, Supplier<DesiredState> entries) {
-    return new GuestArguments(connection, workspace, () -> context().store(), entries).select(all);
+    return new GuestArguments(connection, workspace, this::context, entries).select(all);
   }
 
   /** Resolves a search term, such as a name or VMID, to a single guest. */
@@ -216,6 +247,18 @@ public final class ClusterManager implements AutoCloseable {
   private PreparedPlan plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
       throws InterruptedException {
+    if (request.urgent()) {
+      return unrecordedPlan(request, answers, earlier);
+    }
+    changes.beforePlan();
+    PreparedPlan prepared = unrecordedPlan(request, answers, earlier);
+    changes.afterPlan(prepared.planned().inventory());
+    return prepared;
+  }
+
+  private PreparedPlan unrecordedPlan(
+      Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
+      throws InterruptedException {
     if (!(request instanceof Request.Reconcile reconcile)) {
       return planner().plan(request, answers.get());
     }
@@ -224,6 +267,7 @@ public final class ClusterManager implements AutoCloseable {
       Consumer<Plan> comparison = fields.beginComparison(workspace, reconcile);
       PreparedPlan prepared = planner().plan(request, answers.get());
       comparison.accept(prepared.planned().plan());
+      base.planned(prepared);
       return prepared;
     }
     // Work that doesn't need the inventory belongs before reconcile, while the cluster is being
@@ -239,6 +283,7 @@ public final class ClusterManager implements AutoCloseable {
       PreparedPlan prepared = planner().reconcile(reconcile, answers.get(), observation);
       identityCheck().note(declared.guests(), prepared.planned().request().inventory());
       comparison.accept(prepared.planned().plan());
+      base.planned(prepared);
       return prepared;
     }
   }
@@ -268,13 +313,25 @@ public final class ClusterManager implements AutoCloseable {
   public ApplyOutcome apply(Request request, List<String> ids, ApplyClient client)
       throws InterruptedException {
     checkManifestsApply(request);
+    if (request instanceof Request.Reconcile apply
+        && apply.resources().contains(ResourceKinds.GUESTS)) {
+      OfferLog.noteDeclared(this);
+    }
     endTurn();
     RequestApplier applier = applier();
     Turn turn = applier.turn(request, client);
     kept = turn;
+    changes.beforeRun(turn::hasStarted);
+    List<Step> unverified = List.of();
     try {
-      return applier.apply(request, ids, client, turn);
+      ApplyOutcome outcome = applier.apply(request, ids, client, turn);
+      if (turn.hasStarted() && !request.isRepeatable()) {
+        unverified = outcome.prepared().planned().reviewed().runnable();
+      }
+      commits.end(outcome, declared);
+      return outcome;
     } finally {
+      changes.afterRun(unverified);
       // After an action, the caller updates entries or holds. A run in between would revert the
       // action.
       if (!request.outdatesEntries()) {
@@ -346,6 +403,8 @@ public final class ClusterManager implements AutoCloseable {
         own,
         gate,
         new RequestRecorder(context(), workspace, resumed),
+        commits,
+        base,
         this::checkManifestsApply,
         planned -> new LoginNeed(this, List.of(planned)),
         caller.hasTurn());
@@ -420,6 +479,10 @@ public final class ClusterManager implements AutoCloseable {
                     + ". Don't apply manifests from those machines."));
   }
 
+  public ClusterChanges changes() {
+    return changes;
+  }
+
   public ClusterConnection connection() {
     return connection;
   }
@@ -438,8 +501,7 @@ public final class ClusterManager implements AutoCloseable {
 
   /** Finds the users who manually changed the fields that differ from git, where this is known. */
   public SortedMap<Field, String> authors(Inventory seen) throws InterruptedException {
-    return new ChangeAuthors(connection.proxmox(), context().shell(), context().store())
-        .of(seen, context().time().now());
+    return changes.authors(seen);
   }
 
   /**
@@ -575,6 +637,12 @@ public final class ClusterManager implements AutoCloseable {
   public void close() {
     try (connection) {
       endTurn();
+      if (parts != null && !forPower) {
+        changes.record();
+      }
+      base.settle();
+      Optional.ofNullable(commits.commit())
+          .ifPresent(id -> workspace.remark("Committed as " + id + "."));
     }
   }
 }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import pivm.engine.kinds.datacenter.sdn.SdnCommit;
 import pivm.engine.manager.books.ClusterBooks;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.manager.observed.Readings;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PreflightSource;
 import pivm.engine.model.operation.ContainerImageOperation;
@@ -35,7 +37,11 @@ import pivm.engine.model.operation.ReplicationRun;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.operation.SystemChange;
 import pivm.engine.model.operation.VolumeDeletion;
+import pivm.engine.model.plan.ManualChoice;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Sides;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.model.settings.SettingKeys;
@@ -105,6 +111,7 @@ final class ClusterParts {
   private final NodeMaintenance maintenance;
   private final ClusterPower power;
   private final ClusterLock lock;
+  private final boolean rebuilds;
   private final List<PlannedKind> kinds;
 
   ClusterParts(
@@ -115,6 +122,7 @@ final class ClusterParts {
       ManagerCaller caller,
       DeclaredResources declared) {
     this.workspace = workspace;
+    this.rebuilds = caller.rebuilds();
 
     NodeAccess node = connection.node();
     NodeShell shell = connection.shell();
@@ -151,7 +159,8 @@ final class ClusterParts {
             shell,
             secrets(workspace, store),
             connection.user(),
-            ConcurrentHashMap.newKeySet());
+            ConcurrentHashMap.newKeySet(),
+            Readings.of(connection));
     this.kinds =
         List.of(
             new PlannedKind(ResourceKinds.IMAGES, images::observer, images.worker()),
@@ -253,7 +262,8 @@ final class ClusterParts {
             lock,
             shell,
             new LocalUses(workspace, node, machine, declared),
-            ClusterBooks.of(connection, store, workspace::remark));
+            ClusterBooks.of(connection, store, workspace::remark),
+            FolderBase.open(workspace, store));
   }
 
   /**
@@ -386,5 +396,33 @@ final class ClusterParts {
 
   HostUpdate hostUpdate() {
     return hostUpdate;
+  }
+
+  /** Plans a request with other manifests, and without anybody's answers. */
+  Plan compared(Workspace other, DeclaredResources entries, Request.Reconcile request)
+      throws InterruptedException {
+    return new RequestPlanner(this, entries, other)
+        .plan(request.keeping(false), new PlanApprovals(context(), other))
+        .planned()
+        .plan();
+  }
+
+  /** Reads the base. A reset, a rebuild, a commit and a download of images never keep anything. */
+  Sides sides(Request.Reconcile request) {
+    boolean enforces =
+        rebuilds
+            || request.reset()
+            || context.base().checkout() == null
+            || request.resources().equals(Set.of(ResourceKinds.IMAGES));
+    ManualChoice choice = request.choice();
+    Set<Integer> owed = context.requests().owedStarts();
+    return new Sides(
+        context.base().read(),
+        choice.keeping(
+            !enforces
+                && Objects.requireNonNullElse(
+                    choice.keeps(), FolderKeys.keeps(workspace.settings()))),
+        owed::contains,
+        context.base().checkout() == null || !request.requested().commits().isEmpty());
   }
 }

@@ -16,10 +16,12 @@ import pivm.engine.kinds.collection.DeclaredElsewhere;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
+import pivm.engine.manager.observed.Readings;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.report.SameReasons;
@@ -49,7 +51,8 @@ record CollectionParts(
     NodeShell shell,
     SecretReader secrets,
     @Nullable String identity,
-    Set<String> warned) {
+    Set<String> warned,
+    Readings readings) {
   private static final DesiredState NO_GUESTS = new DesiredState(List.of());
 
   Map<ObjectKind, OperationWorker> workers() {
@@ -65,7 +68,7 @@ record CollectionParts(
   }
 
   /** Returns the comparisons for one plan, which share what they read. */
-  List<KindObserver> observers(Request.Reconcile request, DeclaredResources declared) {
+  List<KindObserver> observers(Request.Reconcile request, DeclaredResources declared, Sides sides) {
     var shared = new AtomicReference<@Nullable CollectionReading>();
     Function<Inventory, CollectionReading> reading =
         inventory -> {
@@ -75,6 +78,7 @@ record CollectionParts(
                 new CollectionReading(proxmox, inventory)
                     .with(declared.systems(shell))
                     .as(identity)
+                    .telling(readings.objects())
                     .trusting(ConfiguredEndpoints.trusted(workspace)));
           }
           return Objects.requireNonNull(shared.get()).seeing(inventory);
@@ -109,7 +113,8 @@ record CollectionParts(
                 guests,
                 new SecretComparison(row, secrets, this::warn),
                 workspace.settings().text(GitKeys.URL) != null,
-                request.requested()));
+                request.requested(),
+                sides));
       }
     }
     return observers;

@@ -1,6 +1,5 @@
 package pivm.engine.manager;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,10 +11,13 @@ import pivm.engine.kinds.firewall.FirewallRequest;
 import pivm.engine.kinds.firewall.FirewallUndo;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.memory.RunChanges;
+import pivm.engine.memory.observed.ObservedChange;
+import pivm.engine.model.firewall.FirewallScope;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredFirewall;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.FirewallSource;
 import pivm.engine.rails.Actor;
@@ -34,7 +36,7 @@ record FirewallPlanning(
    * The kind {@code firewall} includes the guests' firewalls, unless the request selects guests
    * itself.
    */
-  Pipeline.Addition of(Request.Reconcile request) {
+  Pipeline.Addition of(Request.Reconcile request, Sides sides) {
     boolean shared = request.resources().contains(ResourceKinds.FIREWALL);
     if (!shared && !request.resources().contains(ResourceKinds.GUESTS)) {
       return following();
@@ -46,7 +48,8 @@ record FirewallPlanning(
         : draft ->
             add(
                 FirewallRequest.of(
-                    all, shared, declared.guests().only(request.guests()), request.requested()),
+                        all, shared, declared.guests().only(request.guests()), request.requested())
+                    .with(sides),
                 draft);
   }
 
@@ -64,13 +67,24 @@ record FirewallPlanning(
   }
 
   /**
+   * @param begun true if an earlier attempt hasn't finished
    * @param found is told what the undo leaves, and how it edits the manifests
    */
-  Pipeline.Addition undoing(List<FirewallOperation> done, Consumer<FirewallUndo.Result> found) {
-    if (done.isEmpty()) {
+  Pipeline.Addition undoing(RunChanges done, boolean begun, Consumer<FirewallUndo.Result> found) {
+    ObservedChange manual = done.observed();
+    FirewallScope owner = manual == null ? null : manual.object().firewall();
+    FirewallUndo undo =
+        manual == null || owner == null
+            ? new FirewallUndo(done.firewalls())
+            : new FirewallUndo(
+                owner,
+                manual.firewall(ObservedChange.Field::from),
+                manual.firewall(ObservedChange.Field::to),
+                begun);
+    if (undo.isEmpty()) {
       return following();
     }
-    var undo = new FirewallUndo(done);
+
     return draft -> {
       Inventory inventory =
           new FirewallSource(context.proxmox(), context.observer())

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -217,6 +218,20 @@ final class HealthRollback {
     var answers = new PlanApprovals(context, workspace);
     PreparedPlan back = planner.plan(new Request.Undo(run, vmids), answers);
     RequestRecord record = context.records().of(run);
+    Inventory seen = back.planned().inventory();
+    // An older value that waits for root must not keep the run's own changes in effect.
+    Map<Integer, List<String>> kept =
+        asRoot || back.planned().reviewed().personal().root().isEmpty()
+            ? Map.of()
+            : record.pendingForRoot(
+                vmids.stream().flatMap(vmid -> Stream.ofNullable(seen.guest(vmid))).toList());
+    if (!kept.isEmpty()) {
+      back = planner.recovery().undo(new Request.Undo(run, vmids), answers, kept);
+    }
+    kept.forEach((vmid, keys) ->
+        workspace.remark(
+            "guest %d keeps its new %s, pending since before this change: only root may revert that. If it still doesn't work: pivm undo %s %d"
+                .formatted(vmid, String.join(", ", keys), run, vmid)));
     PreparedPlan approved = approved(back, record, asRoot);
     for (UndoRemainder one : back.remains()) {
       workspace.remark(one.subject() + ": " + one.what());

@@ -3,6 +3,7 @@ package pivm.engine.manager;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.order.MaintenanceSchedule;
@@ -10,6 +11,8 @@ import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.VoteReader;
 import pivm.engine.procedures.hostupdate.HostUpdate;
 import pivm.engine.procedures.maintenance.MaintenanceForecast;
 import pivm.engine.procedures.maintenance.NodeMaintenance;
@@ -49,6 +52,7 @@ public final class MaintenanceRequests {
     HostUpdate update = hostUpdate(request);
     return update.undecided(
         parts.context().observer(),
+        parts.context().proxmox(),
         declared.of(ResourceKinds.HOST_UPDATES),
         request.goesOn() ? update.open() : request.nodes(),
         parts.context().policy());
@@ -63,6 +67,12 @@ public final class MaintenanceRequests {
         .hostUpdate()
         .with(
             declared::relations, Objects.requireNonNullElse(request.staying(), StayingGuests.NONE));
+  }
+
+  /** False if a node can't be restarted, whatever becomes of its guests. */
+  public boolean keepsQuorumWithout(String node) {
+    return VoteReader.read(parts.context().proxmox())
+        .without(node, parts.context().observer().observe(ObservationRequest.of(new TreeSet<>())));
   }
 
   public MaintenanceSchedule schedule() {

@@ -15,6 +15,7 @@ import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.connection.SshNodes;
+import pivm.engine.manager.observed.Readings;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.KindObserver;
@@ -78,7 +79,8 @@ public record NetworkParts(
                 };
     return new NetworkParts(
         workspace,
-        new NodeNetworks(connection.proxmox(), shell, commands),
+        new NodeNetworks(connection.proxmox(), shell, commands)
+            .telling(Readings.of(connection)::network),
         new StagedStore(store),
         new NodeRollback(shell),
         reach,

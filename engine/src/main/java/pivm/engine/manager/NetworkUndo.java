@@ -2,7 +2,9 @@ package pivm.engine.manager;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.network.InterfaceUndo;
 import pivm.engine.kinds.network.NetworkImport;
 import pivm.engine.kinds.network.NetworkInterface;
 import pivm.engine.kinds.network.NetworkOptions;
@@ -19,13 +22,18 @@ import pivm.engine.kinds.network.NodeNetwork;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.memory.RunChanges;
+import pivm.engine.memory.observed.ObservedChange;
+import pivm.engine.memory.observed.ObservedUndo;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredInterface;
 import pivm.engine.model.manifest.DesiredNetwork;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
@@ -37,7 +45,7 @@ import pivm.proxmox.config.WordList;
 
 /**
  * Adds the usual revert of a node's network to an undo. A node only keeps the state before its last
- * change, so that must be the run's.
+ * change, so that must be the run's. A change in Proxmox goes back like an edit of the manifest.
  *
  * @param remains is told about each network that stays as it is
  * @param edits gets the edits after which the manifest declares the former network
@@ -55,19 +63,64 @@ record NetworkUndo(
 
   @Override
   public Pipeline.Draft to(Pipeline.Draft draft) {
+    ObservedChange manual = changes.observed();
+    try {
+      return new Pipeline.Draft(
+          manual != null && manual.object().kind().equals(Address.NETWORK)
+              ? of(manual, draft.inventory())
+              : ofRun(draft),
+          draft.inventory());
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new PivmException(
+          ExitCode.FAILED, List.of("Interrupted. Nothing was changed."), stopped);
+    }
+  }
+
+  private Plan of(ObservedChange manual, Inventory inventory) throws InterruptedException {
+    Address address = manual.object().subject().address();
+    String node = address.scope();
+    if (!inventory.online(node)) {
+      return Planner.together(List.of())
+          .with(new Obstacle(NetworkOperation.networkOf(node), "the node is offline"));
+    }
+    NetworkParts networks = parts.networks();
+    NodeNetwork now = networks.networks().read(node);
+    var undo = new InterfaceUndo(address.id(), ObservedUndo.fields(manual));
+    DesiredNetwork.OfNode wanted =
+        undo.wanted(now, what -> remains.accept(new UndoRemainder(manual.name(), what, "")));
+    Plan plan =
+        new Planner(
+                List.of(
+                    networks
+                        .kind(
+                            new DesiredNetwork(new TreeMap<>(Map.of(node, wanted)), null, null),
+                            NetworkOptions.unattended(networks.workspace().settings()))
+                        .observe(inventory)))
+            .plan(new DesiredState(List.of()), inventory, new Pipeline(parts.context()).options())
+            .asked();
+    if (!wanted.interfaces().isEmpty() && plan.obstacles().isEmpty()) {
+      Stream.ofNullable(
+              NetworkPlanner.declared(declared.of(ResourceKinds.NETWORK), inventory).get(node))
+          .flatMap(own -> own.interfaces().stream())
+          .filter(entry -> now.resolve(entry.name()).equals(address.id()))
+          .map(entry -> new ManifestChange.SetNetwork(node + "/" + entry.name(), undo.edits(entry)))
+          .filter(edit -> !edit.fields().isEmpty())
+          .forEach(edits);
+    }
+    return plan;
+  }
+
+  private Plan ofRun(Pipeline.Draft draft) throws InterruptedException {
     Plan plan = draft.plan();
     for (NetworkOperation.Stage done : changes.networks()) {
       try {
         plan = with(plan, done, draft.inventory());
       } catch (NodeRollback.CommandFailedException | ProxmoxException impossible) {
         remain(done, String.valueOf(impossible.getMessage()));
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new PivmException(
-            ExitCode.FAILED, List.of("Interrupted. Nothing was changed."), interrupted);
       }
     }
-    return new Pipeline.Draft(plan, draft.inventory());
+    return plan;
   }
 
   private Plan with(Plan plan, NetworkOperation.Stage done, Inventory inventory)

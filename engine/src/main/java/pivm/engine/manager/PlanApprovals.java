@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.approval.AnswerStore;
-import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.PlanRecord;
@@ -211,7 +210,7 @@ public final class PlanApprovals {
           context.actor().label()
               + " cannot approve removing parts of a guest that aren't listed in its entry: only a person can");
     }
-    new DeclaredStore(context.store()).markComplete(vmids);
+    context.base().change(next -> next.complete(vmids));
   }
 
   /**

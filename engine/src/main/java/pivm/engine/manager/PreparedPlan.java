@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -22,7 +21,6 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.memory.FieldSet;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.operation.FirewallOperation;
@@ -34,10 +32,8 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.TextTable;
 import pivm.engine.request.Request;
-import pivm.engine.run.history.SyncedValues;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
-import pivm.engine.store.Store;
 
 /**
  * A reviewed plan with its request.
@@ -279,19 +275,6 @@ public record PreparedPlan(
         objectEdits,
         renewal,
         earlier);
-  }
-
-  /** Remembers the values that match the manifests, if this plan compared any guests with them. */
-  public void recordSynced(Store store) {
-    if (request instanceof Request.Reconcile compared
-        && compared.resources().contains(ResourceKinds.GUESTS)) {
-      DesiredState all = planned.desired();
-      SyncedValues.record(
-          store,
-          planned.plan(),
-          compared.guests().isEmpty() ? all : all.only(compared.guests()),
-          planned.inventory());
-    }
   }
 
   /** True if an edit changes an entry's HA rules, backup job or replication. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,6 +36,7 @@ import pivm.engine.manager.edit.TextUndo;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.pipeline.RunIdentities;
 import pivm.engine.manager.query.ClusterBackups;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.manager.record.RequestRecords;
@@ -101,7 +103,10 @@ record RecoveryRequests(
                     vmid,
                     all,
                     inventory,
-                    pipeline.options().with(images).with(rawLines(vmid, named, inventory)),
+                    pipeline
+                        .options(vmid, all, inventory)
+                        .with(images)
+                        .with(rawLines(vmid, named, inventory)),
                     spare)
                 .plan(ties(vmid)));
   }
@@ -205,7 +210,9 @@ record RecoveryRequests(
     return directly(
         named,
         answers,
-        (inventory, all) -> planning.plan(all, inventory, pipeline.options(), reader));
+        (inventory, all) ->
+            planning.plan(
+                all, inventory, pipeline.options(request.vmid(), all, inventory), reader));
   }
 
   /** A hold keeps a guest as it was, so it doesn't keep the guest from coming back. */
@@ -248,24 +255,42 @@ record RecoveryRequests(
   }
 
   PreparedPlan undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
+    return undo(request, answers, Map.of());
+  }
+
+  /**
+   * @param kept the fields that don't go back, by VMID
+   */
+  PreparedPlan undo(Request.Undo request, PlanApprovals answers, Map<Integer, List<String>> kept)
+      throws InterruptedException {
     RequestRecords records = parts.context().records();
-    RequestRecord record = records.of(request.run());
+    RequestRecord record = new RunIdentities(parts.context()).toUndo(request.run());
+    List<UndoRemainder> remains = new ArrayList<>();
     RunChanges changes =
-        record.changes(
-            request.guests(), this::isOff, new History(parts.context().store())::runsAffecting);
+        new RunIdentities(parts.context())
+            .ofOwnGuests(
+                record,
+                record
+                    .changes(
+                        request.guests(),
+                        this::isOff,
+                        new History(parts.context().store())::runsAffecting)
+                    .without(kept),
+                remains::add);
     List<Duty.CleanUp> cleanUps =
         record.cleanUps(parts.context().requests().owed(Duty.CleanUp.class));
     SortedSet<Integer> named = changes.vmids();
     cleanUps.forEach(one -> named.add(one.vmid()));
     var undone = new AtomicReference<UndoPlanner.Result>();
     var objects = new AtomicReference<CollectionsUndo>();
-    List<UndoRemainder> remains = new ArrayList<>();
+
     List<ManifestChange> objectEdits = new ArrayList<>();
     var networks = new NetworkUndo(parts, declared, changes, remains::add, objectEdits::add);
     Pipeline.Addition firewalls =
         new FirewallPlanning(parts.context(), declared, workspace)
             .undoing(
-                changes.firewalls(),
+                changes,
+                !record.undoing().isEmpty(),
                 found -> {
                   remains.addAll(found.remains());
                   objectEdits.addAll(found.edits());
@@ -285,6 +310,7 @@ record RecoveryRequests(
                         undone.set(
                             UndoPlanner.plan(
                                 changes.guests().values(),
+                                record.observed() != null,
                                 withHaState(then, changes),
                                 all,
                                 pipeline
@@ -307,6 +333,7 @@ record RecoveryRequests(
                   var reading =
                       new CollectionReading(parts.context().proxmox(), inventory)
                           .with(declared.systems(parts.context().shell()).after(changes.objects()))
+                          .telling(parts.collections().readings().objects())
                           .trusting(ConfiguredEndpoints.trusted(workspace));
                   Function<List<EntryEdit>, CollectionsUndo> undo =
                       edits ->
@@ -364,15 +391,7 @@ record RecoveryRequests(
             : record.asked().manifests(),
         workspace,
         declared,
-        this::compared);
-  }
-
-  private Plan compared(Workspace other, DeclaredResources entries, Request.Reconcile request)
-      throws InterruptedException {
-    return new RequestPlanner(parts, entries, other)
-        .plan(request, new PlanApprovals(parts.context(), other))
-        .planned()
-        .plan();
+        parts::compared);
   }
 
   private Inventory withHaState(Inventory seen, RunChanges changes) {

@@ -22,13 +22,14 @@ import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.edit.FolderCommits;
 import pivm.engine.manager.edit.ManifestEdits;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.ScheduleOutlook;
 import pivm.engine.manager.order.WindowRestarts;
-import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.pipeline.RunIdentities;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
@@ -61,6 +62,8 @@ record RequestApplier(
     AnswerStore answerStore,
     AssistantGate gate,
     RequestRecorder recorder,
+    FolderCommits commits,
+    FolderBase base,
     Consumer<Request> sourceCheck,
     Function<PlanningResult, LoginNeed> loginNeed,
     boolean hasTurn) {
@@ -118,12 +121,16 @@ record RequestApplier(
       client.hasTurn();
     }
     gate.begin(approved);
+    commits.begin(request);
+    if (!(request instanceof Request.Reconcile)) {
+      base.watch();
+    }
     new ActionHolds(parts.context().books()).update(approved, parts.context().store());
     var edits = new ManifestEdits(workspace);
     recorder.keepStopped(approved);
     if (approved.planned().plan().steps().isEmpty()) {
       if (request.isRepeatable()) {
-        remember(approved, approved.planned());
+        base.verified(approved, approved.planned());
       }
       edits.follow(approved, null);
       closeUndo(approved);
@@ -133,7 +140,10 @@ record RequestApplier(
       }
 
       switchedBack(prepared, approved).after(request, null);
-      parts.context().requests().check(parts.context().observer());
+      parts
+          .context()
+          .requests()
+          .check(parts.context().observer(), new RunIdentities(parts.context())::isAnother);
       return new ApplyOutcome(approved, null, null);
     }
     // The health checks take their time, and earlier runs must keep their work until this one
@@ -170,6 +180,7 @@ record RequestApplier(
       List<Duty.Check> failed =
           rollback()
               .after((back, line) -> run(turn, back, unanswered(), line), turn.hasRootLogin());
+      base.applied(approved, result, failed);
       client.leftOff(recorder.leftOff(begun), result);
       @Nullable PlanningResult left = left(approved, answers);
 
@@ -451,13 +462,8 @@ record RequestApplier(
       return null;
     }
     PlanningResult now = planning.plan(applied.request(), () -> answers).planned();
-    remember(applied, now);
+    base.verified(applied, now);
     return now;
-  }
-
-  private void remember(PreparedPlan applied, PlanningResult now) {
-    PlanApplier.remember(parts.context().store(), applied.planned(), now);
-    applied.with(now).recordSynced(parts.context().store());
   }
 
   private RunResult run(

@@ -23,6 +23,7 @@ import pivm.engine.kinds.guest.restore.UnfinishedRestore;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.edit.TemporaryEntry;
 import pivm.engine.manager.pipeline.BackgroundObservation;
+import pivm.engine.manager.pipeline.OwnGuestsOnly;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -36,6 +37,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.UnlistedSnapshots;
@@ -167,11 +169,16 @@ final class RequestPlanner {
         kinds.add(observer);
       }
     }
-    kinds.addAll(parts.collections().observers(request, declared));
+    Sides sides = parts.sides(request);
+    kinds.addAll(parts.collections().observers(request, declared, sides));
     Pipeline.ReviewInput input = answers.with(new TreeSet<>());
     PlanningResult planned =
         pipeline
-            .with(firewall.of(request).and(names(request)))
+            .with(
+                firewall
+                    .of(request, sides)
+                    .and(new OwnGuestsOnly(parts.context(), declared::guests))
+                    .and(names(request)))
             .plan(
                 request.isSingleKind() ? NO_GUESTS : declared.guests(),
                 new Pipeline.Scope(
@@ -180,7 +187,8 @@ final class RequestPlanner {
                     kinds,
                     runOptions(request.manner()),
                     request.requested(),
-                    request.asksRestarts() != null),
+                    request.asksRestarts() != null,
+                    sides),
                 request.reset() ? input.resetting(request.guests()) : input,
                 observation);
     return PreparedPlan.of(request, planned);
@@ -246,7 +254,7 @@ final class RequestPlanner {
                   entry,
                   inventory,
                   pipeline
-                      .options()
+                      .options(guest.vmid(), entry, inventory)
                       .with(edits)
                       .with(pipeline.files(inventory).of(entry.guests()))),
           action.plan(guest, inventory));

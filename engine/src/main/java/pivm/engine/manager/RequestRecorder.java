@@ -13,6 +13,7 @@ import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.manager.edit.PlannedFields;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.pipeline.RunIdentities;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.NewRun;
@@ -143,7 +144,8 @@ record RequestRecorder(PipelineContext context, Workspace workspace, @Nullable O
 
   /** Returns those of a request's guests that ran before, and are off. */
   SortedSet<Integer> leftOff(Begun begun) {
-    SortedSet<Integer> off = context.requests().check(context.observer());
+    SortedSet<Integer> off =
+        context.requests().check(context.observer(), new RunIdentities(context)::isAnother);
     off.retainAll(
         Stream.concat(
                 begun.open.duties(Duty.Start.class).stream().map(Duty.Start::vmid),

@@ -144,6 +144,15 @@ public final class RollbackHolds implements PlanRenewal {
     vmids.stream().filter(holds::matches).forEach(holds::shorten);
   }
 
+  /**
+   * Ends the hold of a guest whose entry has followed its rollback. A pause of its updates stays.
+   */
+  public void afterAdoption(int vmid) {
+    if (!changedElsewhere.contains(vmid)) {
+      shorten(vmid);
+    }
+  }
+
   private boolean matches(int vmid) {
     DesiredGuest entry = entries.guest(vmid);
     if (entry == null || changedElsewhere.contains(vmid)) {

@@ -8,6 +8,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.manager.pipeline.EntryIdentities;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
@@ -140,7 +141,9 @@ record UpdateRequests(
     return reviewed(
         guests.guests(),
         (inventory, entries) -> {
-          Plan plan = guests.plan(inventory, entries);
+          Plan plan =
+              guests.plan(
+                  inventory, EntryIdentities.withoutReplaced(parts.context(), entries, inventory));
           if (declared.of(ResourceKinds.CONTAINER_UPDATES).tryFirst()) {
             plan =
                 RehearsalPlanning.of(parts, declared, workspace, null).triedFirst(plan, inventory);

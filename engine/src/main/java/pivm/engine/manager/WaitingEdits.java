@@ -2,6 +2,7 @@ package pivm.engine.manager;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.compare.GuestDiff;
+import pivm.engine.kinds.guest.compare.GuestSides;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.guest.compare.RawLineComparison;
 import pivm.engine.manager.pipeline.Pipeline;
@@ -22,18 +24,23 @@ import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.DeclaredBefore;
+import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ManualChoice;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
+import pivm.engine.model.plan.Side;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.SyncedValues;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -96,9 +103,13 @@ public record WaitingEdits(ClusterManager manager) {
     SortedMap<Integer, GuestConfig> differing =
         new WaitingLines(plain.desired(), plain.inventory(), manager.context().proxmox())
             .leftBy(plain.plan());
-    SyncedValues synced = SyncedValues.of(manager.context().store());
-    DeclaredBefore before = new Pipeline(manager.context()).options().before();
+    PlanOptions options = new Pipeline(manager.context()).options();
+    Base before = options.before();
     Inventory seen = plain.inventory();
+    Set<Side> edited =
+        FolderKeys.keeps(manager.workspace().settings())
+            ? Set.of(Side.MANIFEST)
+            : Set.of(Side.MANIFEST, Side.UNKNOWN);
     var fields = new TreeMap<String, FieldSelection>();
     for (Change change : plain.plan().changes()) {
       int vmid = change.about().address().vmid();
@@ -111,6 +122,17 @@ public record WaitingEdits(ClusterManager manager) {
           && (!starts || RawLines.own(config).equals(written))
           && RawLineComparison.isEdit(
               Objects.requireNonNull(RawLines.declared(entry)), RawLines.own(config), written)) {
+        var sides =
+            new Comparison(
+                List.of(
+                    GuestSides.compare(
+                        entry.compared(),
+                        Objects.requireNonNull(seen.guest(vmid)).withConfig(config),
+                        false,
+                        List.of(),
+                        seen,
+                        options.with(new Sides(before, ManualChoice.USUAL)))),
+                List.of());
         // Even a stopped container is compared as if it ran, which tells what needs a restart.
         fields.put(
             Integer.toString(vmid),
@@ -119,7 +141,9 @@ public record WaitingEdits(ClusterManager manager) {
                     .differences().stream()
                         .flatMap(one -> one.fields().stream())
                         .filter(one -> one.effect() == ChangeEffect.PENDING)
-                        .filter(one -> synced.side(change, one, seen) != SyncedValues.Side.PROXMOX)
+                        .filter(one ->
+                            one.path().startsWith(GuestConfig.RAW)
+                                || edited.contains(sides.side(change, one)))
                         .toList()));
       }
     }

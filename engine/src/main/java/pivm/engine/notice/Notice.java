@@ -4,8 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.report.TroubleText;
 import pivm.engine.report.plan.ServicesText;
 
 /**
@@ -64,8 +66,22 @@ public record Notice(Event event, String title, List<String> details, String nex
   String id() {
     return TextDigest.of(
         String.join(
-            "\n", event.name(), title, ServicesText.withoutUptimes(String.join("\n", details))),
+            "\n",
+            event.name(),
+            title,
+            ServicesText.withoutUptimes(
+                String.join("\n", details.stream().map(Notice::withoutChange).toList()))),
         DIGITS);
+  }
+
+  /** A trouble isn't a new one when the change before it is found, or is no longer recent. */
+  private static String withoutChange(String detail) {
+    return detail.split(Pattern.quote(TroubleText.BEFORE), 2)[0];
+  }
+
+  /** True if only one of the two would be sent. */
+  public boolean isSame(Notice other) {
+    return id().equals(other.id());
   }
 
   /** Returns the complete notification as plain text. */

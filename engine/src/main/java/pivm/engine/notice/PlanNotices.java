@@ -3,6 +3,7 @@ package pivm.engine.notice;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Side;
 import pivm.engine.notice.Notice.Event;
 import pivm.engine.progress.RunSummary;
 import pivm.engine.report.DateText;
@@ -10,6 +11,7 @@ import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanGroup.Category;
 import pivm.engine.report.plan.PlanReport;
+import pivm.engine.report.plan.SideText;
 
 /** Creates the notifications about the plan and the result of an unattended run. */
 public final class PlanNotices {
@@ -54,6 +56,20 @@ public final class PlanNotices {
               CountedNouns.of(number, "change is", "changes are") + " blocked",
               blocked,
               "pivm plan"));
+    }
+    List<String> undecided =
+        report.coverage().comparison().kept().stream()
+            .filter(one -> one.side() != Side.PROXMOX)
+            .map(SideText::line)
+            .toList();
+    if (!undecided.isEmpty()) {
+      notices.add(
+          new Notice(
+              Event.BLOCKED,
+              CountedNouns.of(undecided.size(), "difference waits", "differences wait")
+                  + " for you to choose a side",
+              undecided,
+              "pivm apply"));
     }
     return notices;
   }

@@ -36,7 +36,7 @@ public record ObservationRequest(
     return new ObservationRequest(new TreeSet<>(), true, null);
   }
 
-  boolean wants(int vmid) {
+  public boolean wants(int vmid) {
     return everyConfig || managed.contains(vmid);
   }
 }

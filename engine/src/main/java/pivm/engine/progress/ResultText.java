@@ -48,6 +48,9 @@ final class ResultText {
     if (down) {
       return any(done, Operation.Stop.class::isInstance) ? "powered off" : "shut down";
     }
+    if (done.size() == 1 && done.getFirst() instanceof Operation.DeleteSnapshot gone) {
+      return "had its snapshot " + gone.name() + " deleted";
+    }
     return done.size() == 1 && done.getFirst() instanceof Operation.TakeSnapshot take
         ? "got the snapshot " + take.name()
         : "changed";

@@ -19,9 +19,9 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.SecretVariables;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.SentValueCheck;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.run.follow.ConfigView;
-import pivm.engine.run.follow.SentValueCheck;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.Variables;
 

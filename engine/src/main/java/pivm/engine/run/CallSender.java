@@ -8,6 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.RefusalAdvice;
 import pivm.engine.memory.HaRuleChanges;
+import pivm.engine.memory.observed.RollbackValues;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.CallFields;
 import pivm.engine.model.operation.ConntrackState;
@@ -75,6 +76,7 @@ final class CallSender {
     }
     ApiCall call;
     HaBeforeCall ha;
+    GuestConfig snapshot;
     try {
       call = calls.of(operation, node, digest);
       call =
@@ -87,6 +89,10 @@ final class CallSender {
       }
       ha = HaBeforeCall.read(operation, call, context.connection().proxmox());
       call = ha.withCurrentMembers(call, operation);
+      snapshot =
+          operation instanceof Operation.Rollback back && !attempts.isPart()
+              ? snapshot(back, node)
+              : null;
     } catch (ProxmoxException.Unreachable lost) {
       attempts.refused(lost);
       return new StepAttempt.Retry(text(lost), context.limits().pauseAfter(attempts.tries()));
@@ -102,6 +108,11 @@ final class CallSender {
     } else {
       if (before != null) {
         recorder.changing(step, CallFields.of(operation, before, ha.settings()));
+      }
+      if (operation instanceof Operation.Rollback back && config != null && snapshot != null) {
+        recorder.write(
+            RollbackValues.before(
+                step.id(), back, config.values(), snapshot.values(), recorder.now()));
       }
       if (HaRuleChanges.isMadeBy(operation)) {
         recorder.write(HaRuleChanges.before(step.id(), ha.rules(), recorder.now()));
@@ -129,6 +140,21 @@ final class CallSender {
     return operation instanceof Operation.SetDiskOptions options
         ? config == null ? null : options.on(config)
         : operation;
+  }
+
+  /** Returns null if Proxmox doesn't show it, since only the history needs it. */
+  private @Nullable GuestConfig snapshot(Operation.Rollback back, String node) {
+    ApiCall read =
+        ApiCall.get("/nodes/" + node + "/" + back.type().apiName() + "/" + back.vmid() + "/config")
+            .with("snapshot", back.name());
+    try {
+      return GuestConfig.ofConfig(
+          back.type(), context.connection().proxmox().call(read).asObject());
+    } catch (ProxmoxException.Unreachable lost) {
+      throw lost;
+    } catch (ProxmoxException refused) {
+      return null;
+    }
   }
 
   /** A call being sent. */

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.datacenter.access.AccessNames;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.manifest.SecretReference;
@@ -94,6 +95,12 @@ public final class SecretSource implements SecretReader {
     String text = secret.endsWith("\n") ? secret.substring(0, secret.length() - 1) : secret;
     if (text.isEmpty()) {
       throw new SecretUnavailable(reference, "it is empty", "give it a value");
+    }
+    if (AccessNames.isPersonalToken(text)) {
+      throw new SecretUnavailable(
+          reference,
+          "it is a person's login, which no setting or manifest may refer to",
+          "create another token: pivm setup --token-only");
     }
     return text;
   }

@@ -134,11 +134,6 @@ public record FileStore(Path folder) implements Store {
     return RunLock.holder(folder);
   }
 
-  @Override
-  public Path downloads() {
-    return folder.resolve("images").resolve("cache");
-  }
-
   private static UncheckedIOException failed(String message, Exception why) {
     IOException cause = why instanceof IOException io ? io : new IOException(why.getMessage(), why);
     return new UncheckedIOException(message + ": " + why.getMessage(), cause);

@@ -257,7 +257,7 @@ public final class NodeStore implements Store {
   }
 
   @Override
-  public Path downloads() {
-    return local.downloads();
+  public Path folder() {
+    return local.folder();
   }
 }

@@ -35,7 +35,7 @@ public final class OwnerOnly {
   }
 
   /** Writes the complete text. */
-  static void write(FileChannel file, String text) throws IOException {
+  public static void write(FileChannel file, String text) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     while (bytes.hasRemaining()) {
       file.write(bytes);

@@ -105,8 +105,13 @@ public interface Store extends Documents {
    */
   @Nullable String holder();
 
+  /** The cluster's folder on this machine, wherever its documents and journals are. */
+  Path folder();
+
   /** A local folder for large files that can be downloaded again. */
-  Path downloads();
+  default Path downloads() {
+    return folder().resolve("images").resolve("cache");
+  }
 
   /**
    * Returns the part of the store that is kept on this machine and can therefore be written without

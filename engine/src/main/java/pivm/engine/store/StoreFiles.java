@@ -26,7 +26,7 @@ public record StoreFiles(FileStore own, @Nullable Path pmxcfs) {
   /** What only makes sense on this machine: its locks and caches. */
   private static final Pattern STAYS =
       Pattern.compile(
-          "(local|runs|queue|images/cache|backup-servers|troubles)(/.*)?|in-database|cluster-locks|synced-values|images/tags|forecast/(backups|servers)");
+          "(local|runs|queue|images/cache|backup-servers|troubles|observed)(/.*)?|in-database|cluster-locks|synced-values|images/tags|forecast/(backups|servers)");
 
   private List<FileStore> parts() {
     return pmxcfs == null ? List.of(own) : List.of(own, NodeStore.sharedIn(pmxcfs));

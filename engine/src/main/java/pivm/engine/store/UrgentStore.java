@@ -79,8 +79,8 @@ public final class UrgentStore implements Store {
   }
 
   @Override
-  public Path downloads() {
-    return store.downloads();
+  public Path folder() {
+    return store.folder();
   }
 
   @Override

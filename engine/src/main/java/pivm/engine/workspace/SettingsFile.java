@@ -56,7 +56,7 @@ final class SettingsFile {
         ? own
         : resolve(
             workspace,
-            login.completing(variables, Objects.requireNonNull(SavedLogin.file(workspace))));
+            login.completing(variables, Objects.requireNonNull(LoginFiles.of(workspace))));
   }
 
   static Settings resolve(Workspace workspace, VariablesFile variables) {

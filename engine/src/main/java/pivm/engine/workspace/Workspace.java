@@ -27,6 +27,9 @@ public final class Workspace {
   /** The option that names the original of a copied manifest folder. */
   public static final String ORIGINAL = "original folder";
 
+  /** The option that marks the manifests of the commit that the git agent has applied. */
+  public static final String APPLIED_COMMIT = "applied commit";
+
   /** The option that selects a cluster. */
   public static final String CLUSTER = "--cluster";
 
@@ -42,6 +45,7 @@ public final class Workspace {
   private @Nullable Settings settings;
   private @Nullable SavedLogin login;
   private boolean loginRead;
+  private boolean personal;
   private SupposedFiles supposed = SupposedFiles.NONE;
 
   /**
@@ -76,7 +80,7 @@ public final class Workspace {
       other.putIfAbsent(FORMER_VARIABLES, directory.resolve(variables).toString());
     }
     other.putAll(manifests);
-    return new Workspace(folder, home, shipped, environment, other, remarks);
+    return with(folder, environment, other);
   }
 
   /**
@@ -95,7 +99,37 @@ public final class Workspace {
 
   /** Returns a workspace with the given folder, environment and options. */
   public Workspace with(Path folder, Map<String, String> variables, Map<String, String> others) {
-    return new Workspace(folder, home, shipped, variables, others, remarks);
+    var other = new Workspace(folder, home, shipped, variables, others, remarks);
+    other.personal = personal;
+    return other;
+  }
+
+  /**
+   * Returns a workspace that may use the personal token of the saved login, as may those derived
+   * from it. Only a command that a person has started asks for one.
+   */
+  public Workspace personal() {
+    Workspace other = with(directory, environment, options);
+    other.personal = true;
+    return other;
+  }
+
+  /** Returns a workspace that can't use the personal token. */
+  public Workspace limited() {
+    if (!personal) {
+      return this;
+    }
+    var other = new Workspace(directory, home, shipped, environment, options, remarks);
+    other.supposed = supposed;
+    // Settings that are read again would repeat their warnings.
+    if (settings != null && !SavedLogin.supplies(settings, SettingKeys.TOKEN)) {
+      other.settings = settings;
+    }
+    return other;
+  }
+
+  boolean isPersonal() {
+    return personal;
   }
 
   /** Returns a workspace that has the same settings but takes its manifests from another folder. */
@@ -103,7 +137,7 @@ public final class Workspace {
     var other = new HashMap<>(options);
     other.put("--manifest", manifests.toString());
     other.put("--updates", manifests.toString());
-    return new Workspace(directory, home, shipped, environment, other, remarks);
+    return with(directory, environment, other);
   }
 
   /** Returns a workspace that reads other texts in place of some files, and shows no warnings. */
@@ -111,7 +145,20 @@ public final class Workspace {
     var other = new Workspace(directory, home, shipped, environment, options, _ -> {});
     other.settings = settings;
     other.supposed = files;
+    other.personal = personal;
     return other;
+  }
+
+  /** Returns a copy that shows no warnings. */
+  public Workspace silent() {
+    return supposing(supposed);
+  }
+
+  /** Like {@link #reading}, for the folder of the commit that the git agent has applied. */
+  public Workspace readingApplied(Path manifests) {
+    var other = new HashMap<>(options);
+    other.put(APPLIED_COMMIT, "");
+    return with(directory, environment, other).reading(manifests);
   }
 
   SupposedFiles supposed() {
@@ -204,10 +251,10 @@ public final class Workspace {
     return other || !isManifestFolder(folder) ? null : folder;
   }
 
-  /** Returns null if this user hasn't logged in. */
+  /** Returns what this workspace may use of the saved login; null if there is nothing. */
   public synchronized @Nullable SavedLogin login() {
     if (!loginRead) {
-      login = SavedLogin.read(this);
+      login = SavedLogin.usable(this);
       loginRead = true;
     }
     return login;

@@ -49,6 +49,9 @@ public record AgentState(
     List<AppliedCommit> reached) {
   private static final String DOCUMENT = "gitops";
 
+  /** Where earlier releases kept the {@link #confirmed} commit. */
+  private static final String FORMER_FIRST = "gitops-first";
+
   private static final int MOST_MINUTES = 15;
   private static final int MOST_REACHED = 50;
   private static final SyncStatus NONE =
@@ -130,7 +133,15 @@ public record AgentState(
 
   /** Reads the state of a cluster. */
   public static AgentState of(Store store) {
-    return of(store.read(DOCUMENT));
+    AgentState state = of(store.read(DOCUMENT));
+    Json former =
+        state.applied == null && state.confirmed() == null
+            ? store.read(FORMER_FIRST)
+            : Json.Null.NULL;
+    return former.isNull()
+        ? state
+        : state.confirming(
+            RecordCodec.COMMON.read(RequestedFields.CommitPart.class, former.asObject()));
   }
 
   private static AgentState of(Json stored) {
@@ -160,6 +171,34 @@ public record AgentState(
   /** Deletes the state when the cluster switches to another repository. */
   public static void forget(Store store) {
     store.change(DOCUMENT, _ -> Json.Null.NULL);
+    if (!store.read(FORMER_FIRST).isNull()) {
+      store.change(FORMER_FIRST, _ -> Json.Null.NULL);
+    }
+  }
+
+  /** Starts afresh, from the commit whose plan a person has confirmed. */
+  public static void begin(Store store, RequestedFields.CommitPart confirmed) {
+    NEW.confirming(confirmed).keep(store);
+  }
+
+  private AgentState confirming(RequestedFields.CommitPart first) {
+    var open =
+        new Remaining(new TreeSet<>(), new TreeSet<>(), first.fields().from(List.of(first)), null);
+    return new AgentState(
+        applied, accepted, seen, open, tries, tried, compared, outcome, status, reached);
+  }
+
+  /** Returns the commit that later ones are compared with until one is applied; otherwise null. */
+  @Nullable String confirmed() {
+    RequestedFields open = left.fields();
+    return applied != null || open == null || open.commits().isEmpty()
+        ? null
+        : open.commits().getFirst().commit();
+  }
+
+  /** Returns the fields that the applied or the {@link #confirmed} commit has yet to set. */
+  RequestedFields waiting() {
+    return applied == null ? left.requested() : requested();
   }
 
   /** Accepts a commit that the agent would not apply automatically. */
@@ -174,7 +213,7 @@ public record AgentState(
 
   /** Returns the fields that are still to be set, with the commits that ask for them. */
   public RequestedFields requested() {
-    RequestedFields open = left.requested();
+    RequestedFields open = confirmed() == null ? left.requested() : RequestedFields.NONE;
     // Earlier releases didn't record the commits.
     return left.fields() != null || open.isEmpty() || applied == null
         ? open

@@ -27,6 +27,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.MarkedNote;
@@ -34,6 +35,7 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Side;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
@@ -92,9 +94,10 @@ record CommitResult(
    * @param more further fields to retry
    */
   AgentState.Remaining left(RequestedFields wanted, RequestedFields more) {
-    RequestedFields open = guests(wanted).and(more);
+    Plan plan = unapplied();
+    RequestedFields open = guests(wanted, plan).and(more);
     for (ResourceKind<?> kind : ResourceKinds.planned()) {
-      open = kind.equals(ResourceKinds.GUESTS) ? open : open.and(objects(wanted, kind));
+      open = kind.equals(ResourceKinds.GUESTS) ? open : open.and(objects(wanted, kind, plan));
     }
     List<Answer> declined = now.reviewed().declined();
     return AgentState.Remaining.of(
@@ -106,8 +109,52 @@ record CommitResult(
                 declined.stream().map(one -> one.question().id()).toList()));
   }
 
-  private RequestedFields guests(RequestedFields wanted) {
+  /**
+   * True if a field was changed in Proxmox after the run had set it, or had found it as declared.
+   */
+  private boolean isOvertaken(Difference difference) {
+    return difference.side() == Side.PROXMOX
+        && !Set.of(GuestValues.POWER, Difference.EXISTENCE).contains(difference.field())
+        && outcome
+            .prepared()
+            .planned()
+            .plan()
+            .comparison()
+            .differences(difference.about().address())
+            .stream()
+            .noneMatch(earlier ->
+                earlier.side() == Side.PROXMOX && earlier.field().equals(difference.field()));
+  }
+
+  /**
+   * Returns the plan that verified the run, without the objects in which only manual changes are
+   * left.
+   */
+  private Plan unapplied() {
     Plan plan = now.plan();
+    RunResult run = outcome.run();
+    if (run == null) {
+      return plan;
+    }
+    Set<String> done = run.done();
+    List<String> reverts = new ArrayList<>();
+    for (Change change : plan.changes()) {
+      List<Difference> open =
+          plan.comparison().differences(change.about().address()).stream()
+              .filter(one -> !one.spared())
+              .toList();
+      if (!open.isEmpty()
+          && open.stream().allMatch(this::isOvertaken)
+          && outcome.prepared().planned().plan().steps().stream()
+              .filter(change::includes)
+              .allMatch(step -> done.contains(step.id()))) {
+        plan.steps().stream().filter(change::includes).forEach(step -> reverts.add(step.id()));
+      }
+    }
+    return reverts.isEmpty() ? plan : plan.without(reverts, List.of());
+  }
+
+  private RequestedFields guests(RequestedFields wanted, Plan plan) {
     var stuck = new TreeSet<Integer>();
     plan.obstacles().stream().map(Obstacle::vmid).filter(Objects::nonNull).forEach(stuck::add);
     for (UnreadPart unseen : plan.coverage().unseen()) {
@@ -148,8 +195,7 @@ record CommitResult(
         && window.opens() != null;
   }
 
-  private RequestedFields objects(RequestedFields wanted, ResourceKind<?> kind) {
-    Plan plan = now.plan();
+  private RequestedFields objects(RequestedFields wanted, ResourceKind<?> kind, Plan plan) {
     if (plan.coverage().unseen().stream()
         .map(one -> one.about().address())
         .anyMatch(one -> !one.isGuest() && ClusterCollections.find(one.kind()) == null)) {

@@ -1,18 +1,26 @@
 package pivm.gitops.agent;
 
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.edit.ManifestDifference;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.FieldSelection;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.rails.Hold;
 import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
+import pivm.gitops.git.Commit;
 
 /**
  * Finds what commits ask for, and turns it into requests. A commit asks for the fields that it
@@ -78,5 +86,36 @@ public final class CommitWork {
     return usual.isEmpty()
         ? null
         : manager.plan(request(usual.withCommitsOf(left), manager.workspace()));
+  }
+
+  /** Returns what the plan changes that a person confirms when the cluster begins to follow git. */
+  public static RequestedFields.CommitPart confirmed(
+      Commit commit, PreparedPlan shown, Workspace settings) {
+    RequestedFields all = everything(shown.planned().desired());
+    RequestedFields asked =
+        shown.request() instanceof Request.Reconcile part && part.isPartial()
+            ? part.requested()
+            : all;
+    RequestedFields left =
+        CommitResult.of(commit, false, new ApplyOutcome(shown, null, null), settings)
+            .left(asked, RequestedFields.NONE)
+            .fields();
+    // The first run looks at every guest, because it also records their entries.
+    var guests = new TreeMap<>(all.objects(ObjectKind.GUESTS));
+    guests.replaceAll((_, _) -> FieldSelection.of(List.of(GuestValues.RESTART)));
+    RequestedFields fields =
+        shown.request().isPartial()
+            ? RequestedFields.NONE
+            : RequestedFields.of(ObjectKind.GUESTS, guests)
+                .and(all.ofKind(ResourceKinds.IMAGES.object()));
+    if (left != null) {
+      SortedSet<Integer> free = left.guests();
+      free.removeIf(vmid -> {
+        Hold hold = shown.planned().request().activeHold(vmid);
+        return hold != null && hold.isManualChange();
+      });
+      fields = fields.and(left.withoutGuests()).and(left.ofGuests(free));
+    }
+    return new RequestedFields.CommitPart(commit.id(), fields);
   }
 }

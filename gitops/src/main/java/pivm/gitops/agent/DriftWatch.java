@@ -96,6 +96,7 @@ record DriftWatch(CommitRun runs, Store store) {
       corrected = corrected(manager);
       manager.books().share(planned.request(), Set.of());
       Workspace settings = runs.settings();
+      manager.changes().continueRecord(planned.inventory());
       HealthNotices.send(manager, planned.inventory(), ClusterName.notices(settings), "");
       promises = PromiseReport.read(manager, planned.inventory());
       differ = DriftLog.fields(planned.plan());

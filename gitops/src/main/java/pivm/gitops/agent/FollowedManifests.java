@@ -75,18 +75,13 @@ public final class FollowedManifests {
    * ones.
    */
   public static Workspace confirmed(Workspace settings, Store store) throws InterruptedException {
-    FirstCommit first = first(store);
-    return first == null ? shown(settings, store) : of(settings, first.commit()).workspace();
+    String first = AgentState.of(store).confirmed();
+    return first == null ? shown(settings, store) : of(settings, first).workspace();
   }
 
   /** Returns the fields of the {@link #confirmed} manifests that the agent has yet to set. */
   public static RequestedFields waiting(Store store) {
-    FirstCommit first = first(store);
-    return first == null ? AgentState.of(store).requested() : first.requested();
-  }
-
-  private static @Nullable FirstCommit first(Store store) {
-    return AgentState.of(store).applied() == null ? FirstCommit.of(store) : null;
+    return AgentState.of(store).waiting();
   }
 
   private static CommitWorkspace of(Workspace settings, @Nullable String applied)

@@ -257,8 +257,8 @@ public final class GitAgent {
       return state;
     }
     try {
-      FirstCommit first = state.applied() == null ? FirstCommit.of(store) : null;
-      String base = first == null ? state.applied() : first.commit();
+      String first = state.confirmed();
+      String base = first == null ? state.applied() : first;
       // A cluster that waits for others may start with an older commit than the confirmed one.
       CommitTree next = checks.next(head, rings.before().isEmpty() ? base : state.applied(), state);
       DesiredState now = next.declared();
@@ -271,7 +271,8 @@ public final class GitAgent {
       RequestedFields own =
           checks.touched(before, next, now, CommitWork.between(before, was, next, now));
       RequestedFields delta =
-          (first == null ? state.requested() : first.requested())
+          state
+              .waiting()
               .and(own)
               .and(checks.differences(new BegunCommits(store).since(state.applied()), next));
       AgentState held = runs.check(next, first == null ? was : null, now, state);

@@ -212,7 +212,7 @@ public final class GitProposals implements Proposals {
       if (manager != null) {
         SortedSet<Integer> waiting = preview.waiting(manager.context().store(), head).guests();
         for (ManifestChange change : changes) {
-          if (change instanceof ManifestChange.AsItRuns(var guests, _)) {
+          if (change instanceof ManifestChange.AsItRuns(var guests, _, _)) {
             refuseOutdated(guests, waiting);
           }
         }

@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.observed.ObservedChange;
+import pivm.engine.report.ObservedText;
 import pivm.engine.run.activity.OwnChange;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.RecordCodec.Adapter;
@@ -115,8 +117,32 @@ public record GuestReasons(
    * @param by the user who set the present value; empty if not recorded
    * @param editors if that user isn't known: those who edited the guest in ways that Proxmox
    *     doesn't record
+   * @param observed null if PIVM hasn't seen the value before it
    */
-  public record ManualEdit(@Nullable Instant at, List<String> by, List<String> editors) {}
+  public record ManualEdit(
+      @Nullable Instant at, List<String> by, List<String> editors, @Nullable Observed observed) {}
+
+  /**
+   * A change that was made between two readings.
+   *
+   * @param what the old and new value, in words and without free text
+   */
+  public record Observed(String id, Instant after, Instant seen, String what) {
+    /**
+     * @param field empty for all fields
+     */
+    static @Nullable Observed of(@Nullable ObservedChange change, String field) {
+      if (change == null) {
+        return null;
+      }
+      ObservedChange.Field own = change.field(field);
+      return new Observed(
+          change.id(),
+          change.after(),
+          change.seen(),
+          ObservedText.what(own == null ? change : change.with(List.of(own), null), false));
+    }
+  }
 
   /** The reasons as data. */
   public Json.Obj json() {

@@ -19,9 +19,10 @@ import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
+import pivm.engine.memory.observed.ObjectKey;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.manifest.schema.NearestName;
-import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
@@ -51,13 +52,15 @@ public record ObjectReasons(
    * @param field empty for the object as a whole
    * @param value null if Proxmox shows none
    * @param run the last run that changed it; null if there is none
+   * @param observed a later change in Proxmox; null if none is recorded
    */
   public record Field(
       String field,
       @Nullable String value,
       GuestReasons.@Nullable Declared declared,
       boolean manifestUnread,
-      @Nullable LastRun run) {}
+      @Nullable LastRun run,
+      GuestReasons.@Nullable Observed observed) {}
 
   /**
    * @param change as the run's journal has it
@@ -89,24 +92,34 @@ public record ObjectReasons(
     (exists ? differences.unread() : listing.unread())
         .forEach(one -> unknown.add(one.subject() + ": " + one.reason()));
     var manifest = new DeclaredReason(manager.workspace(), name, List::of, unknown);
+    List<ObservedChange> observed =
+        manager.changes().readAgain(new ObjectKey(name.kind().word(), name.id()));
     List<Field> fields = new ArrayList<>();
     for (String one :
         asked.isEmpty() && !differences.fields().isEmpty()
             ? differences.fields()
             : List.of(asked)) {
       String value = values.get(one);
+      LastRun run = lastRun(manager, name, one, unknown);
+      ObservedChange last =
+          observed.stream()
+              .filter(change -> one.isEmpty() || change.field(one) != null)
+              .filter(change -> run == null || change.seen().isAfter(run.at()))
+              .findFirst()
+              .orElse(null);
       fields.add(
           new Field(
               one,
               value == null ? null : RedactedValue.of(one, value),
               manifest.of(one),
               manifest.isUnreadable(),
-              lastRun(manager, name, one, unknown)));
+              run,
+              GuestReasons.Observed.of(last, one)));
     }
     return new ObjectReasons(
         name.toString(),
         (exists || listing.unread().isEmpty()) ? exists : null,
-        differences.changes().stream().map(Change::sentence).toList(),
+        differences.sentences(),
         fields,
         List.copyOf(unknown));
   }
@@ -175,7 +188,8 @@ public record ObjectReasons(
                       entry.history(),
                       entry.commit()),
               one.manifestUnread,
-              run == null ? null : new LastRun(run.run, run.at, run.by, change.apply(run.change))));
+              run == null ? null : new LastRun(run.run, run.at, run.by, change.apply(run.change)),
+              one.observed));
     }
     return new ObjectReasons(
         object, exists, differences.stream().map(change).toList(), shown, unknown);

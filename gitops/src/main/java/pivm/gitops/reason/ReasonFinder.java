@@ -13,9 +13,12 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.observed.Timeline;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.observed.ObjectKey;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -59,13 +62,25 @@ public final class ReasonFinder {
   private final ObservedGuest guest;
   private final Inventory seen;
   private final List<OwnChange> own;
+  private final List<ObservedChange> observed;
   private final Set<String> unknown = new LinkedHashSet<>();
 
   private ReasonFinder(ClusterManager manager, Inventory seen, ObservedGuest guest) {
     this.manager = manager;
     this.seen = seen;
     this.guest = guest;
-    this.own = OwnChange.of(new History(manager.context().store()), guest.vmid());
+    List<OwnChange> all = OwnChange.of(new History(manager.context().store()), guest.vmid());
+    this.own = new ArrayList<>(all);
+    manager.changes().record();
+    this.observed =
+        new ArrayList<>(manager.changes().of(ObjectKey.guest(guest.vmid()), seen.rights()));
+    // What came before the guest was created, by PIVM or not, is another guest's past.
+    all.stream()
+        .filter(one -> one.done() && one.action() == OwnChange.Action.CREATED)
+        .forEach(made -> observed.removeIf(one -> !one.seen().isAfter(made.at())));
+    observed.stream()
+        .filter(one -> one.action() == ObservedChange.Action.ADDED)
+        .forEach(made -> own.removeIf(one -> one.at().isBefore(made.seen())));
   }
 
   /**
@@ -125,9 +140,23 @@ public final class ReasonFinder {
             .map(run -> run == null ? recent : run.at())
             .min(Comparator.naturalOrder())
             .orElse(recent);
-    ClusterActivity activity =
-        ClusterActivity.since(
-            since, manager.connection().proxmox(), manager.context().shell(), seen);
+    Timeline timeline = manager.changes().timeline(since, seen);
+    ClusterActivity activity = timeline.logged();
+    // These have their authors now.
+    observed.removeIf(one -> !one.at().isBefore(since));
+    observed.addAll(0, timeline.of(ObjectKey.guest(guest.vmid())));
+    timeline.rows().stream()
+        .filter(row ->
+            row.earlier()
+                && row.vmid() == guest.vmid()
+                && row.run() == null
+                && row.observed() == null
+                && observed.isEmpty())
+        .filter(row ->
+            row.logged() != null
+                && row.logged().isTask("(qm|vz)destroy")
+                && !row.at().isAfter(manager.context().time().now()))
+        .forEach(end -> own.removeIf(one -> one.at().isBefore(end.at())));
     var reasons = new ArrayList<Reason>();
     var manifest = new DeclaredReason(manager.workspace(), guest.vmid(), guest.type(), unknown);
     for (String one : fields.isEmpty() ? latest(activity.entries()) : fields) {
@@ -137,6 +166,7 @@ public final class ReasonFinder {
           obstacle == null
               ? LastChange.of(guest, one, guest.value(one), own, activity.entries())
               : LastChange.recorded(guest, one, own, activity.entries());
+      last = last.with(observed, one);
       boolean recorded = last.run() != null && last.run().of(one) != null;
       if (typed && !named.isEmpty() && declared == null && !recorded && guest.value(one) == null) {
         requireField(one, named.getFirst());
@@ -225,6 +255,9 @@ public final class ReasonFinder {
         activityEntry.keys().forEach(key -> all.add(new Named(activityEntry.at(), key)));
       }
     }
+    observed.stream()
+        .filter(one -> one.action() == ObservedChange.Action.CHANGED)
+        .forEach(one -> one.fields().forEach(field -> all.add(new Named(one.at(), field.name()))));
     for (OwnChange one : own) {
       if (one.action() == OwnChange.Action.SET) {
         one.fields().keySet().stream()
@@ -252,7 +285,13 @@ public final class ReasonFinder {
             : null,
         declared,
         last.run() == null ? null : run(last.run(), field),
-        manual == null ? null : new ManualEdit(manual.at(), manual.by(), manual.editors()));
+        manual == null
+            ? null
+            : new ManualEdit(
+                manual.at(),
+                manual.by(),
+                manual.editors(),
+                GuestReasons.Observed.of(last.observed(), field)));
   }
 
   private static @Nullable String redacted(String field, @Nullable String value) {

@@ -8,6 +8,7 @@ import pivm.engine.memory.Run;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.report.DateText;
+import pivm.engine.report.ObservedText;
 import pivm.gitops.reason.GuestReasons.Declared;
 import pivm.gitops.reason.GuestReasons.ManualEdit;
 import pivm.gitops.reason.GuestReasons.Origin;
@@ -74,6 +75,12 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
                             foreign.apply(run.by()),
                             dates.moment(run.at()),
                             run.change())));
+    if (one.observed() != null) {
+      if (run == null) {
+        lines.clear();
+      }
+      lines.addFirst(observed(one.observed()));
+    }
     if (one.declared() != null) {
       lines.addAll(declared(one.declared()));
     } else if (!one.manifestUnread()) {
@@ -132,6 +139,9 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
               ? set
               : "Before that: " + Character.toLowerCase(set.charAt(0)) + set.substring(1));
     }
+    if (edit != null && edit.observed() != null) {
+      lines.add(observed(edit.observed()));
+    }
     if (edit == null && run == null) {
       lines.add(
           one.read() && one.value() == null && !one.field().isEmpty()
@@ -139,6 +149,15 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
               : "There is no record of a PIVM run or a user setting this value");
     }
     return lines;
+  }
+
+  private String observed(GuestReasons.Observed change) {
+    return "In Proxmox, change "
+        + change.id()
+        + ", "
+        + ObservedText.span(change.after(), change.seen(), dates)
+        + ": "
+        + change.what();
   }
 
   private String run(SetByRun run, String field) {

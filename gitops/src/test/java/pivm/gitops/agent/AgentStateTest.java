@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.store.FileStore;
+import pivm.proxmox.json.JsonText;
 
 class AgentStateTest {
   private static final Instant NOW = Instant.parse("2026-12-01T09:00:00Z");
@@ -96,5 +97,21 @@ class AgentStateTest {
     AgentState state = AgentState.of(new FileStore(folder)).with(status("Away."));
     SyncStatus again = SyncStatus.of(SyncStatus.State.WAITS, "Away.", NOW.plusSeconds(600));
     assertThat(state.with(again).status().since()).isEqualTo(NOW);
+  }
+
+  @Test
+  void theFirstCommitOfAnEarlierReleaseStaysConfirmed() {
+    var store = new FileStore(folder);
+    store.change(
+        "gitops-first",
+        _ ->
+            JsonText.read(
+                "{\"commit\": \"a1\", \"fields\": {\"kinds\": {\"guests\": {\"210\": {\"fields\": {\"memory\": [\"?\"]}}}}, \"commits\": []}}"));
+    AgentState.of(store).seeing("b2").keep(store);
+
+    assertThat(AgentState.of(store).confirmed()).isEqualTo("a1");
+    assertThat(FollowedManifests.waiting(store).ofGuest(210).has("memory")).isTrue();
+    AgentState.forget(store);
+    assertThat(AgentState.of(store).confirmed()).isNull();
   }
 }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param key null for the keys of the user's agent and configuration
  * @param hosts by node
  * @param others machines that are nodes, but it isn't known which
- * @param state a folder for the host keys that the cluster has named
+ * @param state a folder for the host keys and addresses that the cluster has named
+ * @param failsOver true to connect to the other nodes themselves while those machines are down
  */
 public record SshSettings(
     String program,
@@ -23,7 +24,8 @@ public record SshSettings(
     @Nullable Path key,
     Map<String, SshHost> hosts,
     List<SshHost> others,
-    Path state) {
+    Path state,
+    boolean failsOver) {
 
   /**
    * Returns the command that logs in, up to the remote command. Its options override the user's

@@ -2,12 +2,8 @@ package pivm.proxmox.command;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,8 +16,9 @@ import pivm.proxmox.command.NodeShell.Task;
 
 /**
  * Root on a cluster's nodes from another machine, through the system's ssh. It only connects to the
- * machines in its settings, and reaches the other nodes through one of those. No command runs
- * before a machine has shown which node of which cluster it is.
+ * machines in its settings, and reaches the other nodes through one of those, unless it {@linkplain
+ * SshSettings#failsOver fails over}. No command runs before a machine has shown which node of which
+ * cluster it is.
  */
 public final class SshShell implements NodeShell, AutoCloseable {
   /** Sshd locks out clients whose logins keep failing. */
@@ -30,20 +27,26 @@ public final class SshShell implements NodeShell, AutoCloseable {
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
   private static final int USUAL_PORT = 22;
 
-  /** A second name for each node's key, which no node can have. */
-  private static final String ANY_NODE = "_any";
+  /** Each node that doesn't answer costs a timeout. */
+  private static final int MOST_PEERS = 3;
 
   /**
    * A machine of the settings, and perhaps a node behind it.
    *
    * @param behind empty for the machine itself
+   * @param address that node's, if the machine is bypassed; otherwise null
    */
-  private record Route(SshHost host, String behind) {}
+  private record Route(SshHost host, String behind, @Nullable String address) {
+    Route(SshHost host, String behind) {
+      this(host, behind, null);
+    }
+  }
 
   private record Failure(IOException cause, long until) {}
 
   private final SshSettings settings;
   private final String authority;
+  private final KnownNodes nodes;
   private final Map<Route, SshConnection> connections = new ConcurrentHashMap<>();
   private final Map<Route, Failure> failures = new ConcurrentHashMap<>();
   private final Map<Route, ReentrantLock> logins = new ConcurrentHashMap<>();
@@ -55,6 +58,7 @@ public final class SshShell implements NodeShell, AutoCloseable {
   public SshShell(SshSettings settings, String authority) {
     this.settings = settings;
     this.authority = authority;
+    this.nodes = new KnownNodes(settings.state(), authority);
   }
 
   @Override
@@ -84,6 +88,9 @@ public final class SshShell implements NodeShell, AutoCloseable {
   public String route(String node) throws IOException, InterruptedException {
     var _ = to(node);
     Route route = Objects.requireNonNull(routes.get(node));
+    if (route.address() != null) {
+      return settings.user() + "@" + route.address();
+    }
     return (route.behind().isEmpty() ? settings.user() + "@" : "through ") + route.host();
   }
 
@@ -137,7 +144,38 @@ public final class SshShell implements NodeShell, AutoCloseable {
         problem = problem == null ? away : problem;
       }
     }
+    for (Route route : bypasses(node)) {
+      try {
+        SshConnection found = connection(route);
+        routes.put(route.behind(), route);
+        return found;
+      } catch (IOException away) {
+        // On another network, a stranger may have that address, so the first failure says more.
+      }
+    }
     throw problem == null ? new IOException("no ssh route to " + node) : problem;
+  }
+
+  /**
+   * Returns the routes around the machines that are down. None leads to such a machine itself,
+   * since that would hide a lock-out.
+   *
+   * @param node null for any
+   */
+  private List<Route> bypasses(@Nullable String node) {
+    return hosts()
+        .filter(host -> settings.failsOver() && isDown(host))
+        .flatMap(host ->
+            nodes.peers(host).entrySet().stream()
+                .map(peer -> new Route(host, peer.getKey(), peer.getValue())))
+        .filter(route -> node == null || node.equals(route.behind()))
+        .limit(MOST_PEERS)
+        .toList();
+  }
+
+  private boolean isDown(SshHost host) {
+    Failure last = failures.get(new Route(host, ""));
+    return last != null && !(last.cause() instanceof Refused);
   }
 
   private SshConnection connection(Route route) throws IOException, InterruptedException {
@@ -168,11 +206,13 @@ public final class SshShell implements NodeShell, AutoCloseable {
                   .map(Map.Entry::getKey)
                   .findFirst()
                   .orElse("");
-      SshConnection opened =
-          checked(
-              node, route, route.behind().isEmpty() ? direct(route.host(), node) : passing(route));
+      SshConnection opened = checked(node, route, open(route, node));
       connections.put(route, opened);
-      learn(opened);
+      failures.remove(route);
+      nodes.learnKeys(opened.identity());
+      if (route.behind().isEmpty()) {
+        nodes.learnPeers(route.host(), opened.identity());
+      }
       return opened;
     } catch (IOException failed) {
       boolean refused = failed instanceof Refused && !(failed instanceof SshErrors.UnknownHost);
@@ -203,15 +243,28 @@ public final class SshShell implements NodeShell, AutoCloseable {
             + "; correct the setting ssh.hosts");
   }
 
+  private SshConnection open(Route route, String node) throws IOException, InterruptedException {
+    if (route.address() == null) {
+      return route.behind().isEmpty() ? direct(route.host(), node) : passing(route);
+    }
+    // The user's configuration for the machine still chooses the key, port and jump host.
+    return SshConnection.open(
+        settings,
+        route.host(),
+        Stream.concat(pinned(node).stream(), Stream.of("-o", "HostName=" + route.address()))
+            .toList());
+  }
+
   private SshConnection direct(SshHost host, String node) throws IOException, InterruptedException {
     try {
       return SshConnection.open(settings, host, List.of());
     } catch (SshErrors.UnknownHost unknown) {
-      if (!Files.exists(hostKeys())) {
+      if (!Files.exists(nodes.hostKeys())) {
         throw unknown;
       }
       try {
-        return SshConnection.open(settings, host, pinned(node.isEmpty() ? ANY_NODE : node));
+        return SshConnection.open(
+            settings, host, pinned(node.isEmpty() ? KnownNodes.ANY_NODE : node));
       } catch (WrongMachine other) {
         throw unknown;
       }
@@ -232,8 +285,8 @@ public final class SshShell implements NodeShell, AutoCloseable {
     // Sudo hides the port from the node's own answer.
     int port = hop.identity().port() != 0 ? hop.identity().port() : route.host().port();
     var target = new SshHost(address, port == 0 ? USUAL_PORT : port);
-    if (!Files.exists(hostKeys())) {
-      learn(hop);
+    if (!Files.exists(nodes.hostKeys())) {
+      nodes.learnKeys(hop.identity());
     }
     try {
       return SshConnection.open(
@@ -265,34 +318,13 @@ public final class SshShell implements NodeShell, AutoCloseable {
         "-o",
         "HostKeyAlias=" + node,
         "-o",
-        "UserKnownHostsFile=\"" + hostKeys().toString().replace("%", "%%") + "\"",
+        "UserKnownHostsFile=\"" + nodes.hostKeys().toString().replace("%", "%%") + "\"",
         "-o",
         "GlobalKnownHostsFile=none",
         "-o",
         "UpdateHostKeys=no",
         "-o",
         "CheckHostIP=no");
-  }
-
-  private Path hostKeys() {
-    return settings
-        .state()
-        .resolve("known_hosts-" + authority.replace(":", "").toLowerCase(Locale.ROOT));
-  }
-
-  private void learn(SshConnection from) throws IOException {
-    String keys = from.identity().hostKeys().replaceAll("(?m)^(?=\\w)", ANY_NODE + ",");
-    if (!Files.exists(hostKeys()) || !Files.readString(hostKeys()).equals(keys)) {
-      Path draft =
-          Files.createTempFile(
-              Files.createDirectories(
-                  settings.state(),
-                  PosixFilePermissions.asFileAttribute(
-                      PosixFilePermissions.fromString("rwx------"))),
-              "keys",
-              "");
-      Files.move(Files.writeString(draft, keys), hostKeys(), StandardCopyOption.ATOMIC_MOVE);
-    }
   }
 
   @Override

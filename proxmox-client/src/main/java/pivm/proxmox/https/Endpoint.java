@@ -13,8 +13,14 @@ import org.jspecify.annotations.Nullable;
  *     authorities
  * @param ownNode the folder with the node's certificates, if the node is this machine. They count
  *     as pinned too, so that a renewal doesn't break the connection
+ * @param renewals what else is accepted, in place of the rule for empty fingerprints; null for
+ *     nothing
  */
-public record Endpoint(URI address, Set<CertificateFingerprint> trusted, @Nullable Path ownNode) {
+public record Endpoint(
+    URI address,
+    Set<CertificateFingerprint> trusted,
+    @Nullable Path ownNode,
+    @Nullable Renewals renewals) {
   private static final int PORT = 8006;
 
   public Endpoint {
@@ -27,6 +33,15 @@ public record Endpoint(URI address, Set<CertificateFingerprint> trusted, @Nullab
 
   public Endpoint(URI address, Set<CertificateFingerprint> trusted) {
     this(address, trusted, null);
+  }
+
+  public Endpoint(URI address, Set<CertificateFingerprint> trusted, @Nullable Path ownNode) {
+    this(address, trusted, ownNode, null);
+  }
+
+  /** Like a browser, omits the default port: a reverse proxy may compare the header literally. */
+  String hostHeader() {
+    return address.getPort() == 443 ? address.getHost() : address.getAuthority();
   }
 
   int port() {

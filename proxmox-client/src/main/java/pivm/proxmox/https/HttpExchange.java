@@ -35,7 +35,7 @@ final class HttpExchange {
     String target = body || form.isEmpty() ? path : path + "?" + form;
     // With a null scheme and host, the target isn't parsed again.
     var request = new BasicClassicHttpRequest(call.method().name(), null, null, target);
-    request.addHeader("Host", endpoint.address().getAuthority());
+    request.addHeader("Host", endpoint.hostHeader());
     request.addHeader("Accept", "application/json");
     if (body) {
       var entity = new StringEntity(form, ContentType.APPLICATION_FORM_URLENCODED);
@@ -48,7 +48,7 @@ final class HttpExchange {
 
   static ClassicHttpRequest request(Endpoint endpoint, ApiCall call, MultipartEntity body) {
     var request = new BasicClassicHttpRequest("POST", "/api2/json" + UrlEncoding.path(call.path()));
-    request.addHeader("Host", endpoint.address().getAuthority());
+    request.addHeader("Host", endpoint.hostHeader());
     request.addHeader("Accept", "application/json");
     request.addHeader("Content-Type", body.getContentType());
     request.addHeader("Content-Length", Long.toString(body.getContentLength()));

@@ -2,7 +2,6 @@ package pivm.proxmox.https;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import pivm.proxmox.OpenConnections;
@@ -14,7 +13,7 @@ import pivm.proxmox.OpenConnections;
 final class NodeRoute implements AutoCloseable {
   private final HttpsSettings settings;
   private final List<ConnectionPool> nodes = new CopyOnWriteArrayList<>();
-  private final Map<Set<CertificateFingerprint>, TlsConnector> trust = new ConcurrentHashMap<>();
+
   private final Map<OpenConnections.Reservation, ConnectionPool> reserved =
       new ConcurrentHashMap<>();
   private final int named;
@@ -27,11 +26,7 @@ final class NodeRoute implements AutoCloseable {
   }
 
   private void add(Endpoint endpoint) {
-    TlsConnector tls =
-        endpoint.ownNode() == null
-            ? trust.computeIfAbsent(endpoint.trusted(), pins -> new TlsConnector(pins, null))
-            : new TlsConnector(endpoint.trusted(), endpoint.ownNode());
-    nodes.add(new ConnectionPool(endpoint, tls, settings));
+    nodes.add(new ConnectionPool(endpoint, new TlsConnector(endpoint), settings));
   }
 
   /**

@@ -22,9 +22,7 @@ public final class StaticFiles {
    */
   public static byte[] read(HttpsSettings settings, String path) throws IOException {
     Endpoint endpoint = settings.endpoints().getFirst();
-    try (var connections =
-        new ConnectionPool(
-            endpoint, new TlsConnector(endpoint.trusted(), endpoint.ownNode()), settings)) {
+    try (var connections = new ConnectionPool(endpoint, new TlsConnector(endpoint), settings)) {
       ConnectionPool.Connection connection = connections.open();
       connection.until(Deadline.in(settings.callTimeout()));
       try {

@@ -1,29 +1,20 @@
 package pivm.proxmox.https;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ProxmoxException;
 
@@ -69,6 +60,7 @@ public final class TlsConnector {
 
   private final Set<CertificateFingerprint> pinned;
   private final @Nullable Path ownNode;
+  private final @Nullable Renewals renewals;
   private final ReentrantLock lock = new ReentrantLock();
   private @Nullable SSLSocketFactory cachedFactory;
 
@@ -76,9 +68,10 @@ public final class TlsConnector {
    * The constructor is cheap: Java's TLS classes aren't loaded until the first connection is
    * opened.
    */
-  TlsConnector(Set<CertificateFingerprint> pinned, @Nullable Path ownNode) {
-    this.ownNode = ownNode;
-    this.pinned = pinned;
+  TlsConnector(Endpoint endpoint) {
+    this.ownNode = endpoint.ownNode();
+    this.pinned = endpoint.trusted();
+    this.renewals = endpoint.renewals();
   }
 
   /**
@@ -88,7 +81,7 @@ public final class TlsConnector {
   SSLSocket wrap(Socket plain, String host, int port, boolean quick) throws IOException {
     var socket = (SSLSocket) factory().createSocket(plain, host, port, true);
     SSLParameters parameters = socket.getSSLParameters();
-    if (pinned.isEmpty()) {
+    if (pinned.isEmpty() || renewals != null) {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
     }
     if (quick) {
@@ -138,8 +131,8 @@ public final class TlsConnector {
       SSLSocketFactory factory = cachedFactory;
       if (factory == null) {
         factory =
-            pinned.isEmpty() || ownNode != null
-                ? context(pinned, ownNode).getSocketFactory()
+            pinned.isEmpty() || ownNode != null || renewals != null
+                ? context(new ServerTrust(pinned, ownNode, renewals)).getSocketFactory()
                 : PINNED.computeIfAbsent(pinned, pins -> context(pins).getSocketFactory());
         cachedFactory = factory;
       }
@@ -156,168 +149,17 @@ public final class TlsConnector {
    *     trusted authorities
    */
   public static SSLContext context(Set<CertificateFingerprint> pinned) {
-    return context(pinned, null);
+    return context(new ServerTrust(pinned, null, null));
   }
 
-  private static SSLContext context(Set<CertificateFingerprint> pinned, @Nullable Path ownNode) {
+  private static SSLContext context(ServerTrust trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      TrustManager trust =
-          pinned.isEmpty() ? new Trusted(systemTrust()) : new Pinned(pinned, ownNode);
+
       context.init(null, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException broken) {
       throw new IllegalStateException("this Java runtime cannot make TLS connections", broken);
-    }
-  }
-
-  private static X509ExtendedTrustManager systemTrust() throws GeneralSecurityException {
-    TrustManagerFactory factory =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init((KeyStore) null);
-    for (TrustManager manager : factory.getTrustManagers()) {
-      if (manager instanceof X509ExtendedTrustManager extended) {
-        return extended;
-      }
-    }
-    throw new GeneralSecurityException("the Java runtime has no trust store");
-  }
-
-  /** Verifies servers only: this client has no certificate and accepts no connections. */
-  private abstract static class ServerTrust extends X509ExtendedTrustManager {
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-        throws CertificateException {
-      throw new CertificateException("no clients are expected");
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-        throws CertificateException {
-      throw new CertificateException("no clients are expected");
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type)
-        throws CertificateException {
-      throw new CertificateException("no clients are expected");
-    }
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return new X509Certificate[0];
-    }
-  }
-
-  /** Accepts only certificates with a pinned fingerprint, regardless of names and issuers. */
-  private static final class Pinned extends ServerTrust {
-    private final Set<CertificateFingerprint> expected;
-
-    private final @Nullable Path ownNode;
-
-    Pinned(Set<CertificateFingerprint> expected, @Nullable Path ownNode) {
-      this.expected = expected;
-      this.ownNode = ownNode;
-    }
-
-    private boolean isOwn(X509Certificate shown, String name) {
-      if (ownNode == null) {
-        return false;
-      }
-      try (InputStream file = Files.newInputStream(ownNode.resolve(name))) {
-        return shown.equals(CertificateFactory.getInstance("X.509").generateCertificate(file));
-      } catch (IOException | CertificateException none) {
-        return false;
-      }
-    }
-
-    private void check(X509Certificate[] chain) throws CertificateException {
-      CertificateFingerprint actual = CertificateFingerprint.of(chain[0]);
-      if (!expected.contains(actual)
-          && ClusterEndpoints.CERTIFICATES.stream().noneMatch(name -> isOwn(chain[0], name))) {
-        List<String> trusted =
-            expected.stream().map(CertificateFingerprint::text).sorted().toList();
-        throw new NotTrusted(
-            "the certificate has the fingerprint "
-                + actual
-                + ", not the pinned "
-                + String.join(" or ", trusted)
-                + ". If the node's certificate was renewed, verify the new fingerprint with 'pvenode cert info' on the node and pin it. If it wasn't renewed, another machine may be impersonating the node",
-            new ProxmoxException.Certificate(actual.text(), trusted),
-            null);
-      }
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
-        throws CertificateException {
-      check(chain);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-        throws CertificateException {
-      check(chain);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type)
-        throws CertificateException {
-      check(chain);
-    }
-  }
-
-  /**
-   * Uses this machine's trusted authorities. If a certificate isn't trusted, the error message
-   * contains its fingerprint, so that the user can pin it.
-   */
-  private static final class Trusted extends ServerTrust {
-    private final X509ExtendedTrustManager system;
-
-    Trusted(X509ExtendedTrustManager system) {
-      this.system = system;
-    }
-
-    private static CertificateException refused(X509Certificate[] chain, CertificateException why) {
-      return new NotTrusted(
-          "this machine does not trust the certificate ("
-              + why.getMessage()
-              + "). Its SHA-256 fingerprint is "
-              + CertificateFingerprint.of(chain[0])
-              + ": compare it with the output of 'pvenode cert info' on the node and pin it, or install a"
-              + " certificate that this machine trusts",
-          new ProxmoxException.Certificate(CertificateFingerprint.of(chain[0]).text(), List.of()),
-          why);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
-        throws CertificateException {
-      try {
-        system.checkServerTrusted(chain, type, socket);
-      } catch (CertificateException why) {
-        throw refused(chain, why);
-      }
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-        throws CertificateException {
-      try {
-        system.checkServerTrusted(chain, type, engine);
-      } catch (CertificateException why) {
-        throw refused(chain, why);
-      }
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type)
-        throws CertificateException {
-      try {
-        system.checkServerTrusted(chain, type);
-      } catch (CertificateException why) {
-        throw refused(chain, why);
-      }
     }
   }
 }

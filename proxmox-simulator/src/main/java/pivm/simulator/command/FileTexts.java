@@ -14,6 +14,7 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.schema.Privileges;
 import pivm.simulator.state.Access;
 import pivm.simulator.state.Cluster;
+import pivm.simulator.state.Guest;
 import pivm.simulator.state.User;
 
 /** Generates all of the cluster's files except for the guest configurations. */
@@ -220,14 +221,21 @@ final class FileTexts {
     return out.toString();
   }
 
+  /** Changes when a guest's configuration is written (pve-cluster, src/pmxcfs/status.c). */
+  private static int version(Guest guest) {
+    return guest.config().digest().hashCode() & 0xfffff;
+  }
+
   private static String guests(Cluster cluster) {
-    var out = new StringBuilder("{\n\"version\": ").append(cluster.changes());
+    var out =
+        new StringBuilder("{\n\"version\": ")
+            .append(cluster.guests().stream().mapToLong(FileTexts::version).sum());
     List<String> lines = new ArrayList<>();
     for (var guest : cluster.guests()) {
       lines.add(
           String.format(
               "\"%d\": { \"node\": \"%s\", \"type\": \"%s\", \"version\": %d }",
-              guest.vmid(), guest.node(), guest.kind().word(), guest.vmid()));
+              guest.vmid(), guest.node(), guest.kind().word(), version(guest)));
     }
     if (!lines.isEmpty()) {
       out.append(",\n\"ids\": {\n").append(String.join(",\n", lines)).append('}');

@@ -93,8 +93,17 @@ public final class SimulatorServer implements AutoCloseable {
    * @throws IOException if the address can't be used
    */
   public static SimulatorServer start(Options options, Site site) throws IOException {
+    return start(options, site, null);
+  }
+
+  /**
+   * @param given the certificate to present; null for a new one
+   */
+  public static SimulatorServer start(Options options, Site site, @Nullable Certificate given)
+      throws IOException {
     try {
-      var certificate = options.tls() ? Certificate.selfSigned("pve-simulator") : null;
+      var certificate =
+          given == null && options.tls() ? Certificate.selfSigned("pve-simulator") : given;
       return new SimulatorServer(
           listening(options, site, certificate == null ? null : certificate.context()),
           options.tls(),

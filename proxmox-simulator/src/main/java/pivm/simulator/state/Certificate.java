@@ -25,20 +25,23 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A self-signed certificate, generated at each start with a minimal DER encoder. It has a 2048-bit
- * RSA key, like a real node's (pve-cluster, src/PVE/Cluster/Setup.pm).
+ * A certificate, generated at each start with a minimal DER encoder. It has a 2048-bit RSA key,
+ * like a real node's (pve-cluster, src/PVE/Cluster/Setup.pm).
  */
 public final class Certificate {
   private static final byte[] RSA_WITH_SHA256 =
       HexFormat.of().parseHex("300d06092a864886f70d01010b0500");
   private static final byte[] COMMON_NAME = HexFormat.of().parseHex("0603550403");
   private static final byte[] ALTERNATIVE_NAMES = HexFormat.of().parseHex("0603551d11");
+  private static final byte[] IS_AUTHORITY =
+      HexFormat.of().parseHex("300c0603551d13040530030101ff");
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
@@ -69,31 +72,51 @@ public final class Certificate {
         names.getFirst(), sequence(names.stream().map(Certificate::domain).toArray(byte[][]::new)));
   }
 
+  /** Returns an authority with a key of its own. */
+  public static Certificate authority(String name) throws GeneralSecurityException {
+    var generator = KeyPairGenerator.getInstance("RSA");
+    generator.initialize(KEY_BITS);
+    return signed(name, IS_AUTHORITY, generator.generateKeyPair(), null);
+  }
+
+  /** Returns a certificate that this authority has signed for a host name. */
+  public Certificate issue(String name) throws GeneralSecurityException {
+    return signed(name, named(sequence(domain(name))), key(), this);
+  }
+
   private static byte[] domain(String name) {
     return tagged(0x82, name.getBytes(StandardCharsets.US_ASCII));
   }
 
   private static Certificate signed(String host, byte[] alternatives)
       throws GeneralSecurityException {
-    KeyPair keys = key();
+    return signed(host, named(alternatives), key(), null);
+  }
+
+  private static byte[] named(byte[] alternatives) {
+    return sequence(ALTERNATIVE_NAMES, tagged(0x04, alternatives));
+  }
+
+  private static Certificate signed(
+      String host, byte[] extension, KeyPair keys, @Nullable Certificate issuer)
+      throws GeneralSecurityException {
     byte[] name = sequence(set(sequence(COMMON_NAME, text(host))));
     Instant now = Instant.now();
     byte[] validity =
         sequence(time(now.minus(Duration.ofDays(1))), time(now.plus(Duration.ofDays(3650))));
-    byte[] extensions =
-        tagged(0xa3, sequence(sequence(ALTERNATIVE_NAMES, tagged(0x04, alternatives))));
+    byte[] extensions = tagged(0xa3, sequence(extension));
     byte[] body =
         sequence(
             tagged(0xa0, tagged(0x02, new byte[] {2})),
             tagged(0x02, BigInteger.valueOf(now.toEpochMilli()).toByteArray()),
             RSA_WITH_SHA256,
-            name,
+            issuer == null ? name : issuer.certificate.getSubjectX500Principal().getEncoded(),
             validity,
             name,
             keys.getPublic().getEncoded(),
             extensions);
     var signature = Signature.getInstance("SHA256withRSA");
-    signature.initSign(keys.getPrivate());
+    signature.initSign((issuer == null ? keys : Objects.requireNonNull(issuer.keys)).getPrivate());
     signature.update(body);
     byte[] signed = concat(new byte[] {0}, signature.sign());
     byte[] encoded = sequence(body, RSA_WITH_SHA256, tagged(0x03, signed));

@@ -96,6 +96,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   private final ClusterIndex index;
   private final RunStarter starter;
   private final MaintenanceTimer timer;
+  private final ChangeWatch watch;
   private final PlanApi plans;
   private final RunApi runs;
   private final ClusterSearch finder;
@@ -147,6 +148,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     this.proposals = new ProposalApi(visitors, cache, index);
     this.starter = new RunStarter(managers, cache, tracker, proposals, visitors);
     this.timer = new MaintenanceTimer(cache, starter, time);
+    this.watch = new ChangeWatch(cache);
     this.plans =
         new PlanApi(
             managers,
@@ -266,6 +268,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
       cache.begin();
     }
     timer.begin(() -> shared == null || shared.isOwn());
+    watch.begin(() -> shared == null || shared.isOwn());
   }
 
   @Override
@@ -589,6 +592,11 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
     timer.tick();
   }
 
+  /** Records what has changed in Proxmox, without waiting for the next regular reading. */
+  public void recordChanges() throws InterruptedException {
+    watch.tick();
+  }
+
   /** True while a run started from the web page is in progress or is being verified. */
   public boolean isApplying() {
     return starter.isBusy();
@@ -598,6 +606,7 @@ public final class ClusterApi implements ClusterService, ErrorFilter, AutoClosea
   @Override
   public void close() {
     timer.close();
+    watch.close();
     starter.close();
     cache.close();
   }

@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.observed.PrecedingChanges;
 import pivm.engine.manager.query.ClusterQueries;
 import pivm.engine.manager.query.PromiseReport;
 import pivm.engine.manager.query.Visibility;
@@ -22,7 +23,9 @@ import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TroubleText;
+import pivm.engine.store.observed.ChangeLog;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TimeSource;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.Overview.NodeView;
@@ -112,13 +115,22 @@ record ClusterRisks(ClusterCache cache, GuestOverview overview, AccessRights rig
 
   private List<ClusterHealth.Risk> risks(@Nullable NodeConditions conditions) {
     ClusterCache.View view = overview.view();
-    return ClusterHealth.of(
-            view.planned().inventory(),
-            this::withConfigs,
-            view.limits(),
-            conditions == null ? NodeConditions.none() : conditions,
-            view.dates().now())
-        .risks();
+    Inventory seen = view.planned().inventory();
+    List<ClusterHealth.Risk> risks =
+        ClusterHealth.of(
+                seen,
+                this::withConfigs,
+                view.limits(),
+                conditions == null ? NodeConditions.none() : conditions,
+                view.dates().now())
+            .risks();
+    var preceding = new PrecedingChanges(view.store(), seen, rights, TimeSource.system().now());
+    return cache.databaseAway() != null || !preceding.concern(risks)
+        ? risks
+        : cache.keep(
+            List.of(risks, rights, new ChangeLog(view.store()).version()),
+            FRESH,
+            () -> preceding.addedTo(risks));
   }
 
   /** The map reports an unreachable cluster itself, and must still be shown. */

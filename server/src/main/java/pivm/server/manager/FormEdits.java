@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.edit.FirewallAdoption;
+import pivm.engine.manager.keep.UnappliedEdits;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.NewGuestFields;
 import pivm.engine.manager.order.NewestManifests;
@@ -120,7 +121,12 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
                                   ? Edit.Verb.UPDATE_GIT
                                   : Edit.Verb.IGNORE))));
       case FIREWALL -> firewall(overview, rights, request);
-      case AS_IT_RUNS -> List.of(new ManifestChange.AsItRuns(one));
+      case AS_IT_RUNS ->
+          List.of(
+              new ManifestChange.AsItRuns(
+                  one,
+                  false,
+                  manifests.read(manager -> UnappliedEdits.of(manager, List.of(), one).rest())));
       case IGNORE -> List.of(new ManifestChange.Ignore(one, differing(overview, request.vmid())));
       case IMPORT -> List.of(new ManifestChange.AsItRuns(undeclared(overview, rights)));
     };
@@ -225,7 +231,7 @@ record FormEdits(ClusterCache cache, NewestManifests manifests) {
           (request.kind() == Kind.ADD_OBJECT && edit.fields().isEmpty() ? "Add " : "")
               + PreparedPlan.words(edit).replaceFirst(": ?$", "");
       case ManifestChange.AddGuest _ -> "Add " + name;
-      case ManifestChange.AsItRuns(var guests, _) ->
+      case ManifestChange.AsItRuns(var guests, _, _) ->
           request.kind() == Kind.IMPORT
               ? "Import " + CountedNouns.of(guests.size(), "guest")
               : name + " as it runs";

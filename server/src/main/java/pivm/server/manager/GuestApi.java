@@ -125,7 +125,7 @@ final class GuestApi implements GuestService {
     Details details = details(view, line);
     DesiredGuest entry = view.planned().desired().guest(vmid);
     List<RunLine> history = RunIndex.forGuest(view.store(), vmid, MOST_RUNS).seenBy(rights);
-    List<GuestView.Field> fields = GuestFields.of(details.guest(), entry, view.report().changes());
+    List<GuestView.Field> fields = GuestFields.of(details.guest(), entry, view.report());
     RehearsalResult rehearsal = new RehearsalRecords(view.store()).of(details.guest());
     var offers = new GuestOffers(view, rights);
     return new GuestView(
@@ -238,8 +238,8 @@ final class GuestApi implements GuestService {
             guest,
             entry,
             changes.stream().anyMatch(one -> Objects.equals(one.vmid(), guest.vmid()))
-                ? changes
-                : view.report().changes());
+                ? view.next().report()
+                : view.report());
     return new GuestView.Requested(
         fields.stream().filter(GuestView.Field::differs).map(GuestView.Field::name).toList(),
         decline == null

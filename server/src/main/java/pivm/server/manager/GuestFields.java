@@ -2,8 +2,10 @@ package pivm.server.manager;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -13,11 +15,12 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
-import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FirewallDiff;
+import pivm.engine.model.plan.Side;
+import pivm.engine.report.plan.PlanReport;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 import pivm.server.service.GuestView.Field;
@@ -34,6 +37,7 @@ final class GuestFields {
 
   private final @Nullable GuestConfig config;
   private final SequencedMap<String, Field> fields = new TreeMap<>();
+  private final Map<String, Side> sides = new HashMap<>();
 
   private GuestFields(@Nullable GuestConfig config) {
     this.config = config;
@@ -42,23 +46,26 @@ final class GuestFields {
   /**
    * Returns the declared fields, or all of its current fields if the guest isn't in any manifest.
    *
-   * @param changes the changes in the whole plan
+   * @param plan the whole plan
    */
-  static List<Field> of(ObservedGuest guest, @Nullable DesiredGuest entry, List<Change> changes) {
+  static List<Field> of(ObservedGuest guest, @Nullable DesiredGuest entry, PlanReport plan) {
     var all = new GuestFields(guest.config());
     if (entry == null) {
       all.everything();
     } else {
       all.declared(guest, entry);
-      changes.stream()
+      plan.changes().stream()
           .filter(change -> Objects.equals(change.vmid(), guest.vmid()))
           .filter(change -> change.action() != ChangeAction.DESTROY)
-          .flatMap(change -> change.compared().stream())
-          .forEach(all::differing);
+          .forEach(change ->
+              change
+                  .compared()
+                  .forEach(field ->
+                      all.differing(field, plan.coverage().comparison().side(change, field))));
     }
     if (guest.config() == null) {
       // The configuration could not be read.
-      all.fields.replaceAll((name, one) -> new Field(name, one.git(), "not known", false));
+      all.fields.replaceAll((name, one) -> new Field(name, one.git(), "not known", false, null));
     }
     List<Field> sorted = new ArrayList<>(all.fields.values());
     sorted.sort(
@@ -110,9 +117,9 @@ final class GuestFields {
   }
 
   /** If only part of a value differs, such as {@code net0.tag}, the key's whole value is shown. */
-  private void differing(FieldChange field) {
+  private void differing(FieldChange field, Side side) {
     if (FirewallDiff.has(field)) {
-      put(DeclaredFirewall.FIELD, "other lines, as in the plan", "differs", true);
+      differing(DeclaredFirewall.FIELD, "other lines, as in the plan", "differs", side);
       return;
     }
     String key = field.path().replaceFirst("\\..*", "");
@@ -125,7 +132,12 @@ final class GuestFields {
         config != null && config.pending().containsKey(key)
             ? waiting(config, key)
             : wholeField || actual == null ? value(field, field.from()) : shown(key, actual);
-    put(name, git, now, true);
+    differing(name, git, now, side);
+  }
+
+  private void differing(String name, String git, String actual, Side side) {
+    Side all = sides.merge(name, side, Side::and);
+    fields.put(name, new Field(name, git, actual, true, all == Side.UNKNOWN ? null : all.shown()));
   }
 
   /** {@code 2048 MiB, after a restart 4096 MiB}. */
@@ -147,7 +159,7 @@ final class GuestFields {
   }
 
   private void put(String name, String git, String actual, boolean differs) {
-    fields.put(name, new Field(name, git, actual, differs));
+    fields.put(name, new Field(name, git, actual, differs, null));
   }
 
   /** Returns fields of the guest that no manifest mentions. */

@@ -90,7 +90,7 @@ record ObjectApi(ClusterCache cache, AccessRights rights) {
         view.report().changes().stream()
             .filter(one ->
                 one.vmid() == null
-                    && one.action() != ChangeAction.REPORT
+                    && (one.action() != ChangeAction.REPORT || one.keeps())
                     && one.action() != ChangeAction.PENDING
                     && new Visibility(rights).sees(one.about().address()))
             .limit(MOST)

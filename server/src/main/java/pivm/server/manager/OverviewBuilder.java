@@ -255,7 +255,8 @@ record OverviewBuilder(
   private static void addOtherObjects(ClusterHeadline headline, ClusterCache.View view) {
     long objects =
         view.report().changes().stream()
-            .filter(one -> one.vmid() == null && one.action() != ChangeAction.REPORT)
+            .filter(
+                one -> one.vmid() == null && (one.action() != ChangeAction.REPORT || one.keeps()))
             .count();
     if (objects > 0) {
       headline.add(
@@ -417,8 +418,7 @@ record OverviewBuilder(
     ObservedGuest guest = view.planned().inventory().guest(vmid);
     return guest == null
         ? List.of()
-        : GuestFields.of(guest, view.planned().desired().guest(vmid), view.report().changes())
-            .stream()
+        : GuestFields.of(guest, view.planned().desired().guest(vmid), view.report()).stream()
             .filter(Field::differs)
             .toList();
   }

@@ -113,9 +113,12 @@ final class GuestConfiguration {
         field.name(),
         field.differs()
             ? Html.of(
-                "<strong>{}</strong><small>git: {}</small>",
+                "<strong>{}</strong><small>git: {}</small>{}",
                 folding(field.actual()),
-                folding(field.git()))
+                folding(field.git()),
+                field.changedIn() == null
+                    ? Html.NONE
+                    : Html.of("<small>changed in {}</small>", field.changedIn()))
             : folding(field.actual()),
         why.text(),
         why.since());

@@ -8,12 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.action.Action;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.proxmox.TimeSource;
 import pivm.server.service.CommitLine;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
 import pivm.server.service.HistoryView.Manual;
+import pivm.server.service.PageRequest;
 import pivm.server.service.RunLine;
 import pivm.server.service.RunLine.Result;
 
@@ -169,7 +171,12 @@ public final class HistoryPage {
             ? one.what()
             : Html.of("<a href=\"/guests/{}\">{}</a>", one.vmid(), one.what()),
         one.by(),
-        one.failed() ? "failed" : "");
+        one.undo().isEmpty()
+            ? (one.failed() ? "failed" : "")
+            : Html.of(
+                "<a href=\"{}\" aria-label=\"Undo {}\">Undo</a>",
+                PageRequestForm.address(new PageRequest(Action.UNDO, one.undo(), "")),
+                one.what()));
   }
 
   private static Html notes(HistoryView seen, int lines) {

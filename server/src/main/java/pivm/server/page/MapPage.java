@@ -262,7 +262,7 @@ public final class MapPage {
                     "{} <strong>{}</strong><small class=\"soft\">git: {}</small>",
                     field.name(),
                     field.actual(),
-                    field.git()))
+                    field.declared()))
             .toList();
     return Html.of(
         """

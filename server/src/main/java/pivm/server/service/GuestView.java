@@ -75,8 +75,15 @@ public record GuestView(
    *
    * @param git the declared value; empty if the guest isn't in any manifest
    * @param actual the value in Proxmox
+   * @param changedIn null if the side isn't known, or nothing differs
    */
-  public record Field(String name, String git, String actual, boolean differs) {}
+  public record Field(
+      String name, String git, String actual, boolean differs, @Nullable String changedIn) {
+    /** Returns the declared value, followed by the side that has changed. */
+    public String declared() {
+      return changedIn == null ? git : git + " (changed in " + changedIn + ")";
+    }
+  }
 
   /**
    * A change that a commit asks for, or that a user has declined.

@@ -29,8 +29,9 @@ public record HistoryView(
    * A change that was made without PIVM.
    *
    * @param vmid 0 if it concerns no guest
+   * @param undo the id of the observed change; empty unless the user can undo it
    */
-  public record Manual(Instant at, String by, int vmid, String what, boolean failed) {}
+  public record Manual(Instant at, String by, int vmid, String what, boolean failed, String undo) {}
 
   /** A time. */
   public record Span(Instant from, Instant to) {}

@@ -240,6 +240,10 @@ public final class ClusterCollection {
     return this;
   }
 
+  public Set<String> detailFields() {
+    return Collections.unmodifiableSet(details);
+  }
+
   /** Lists fields whose changes don't outdate a plan that leaves them alone. */
   public ClusterCollection changesByItself(String... names) {
     changesByItself.addAll(List.of(names));

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -12,10 +13,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Notes;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.read.ReadManifest;
+import pivm.engine.model.plan.RequestedFields;
 import pivm.proxmox.json.Json;
 
 /**
@@ -158,6 +162,20 @@ public final class CollectionImport {
    */
   public static String into(
       ClusterCollection row, String text, List<Json.Obj> entries, boolean update) {
+    return into(row, text, entries, update, ImportedFields.ALL);
+  }
+
+  /** Variant that only takes some objects and fields. */
+  public static String into(
+      ClusterCollection row,
+      String text,
+      List<Json.Obj> found,
+      boolean update,
+      ImportedFields fields) {
+    List<Json.Obj> entries =
+        found.stream()
+            .filter(entry -> !fields.of(row.kind(), entry.text("id", "")).wanted().isEmpty())
+            .toList();
     DesiredObjects declared = read(row, text);
     List<Json.Obj> added =
         entries.stream()
@@ -180,7 +198,7 @@ public final class CollectionImport {
             });
       }
     }
-    if (!added.isEmpty() && declared.isEmpty()) {
+    if (!added.isEmpty() && declared.isEmpty() && fields.wanted().hasAll(row.kind())) {
       edited.reportOthers();
     }
     // The manifest's defaults also apply to new entries, and may differ from the objects' actual
@@ -190,7 +208,23 @@ public final class CollectionImport {
       DesiredObject object = Objects.requireNonNull(now.entry(row, entry.text("id", "")));
       SortedMap<String, String> values = row.values(entry);
       values.putAll(row.rules().implied(object.id(), values));
+      ImportedFields.OfObject adopted = fields.of(row.kind(), entry.text("id", ""));
+      for (String name :
+          adopted.completes() && edited.has(object.id())
+              ? plainValues(row, object.id(), row.values(declarable(entry))).keySet()
+              : Set.<String>of()) {
+        if (entry.has(name)
+            && adopted.takes(name)
+            && !object.settings().containsKey(name)
+            && !object.ignored().contains(name)
+            && !added.contains(entry)) {
+          edited.set(object.id(), name, entry.get(name));
+        }
+      }
       for (var setting : object.without(row, object.ignored()).settings().entrySet()) {
+        if (!adopted.takes(setting.getKey())) {
+          continue;
+        }
         if (entry.members().get(setting.getKey()) instanceof Json.Null) {
           // Any declared value would overwrite the one that was left out.
           edited.unset(object.id(), setting.getKey());
@@ -206,15 +240,63 @@ public final class CollectionImport {
               value == null || entry.has(setting.getKey())
                   ? entry.get(setting.getKey())
                   : row.field(setting.getKey()).written(value);
+          Set<String> kept = adopted.kept().parts(setting.getKey());
+          if (!kept.isEmpty()
+              && new RequestedObjects(row, RequestedFields.ALL)
+                      .partly(setting.getKey(), setting.getValue(), kept, values)
+                  instanceof Setting.Value(String mixed)) {
+            written = row.field(setting.getKey()).written(mixed);
+          }
           if (!edited.has(object.id())) {
             edited.add(List.of(entry.only(List.of("id"))));
           }
           edited.set(
               object.id(), setting.getKey(), withDeclared(written, object, setting.getKey()));
+          dropIfShared(row, edited, object.id(), setting.getKey());
         }
       }
     }
     return edited.text();
+  }
+
+  /**
+   * An exception to the defaults, or to the entry for every node, goes once it equals their value.
+   */
+  private static void dropIfShared(
+      ClusterCollection row, CollectionText edited, String id, String field) {
+    var shared = new CollectionText(row, edited.text());
+    shared.unset(id, field);
+    if (shared.source(id, field) == null) {
+      return;
+    }
+    DesiredObject with =
+        CollectionReader.read(row, row.manifest(), edited.text()).value().entry(row, id);
+    ReadManifest<DesiredObjects> shorter =
+        CollectionReader.read(row, row.manifest(), shared.text());
+    DesiredObject without = shorter.hasErrors() ? null : shorter.value().entry(row, id);
+    if (with != null && without != null && with.settings().equals(without.settings())) {
+      edited.unset(id, field);
+    }
+  }
+
+  /**
+   * Returns the values that can join an entry: no secrets, defaults, or members that guests may
+   * declare.
+   */
+  public static SortedMap<String, String> plainValues(
+      ClusterCollection row, String id, Map<String, String> all) {
+    var values = new TreeMap<>(all);
+    row.rules().dropDerived(id, values);
+    values
+        .entrySet()
+        .removeIf(one ->
+            !row.fields().containsKey(one.getKey())
+                || row.isSecret(one.getKey())
+                || one.getValue().equals(row.field(one.getKey()).unset())
+                || Notes.seemToHoldPassword(one.getKey(), one.getValue())
+                || (row.guestEnd() instanceof Membership members
+                    && members.field().equals(one.getKey())));
+    return values;
   }
 
   private static Json.Obj declarable(Json.Obj entry) {

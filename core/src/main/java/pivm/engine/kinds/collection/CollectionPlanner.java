@@ -33,6 +33,8 @@ import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.ComparedObject;
+import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ManualChanges;
@@ -42,6 +44,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.reference.GuestLinks;
 import pivm.engine.model.reference.Link;
@@ -56,6 +59,7 @@ public final class CollectionPlanner implements KindPlanner {
 
   private final RequestedFields fields;
   private final DueSecrets secrets;
+  private final ObjectSides sides;
   private final FoundObjects found;
   private final FamilyCommit commit;
   private final SortedMap<String, String> ineffective;
@@ -66,6 +70,11 @@ public final class CollectionPlanner implements KindPlanner {
 
   /** The objects of this collection that each operation of another kind needs. */
   private final IdentityHashMap<Operation, Set<String>> needed = new IdentityHashMap<>();
+
+  /** The last comparison of each object with the base. A plan drafts a collection several times. */
+  private final Map<String, Compared> compared = new HashMap<>();
+
+  private record Compared(DesiredObject entry, ComparedObject result) {}
 
   private @Nullable DesiredState allGuests;
 
@@ -82,6 +91,18 @@ public final class CollectionPlanner implements KindPlanner {
       ObjectReader reader,
       RequestedFields fields,
       DueSecrets secrets) {
+    this(row, declared, guests, reader, fields, secrets, Sides.NONE);
+  }
+
+  /** Variant that also compares the objects with the base. */
+  public CollectionPlanner(
+      ClusterCollection row,
+      DesiredObjects declared,
+      DesiredState guests,
+      ObjectReader reader,
+      RequestedFields fields,
+      DueSecrets secrets,
+      Sides sides) {
     this.secrets = secrets;
     this.row = row;
     var aliases =
@@ -93,6 +114,7 @@ public final class CollectionPlanner implements KindPlanner {
     this.fields =
         new RequestedObjects(row, aliases.resolved(row, fields))
             .onNodes(declared, reader.inventory().nodes().keySet());
+    this.sides = new ObjectSides(sides, requested());
     this.commit = row.family().commit();
     this.ineffective = commit.covers(row) ? commit.ineffective(row, reader) : new TreeMap<>();
     this.found =
@@ -166,7 +188,11 @@ public final class CollectionPlanner implements KindPlanner {
     }
     if (declared.others() == DesiredGuest.Others.REMOVE) {
       SortedMap<String, SortedMap<String, String>> others = undeclared(facts);
-      others.keySet().removeIf(id -> !requested().mayRemove(id) || isSpared(id));
+      ComparedObject listed = comparedOthers(facts);
+      others
+          .keySet()
+          .removeIf(
+              id -> !requested().mayRemove(id) || isSpared(id) || ObjectSides.keeps(listed, id));
       others.forEach((id, values) ->
           all.add(new ObjectDifference(id, ChangeAction.DESTROY, values, new TreeMap<>())));
     }
@@ -210,7 +236,12 @@ public final class CollectionPlanner implements KindPlanner {
 
   private @Nullable ObjectDifference difference(DesiredObject object, ObjectFacts facts) {
     SortedMap<String, String> present = facts.objects().get(object.id());
-    DesiredObject entry = isHidden(object.id()) ? null : requested().entry(object, present);
+    DesiredObject entry =
+        isHidden(object.id())
+            ? null
+            : compared(object).keepsSome()
+                ? sides.rest(object, present, compared(object))
+                : requested().entry(object, present);
     return entry == null
         ? null
         : ObjectDifference.of(
@@ -226,7 +257,9 @@ public final class CollectionPlanner implements KindPlanner {
       Subject subject = row.asSubject(object.id());
       ObjectDifference planned = difference(object, facts);
       ManualChanges manual =
-          requested().manualChanges(object, facts.objects().get(object.id()), planned);
+          requested()
+              .manualChanges(object, facts.objects().get(object.id()), planned)
+              .by(compared(object));
       changes.replaceAll(one -> one.about().equals(subject) ? manual.noteIn(one) : one);
       Change report = planned == null ? manual.report(kind(), subject, null) : null;
       if (report != null) {
@@ -425,7 +458,44 @@ public final class CollectionPlanner implements KindPlanner {
             unknown.add(new UnreadPart(row.asSubject(id), reason));
           }
         });
-    return new Fragment(changes, steps, obstacles, List.of(), unknown, new TreeMap<>(), List.of());
+    return new Fragment(changes, steps, obstacles, List.of(), unknown, new TreeMap<>(), List.of())
+        .with(comparison(wanted, now));
+  }
+
+  private ComparedObject compared(DesiredObject entry) {
+    Compared known = compared.get(entry.id());
+    if (known == null
+        || known.entry().absent() != entry.absent()
+        || !known.entry().settings().equals(entry.settings())) {
+      known =
+          new Compared(
+              entry,
+              sides.compare(
+                  entry, seen.get(entry.id()), !declared.objects().containsKey(entry.id())));
+      compared.put(entry.id(), known);
+    }
+    return known.result();
+  }
+
+  private ComparedObject comparedOthers(ObjectFacts facts) {
+    return declared.others() == DesiredGuest.Others.IGNORE
+        ? ComparedObject.NONE
+        : sides.undeclared(
+            seen.keySet(),
+            undeclared(facts).keySet().stream()
+                .filter(id -> whyUnmanaged(id) == null)
+                .collect(Collectors.toCollection(TreeSet::new)),
+            id -> declared.others() == DesiredGuest.Others.REMOVE && !isSpared(id));
+  }
+
+  private Comparison comparison(SortedMap<String, DesiredObject> wanted, ObjectFacts now) {
+    List<ComparedObject> objects = new ArrayList<>();
+    wanted.values().stream()
+        .filter(one -> !isHidden(one.id()))
+        .map(this::compared)
+        .forEach(objects::add);
+    objects.add(comparedOthers(now));
+    return new Comparison(objects, wanted.keySet().stream().map(sides::key).toList());
   }
 
   private List<Change> pending(

@@ -224,4 +224,11 @@ public interface CollectionRules {
   default @Nullable FieldChange pending(String id, ObjectFacts facts) {
     return null;
   }
+
+  /**
+   * True for a field that only tells whether the others have taken effect, so nobody has set it.
+   */
+  default boolean isOutcome(String field) {
+    return false;
+  }
 }

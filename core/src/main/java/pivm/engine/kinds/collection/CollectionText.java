@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.Promises;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
@@ -38,7 +39,8 @@ final class CollectionText {
     if (entries.isEmpty()) {
       return;
     }
-    if (top().find(row.list()) == null && row.family().isShared()) {
+    if (top().find(row.list()) == null
+        && (row.family().isShared() || top().find(Promises.LIST) != null)) {
       limitRemoval();
       insert(row.list(), row.isOnly() ? Json.object().build() : Json.array(List.of()));
     }

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
@@ -83,13 +85,33 @@ public final class MemberEdits {
    * Returns the edits after which the objects' lists have the guests, whose entries can then go.
    */
   public List<ManifestChange> intoLists(DesiredObjects declared) {
+    return intoLists(declared, (_, _) -> true);
+  }
+
+  /** Variant for deleted guests, which only stay in the lists that still have them in Proxmox. */
+  public List<ManifestChange> intoLists(
+      DesiredObjects declared, Map<String, SortedMap<String, String>> existing) {
+    return intoLists(
+        declared,
+        (id, member) ->
+            membership != null
+                && existing.containsKey(id)
+                && CollectionField.words(existing.get(id).get(membership.field()))
+                    .contains(member));
+  }
+
+  private List<ManifestChange> intoLists(
+      DesiredObjects declared, BiPredicate<String, String> stays) {
     List<ManifestChange> changes = new ArrayList<>();
     if (membership == null) {
       return changes;
     }
     for (DesiredObject entry : declared.objects().values()) {
       var listed = new TreeSet<>(listed(entry));
-      membership.naming(entry.id(), guests).stream().map(membership::member).forEach(listed::add);
+      membership.naming(entry.id(), guests).stream()
+          .map(membership::member)
+          .filter(one -> stays.test(entry.id(), one))
+          .forEach(listed::add);
       listing(entry, listed)
           .forEach(field ->
               changes.add(new ManifestChange.SetObject(row.word(), entry.id(), List.of(field))));

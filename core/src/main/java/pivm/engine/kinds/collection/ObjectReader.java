@@ -25,6 +25,9 @@ import pivm.proxmox.schema.ApiHistory;
  * answer each time. Its methods throw a {@link ProxmoxException} if a call fails.
  */
 public interface ObjectReader {
+  /** See {@link #trusted}. */
+  String CLUSTER_AUTHORITY = "the cluster's authority";
+
   /** Returns the answer to a call that only reads. */
   Json call(ApiCall call);
 
@@ -49,7 +52,8 @@ public interface ObjectReader {
 
   /**
    * The requirements of PIVM's own connection for a certificate: one of its pinned fingerprints, or
-   * else its host names.
+   * else its host names. With {@link #CLUSTER_AUTHORITY}, the node that answers may also return to
+   * its own certificate.
    */
   default Set<String> trusted() {
     return Set.of();

@@ -34,8 +34,7 @@ public record ObjectRunChanges(
   public static List<FieldChange> fields(ObjectDifference change) {
     List<FieldChange> fields = new ArrayList<>();
     if (change.action() != ChangeAction.CHANGE) {
-      fields.add(
-          field(ID, change.removes() ? change.id() : null, change.removes() ? null : change.id()));
+      fields.add(existence(change.id(), change.removes()));
     }
     SortedMap<String, String> after = change.after();
     change
@@ -52,12 +51,22 @@ public record ObjectRunChanges(
     return fields;
   }
 
+  /** Returns the field that says that an object was created or removed. */
+  public static FieldChange existence(String id, boolean removed) {
+    return field(ID, removed ? id : null, removed ? null : id);
+  }
+
   private static FieldChange field(String name, @Nullable String from, @Nullable String to) {
     return new FieldChange(name, from, to, ChangeEffect.NONE, "");
   }
 
   public String subject() {
     return row.subject(id);
+  }
+
+  /** See {@link SecretUndo#holdsBack}. */
+  public boolean dependsOnNewSecret(String field) {
+    return new SecretUndo(this).holdsBack(field);
   }
 
   public boolean isCreated() {

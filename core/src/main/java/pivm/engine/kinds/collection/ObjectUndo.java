@@ -67,7 +67,7 @@ public final class ObjectUndo {
     } else if (done.removed()) {
       create(now, declared.others());
     } else if (now == null) {
-      remain("it has been removed since the run", "");
+      remain("it has been removed since", "");
     } else {
       change(now, guests);
       remains.addAll(row.rules().lasting(done));
@@ -95,7 +95,7 @@ public final class ObjectUndo {
                 has(row.values(now), one.path(), one.to())
                     || row.rules().accepts(one.path(), setting(one.to()), row.values(now)))) {
       remain(
-          "it is not removed, because it has been changed since the run",
+          "it is not removed, because it has been changed since",
           "declare it with \"state\": \"absent\"");
       return;
     }
@@ -115,7 +115,7 @@ public final class ObjectUndo {
         && !done.values().stream()
             .allMatch(one ->
                 has(row.values(now), one.path(), one.from()) || isHalfWay(one, row.values(now)))) {
-      remain("another object with this id has been created since the run", "");
+      remain("another object with this id has been created since", "");
       return;
     }
     SortedMap<String, String> values = row.values(fields);
@@ -151,6 +151,8 @@ public final class ObjectUndo {
     invalid.forEach(
         (name, problem) -> remain("it is restored without " + name + ", which " + problem, ""));
     values.forEach((name, value) -> settings.put(name, Setting.of(value)));
+    // Its plan must be the same as that of its earlier entry.
+    row.rules().defaults().forEach((name, value) -> settings.putIfAbsent(name, value));
     if (entry == null ? others == DesiredGuest.Others.REMOVE : entry.absent()) {
       edits.add("state=present");
       if (entry == null || Setting.values(entry.settings()).isEmpty()) {
@@ -210,7 +212,7 @@ public final class ObjectUndo {
       boolean stays =
           !has(now, name, one.to()) && !has(now, name, one.from()) && !isHalfWay(one, now);
       if (stays) {
-        remain(name + " has been changed since the run", "");
+        remain(name + " has been changed since", "");
         // Its entry goes back nevertheless, or the next apply would set the undone value again.
         if (!declares(one) || members.covers(name)) {
           continue;

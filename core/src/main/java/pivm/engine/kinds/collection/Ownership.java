@@ -15,6 +15,15 @@ public abstract class Ownership extends GuestEnd {
   public abstract String advice(String id);
 
   /**
+   * Returns the edits after which an entry declares one field of its objects as it is in Proxmox;
+   * none if it can't.
+   *
+   * @param present the fields of all objects, by id
+   */
+  public abstract List<EntryEdit> adopting(
+      DesiredGuest guest, String field, SortedMap<String, SortedMap<String, String>> present);
+
+  /**
    * Returns the edits after which an entry agrees with changes to its objects.
    *
    * @param changed what becomes of some objects of the collection

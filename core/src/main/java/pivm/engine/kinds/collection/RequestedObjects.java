@@ -19,6 +19,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ManualChanges;
@@ -66,8 +67,25 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
   }
 
   private Map<String, String> declared(DesiredObject entry) {
-    var values = new HashMap<String, String>();
+    Map<String, String> values = settings(entry);
     values.put(ABSENT, Boolean.toString(entry.absent()));
+    return values;
+  }
+
+  Map<String, String> values(Map<String, String> seen) {
+    var values = new HashMap<String, String>();
+    seen.forEach((name, text) -> put(values, name, text));
+    return values;
+  }
+
+  /** Like {@link #asked}, but names the object's existence as a {@link Difference} does. */
+  FieldSelection withExistence(String id) {
+    return asked(id)
+        .and(FieldSelection.of(asked(id).has(ABSENT) ? List.of(Difference.EXISTENCE) : List.of()));
+  }
+
+  Map<String, String> settings(DesiredObject entry) {
+    var values = new HashMap<String, String>();
     entry
         .without(row, entry.ignored())
         .settings()
@@ -204,7 +222,10 @@ public record RequestedObjects(ClusterCollection row, RequestedFields fields) {
             .collect(Collectors.toSet());
   }
 
-  private @Nullable Setting partly(
+  /**
+   * Returns the requested parts of a setting, with the object's other parts; null if none apply.
+   */
+  @Nullable Setting partly(
       String name, Setting setting, Set<String> requested, Map<String, String> seen) {
     SortedMap<String, String> declared =
         parts(name, setting instanceof Setting.Value(String text) ? text : "");

@@ -327,7 +327,9 @@ public final class FirewallPlanner {
       } else if (draft != null) {
         named
             .computeIfAbsent(keeper, _ -> new LinkedHashSet<>())
-            .addAll(draft.declare(request.declared().of(owner), fields, state().config(keeper)));
+            .addAll(
+                draft.declare(
+                    request.declared().of(owner), fields, state().config(keeper), request.sides()));
         if (!MaintainedSet.in(state().config(keeper)).isEmpty()) {
           draft(keeper);
         }

@@ -16,6 +16,7 @@ import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Sides;
 
 /**
  * What a plan is to do about the firewall, apart from giving new guests theirs.
@@ -29,15 +30,20 @@ public record FirewallRequest(
     DesiredFirewall declared,
     Map<FirewallScope, FieldSelection> compared,
     Set<Integer> members,
-    DesiredState entries) {
+    DesiredState entries,
+    Sides sides) {
 
   public FirewallRequest(
       DesiredFirewall declared, Map<FirewallScope, FieldSelection> compared, Set<Integer> members) {
-    this(declared, compared, members, new DesiredState(List.of()));
+    this(declared, compared, members, new DesiredState(List.of()), Sides.NONE);
   }
 
   public FirewallRequest withEntries(DesiredState all) {
-    return new FirewallRequest(declared, compared, members, all);
+    return new FirewallRequest(declared, compared, members, all, sides);
+  }
+
+  public FirewallRequest with(Sides known) {
+    return new FirewallRequest(declared, compared, members, entries, known);
   }
 
   /**

@@ -37,6 +37,12 @@ public final class FirewallUndo {
   private final Map<FirewallScope, FirewallConfig> before = new LinkedHashMap<>();
   private final Map<FirewallScope, FirewallConfig> after = new HashMap<>();
 
+  /** True for a change in Proxmox. Only its own parts are known, and entries may not have them. */
+  private final boolean manual;
+
+  /** True if an interrupted run may have left a mixture. */
+  private final boolean mayBeHalfDone;
+
   /**
    * @param edits one for each owner whose manifest has to be reverted too
    */
@@ -45,11 +51,29 @@ public final class FirewallUndo {
       List<UndoRemainder> remains,
       List<ManifestChange.SetFirewalls> edits) {}
 
+  /**
+   * Variant for a change in Proxmox.
+   *
+   * @param begun true if an attempt to undo it hasn't finished
+   */
+  public FirewallUndo(FirewallScope owner, FirewallConfig old, FirewallConfig made, boolean begun) {
+    manual = true;
+    mayBeHalfDone = begun;
+    before.put(owner, old);
+    after.put(owner, made);
+  }
+
   public FirewallUndo(List<FirewallOperation> done) {
+    manual = false;
+    mayBeHalfDone = true;
     for (FirewallOperation one : done) {
       before.computeIfAbsent(one.scope(), _ -> one.before());
       after.put(one.scope(), one.after());
     }
+  }
+
+  public boolean isEmpty() {
+    return before.isEmpty();
   }
 
   /** Returns the owners whose configurations have to be read. */
@@ -69,9 +93,7 @@ public final class FirewallUndo {
     List<ManifestChange.SetFirewalls> edits = new ArrayList<>();
     before.forEach((owner, old) -> {
       Set<String> parts = parts(owner, old, state, remains);
-      FirewallScope keeper = MaintainedSet.keeper(owner);
-      FirewallConfig written =
-          MaintainedSet.written(old, owner, before.getOrDefault(keeper, state.config(keeper)));
+      FirewallConfig written = written(owner, old, parts, state);
       if (parts.isEmpty()) {
         return;
       }
@@ -81,16 +103,32 @@ public final class FirewallUndo {
       parts.removeIf(part ->
           !entry.parts().contains(part)
               && !(FirewallParts.isNamed(part) && entry.others() == DesiredGuest.Others.REMOVE));
+      if (manual) {
+        FirewallConfig made = written(owner, after.getOrDefault(owner, old), parts, state);
+        FirewallConfig known =
+            new SameSpelling(made, owner.level(), entry.lenient()).of(entry.config());
+        parts.removeIf(
+            part -> !FirewallParts.lines(known, part).equals(FirewallParts.lines(made, part)));
+      }
       List<String> fields =
           new FirewallImport(
                   owner, written, entry, FirewallImport.isFiltered(then.guest(owner.vmid())))
               .fields(parts, _ -> {});
-      if (!fields.isEmpty() && !state.unread().containsKey(owner)) {
+      if (!fields.isEmpty() && !(manual && parts.isEmpty()) && !state.unread().containsKey(owner)) {
         edits.add(new ManifestChange.SetFirewalls(Map.of(owner, fields)));
       }
     });
     return new Result(
         new FirewallRequest(new DesiredFirewall(declared), compared, members()), remains, edits);
+  }
+
+  private FirewallConfig written(
+      FirewallScope owner, FirewallConfig config, Set<String> parts, FirewallState state) {
+    FirewallScope keeper = MaintainedSet.keeper(owner);
+    return manual
+        ? MaintainedSet.written(
+            FirewallParts.taking(state.config(owner), config, parts), owner, state.config(keeper))
+        : MaintainedSet.written(config, owner, before.getOrDefault(keeper, state.config(keeper)));
   }
 
   /** Returns the guests that the run has added to maintained sets, or taken out. */
@@ -117,18 +155,22 @@ public final class FirewallUndo {
         .forEach(set -> parts.remove(set.part()));
     for (String part : List.copyOf(parts)) {
       if (!state.unread().containsKey(owner)
-          && (!isBetween(lines(state.config(owner), part), lines(old, part), lines(made, part))
-              || isReordered(
-                  lines(state.config(owner), part), lines(old, part), lines(made, part)))) {
+          && hasChangedAgain(
+              lines(state.config(owner), part), lines(old, part), lines(made, part))) {
         parts.remove(part);
         remains.add(
             new UndoRemainder(
                 FirewallOperation.subject(owner).text(),
-                "its " + FirewallParts.words(part) + " changed again after that run",
-                "undo the later run first, or edit the manifest"));
+                "its " + FirewallParts.words(part) + " changed again since",
+                "undo the later change first, or edit the manifest"));
       }
     }
     return parts;
+  }
+
+  private boolean hasChangedAgain(Set<String> now, Set<String> old, Set<String> made) {
+    return !(mayBeHalfDone ? isBetween(now, old, made) : now.equals(made) || now.equals(old))
+        || isReordered(now, old, made);
   }
 
   /** An interrupted run leaves a mixture of old and new lines, some of them disabled. */

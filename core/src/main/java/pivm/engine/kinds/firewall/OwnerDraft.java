@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.firewall.FirewallConfig;
 import pivm.engine.model.firewall.FirewallConfig.Entry;
 import pivm.engine.model.firewall.FirewallParts;
@@ -20,10 +21,15 @@ import pivm.engine.model.firewall.MaintainedSet;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.operation.FirewallOperation;
+import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.ComparedObject;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.ManualChanges;
+import pivm.engine.model.plan.ObjectValues;
+import pivm.engine.model.plan.Sides;
 
 /** The firewall that one owner is to get, while it is worked out. */
 final class OwnerDraft {
@@ -47,6 +53,7 @@ final class OwnerDraft {
   final Set<String> only = new TreeSet<>();
 
   FirewallConfig after;
+  ComparedObject compared = ComparedObject.NONE;
 
   OwnerDraft(FirewallScope owner, Subject subject, FirewallConfig before, boolean fresh) {
     this.owner = owner;
@@ -67,7 +74,7 @@ final class OwnerDraft {
    * @return the sets that those parts name
    */
   List<MaintainedSet> declare(
-      DeclaredFirewall declared, FieldSelection requested, FirewallConfig keeper) {
+      DeclaredFirewall declared, FieldSelection requested, FirewallConfig keeper, Sides sides) {
     FirewallConfig wanted =
         new SameSpelling(before, owner.level(), declared.lenient())
             .of(MaintainedSet.stored(declared.config(), owner));
@@ -93,12 +100,52 @@ final class OwnerDraft {
                   && differs(wanted, FirewallParts.name(path)))
           .forEach(overwritten::add);
     }
-    parts.addAll(others(declared, requested));
+    Set<String> removed = others(declared, requested);
+    parts.addAll(removed);
+    compared = sides.compare(() -> values(declared, wanted, removed, keeper), requested);
+    parts.removeIf(part -> compared.keeps(DeclaredFirewall.path(part)));
     FirewallConfig taken = FirewallParts.taking(after, wanted, parts);
     // Keeping the same object spares later comparisons.
     after = taken.equals(after) ? after : taken;
     return MaintainedSet.namedIn(
         FirewallParts.taking(FirewallConfig.EMPTY, declared.config(), parts));
+  }
+
+  private ObjectValues values(
+      DeclaredFirewall declared,
+      FirewallConfig wanted,
+      Set<String> removed,
+      FirewallConfig keeper) {
+    String key =
+        owner.vmid() == 0
+            ? Base.key(FirewallOperation.KIND.word(), owner.word())
+            : Base.key(owner.vmid()) + "/" + DeclaredFirewall.FIELD;
+    if (fresh) {
+      // It counts as a new entry once its owner exists.
+      return new ObjectValues(key, subject, null, null);
+    }
+    Set<String> present = FirewallParts.of(before);
+    MaintainedSet.in(before).forEach(set -> present.remove(set.part()));
+    var actual = new HashMap<String, String>();
+    present.forEach(part ->
+        actual.put(DeclaredFirewall.path(part), FirewallParts.lines(before, part).toString()));
+    var values = new ObjectValues(key, subject, declared.values(), actual);
+    Stream.concat(declared.parts().stream().filter(part -> differs(wanted, part)), removed.stream())
+        .forEach(part ->
+            values.differs(
+                new FieldChange(
+                    DeclaredFirewall.path(part),
+                    text(MaintainedSet.written(before, owner, keeper), part),
+                    text(declared.config(), part),
+                    ChangeEffect.NONE,
+                    "")));
+    undeclared.forEach(values::differs);
+    return values;
+  }
+
+  private static @Nullable String text(FirewallConfig config, String part) {
+    List<String> lines = FirewallParts.lines(config, part);
+    return lines.isEmpty() ? null : String.join("\n", lines).strip();
   }
 
   private boolean differs(FirewallConfig other, String part) {

@@ -22,6 +22,7 @@ import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FirewallDiff;
@@ -97,8 +98,15 @@ record PlanWithFirewall(
                             .noneMatch(FirewallRequest::follows)
                     ? more
                     : List.of()),
-            old.absent()),
-        whole.basis());
+            old.absent(),
+            Comparison.of(
+                List.of(
+                    old.comparison(),
+                    new Comparison(
+                        drafts.values().stream().map(draft -> draft.compared).toList(),
+                        List.of())))),
+        whole.basis(),
+        whole.guests());
   }
 
   private Plan withSteps() {
@@ -214,7 +222,7 @@ record PlanWithFirewall(
     for (String note : draft.changes() ? draft.notes : Set.<String>of()) {
       change = change.withMomentary(note);
     }
-    return new ManualChanges(draft.kept, draft.overwritten).noteIn(change);
+    return new ManualChanges(draft.kept, draft.overwritten).by(draft.compared).noteIn(change);
   }
 
   private static <T> List<T> both(List<T> some, List<T> more) {

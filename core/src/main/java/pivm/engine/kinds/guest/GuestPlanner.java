@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -17,9 +18,12 @@ import pivm.engine.kinds.guest.change.GuestChangePlanner;
 import pivm.engine.kinds.guest.change.GuestPlan;
 import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
+import pivm.engine.kinds.guest.compare.GuestSides;
 import pivm.engine.kinds.guest.compare.RequestedEntry;
 import pivm.engine.kinds.guest.compare.UnknownValueGuard;
 import pivm.engine.kinds.guest.create.CreationPlanner;
+import pivm.engine.model.identity.Fate;
+import pivm.engine.model.identity.GuestMatch;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
@@ -33,7 +37,10 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ComparedObject;
+import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.DueWork;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.KindPlanner;
@@ -44,6 +51,7 @@ import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
+import pivm.proxmox.config.GuestConfig;
 
 /** Plans the kind "guests". */
 public final class GuestPlanner implements KindPlanner {
@@ -73,10 +81,21 @@ public final class GuestPlanner implements KindPlanner {
     for (int i = 0; i < order.size(); i++) {
       DesiredGuest guest = order.get(i);
       GuestPlan plan = sketches.get(i).with(creation);
+      collected.add(guest, sketches.get(i).compared());
       collected.add(guest, checkKeeper(guest, plan, keepers.get(guest.vmid())), inventory);
     }
     new StepOrdering(inventory, options).apply(collected.steps);
+    declared.values().removeIf(guest -> isFulfilled(guest, options));
     return collected.fragment(undeclaredGuests(declared.keySet(), inventory));
+  }
+
+  /** True for an absent entry whose guest has been destroyed, and whose VMID is now another's. */
+  private static boolean isFulfilled(DesiredGuest entry, PlanOptions options) {
+    GuestMatch match = options.guests().of(entry.vmid());
+    return entry.power() == DesiredGuest.Power.ABSENT
+        && match != null
+        && match.fate() == Fate.REPLACED
+        && match.hadGuest();
   }
 
   /**
@@ -86,6 +105,19 @@ public final class GuestPlanner implements KindPlanner {
    */
   private interface GuestDraft {
     GuestPlan with(CreationPlanner creation);
+
+    /** Returns null if the guest couldn't be compared with its entry. */
+    default @Nullable ComparedObject compared() {
+      return null;
+    }
+  }
+
+  private record ComparedDraft(GuestDraft draft, @Nullable ComparedObject compared)
+      implements GuestDraft {
+    @Override
+    public GuestPlan with(CreationPlanner creation) {
+      return draft.with(creation);
+    }
   }
 
   /**
@@ -113,6 +145,19 @@ public final class GuestPlanner implements KindPlanner {
 
   private static GuestDraft draft(DesiredGuest declared, Inventory inventory, PlanOptions options) {
     ObservedGuest listed = inventory.guest(declared.vmid());
+    if (isFulfilled(declared, options)) {
+      return done(GuestPlan.NOTHING);
+    }
+    GuestMatch known = options.guests().of(declared.vmid());
+    if (listed == null
+        && known != null
+        && known.fate() == Fate.UNSEEN
+        && inventory.wouldShow(declared.vmid())) {
+      return done(
+          GuestPlan.unknown(
+              declared.asSubject(),
+              "PIVM can't tell whether it exists while the cluster has no quorum"));
+    }
     String unread =
         options
             .files()
@@ -135,7 +180,13 @@ public final class GuestPlanner implements KindPlanner {
       return done(GuestPlan.obstacle(declared.asSubject(), obstacle));
     }
     GuestDraft draft = draft(files.resolved(), observed, inventory, files.dropping(options));
-    return creation -> files.added(draft.with(creation), options);
+    return new ComparedDraft(
+        creation ->
+            files.added(
+                draft.with(creation),
+                options,
+                Objects.requireNonNullElse(draft.compared(), ComparedObject.NONE)),
+        draft.compared());
   }
 
   private static GuestDraft draft(
@@ -160,20 +211,25 @@ public final class GuestPlanner implements KindPlanner {
     boolean whole = RequestedEntry.isWhole(requested);
     boolean absent = guest.power() == DesiredGuest.Power.ABSENT;
     if (!whole && (observed == null) != absent && !(absent && RequestedEntry.hasState(requested))) {
-      return existenceStays(guest, observed, requested);
+      ComparedObject compared = GuestSides.existence(guest, observed, options);
+      return new ComparedDraft(existenceStays(guest, observed, requested, compared), compared);
     }
     String drive = absent ? null : CloudInitDrive.contradiction(guest, requested);
     if (drive != null) {
       return done(GuestPlan.obstacle(guest.asSubject(), drive));
     }
     if (observed == null) {
-      return absent
-          ? done(GuestPlan.NOTHING)
-          : guest.doubts().isEmpty() ? creation -> creation.plan(guest) : done(unverified(guest));
+      return new ComparedDraft(
+          absent
+              ? done(GuestPlan.NOTHING)
+              : guest.doubts().isEmpty()
+                  ? creation -> creation.plan(guest)
+                  : done(unverified(guest)),
+          GuestSides.existence(guest, null, options));
     }
-    String reused = ReusedVmid.problem(guest, observed, options.before());
-    if (reused != null) {
-      return done(GuestPlan.obstacle(guest.asSubject(), reused));
+    GuestMatch match = options.match(declared, observed);
+    if (match.fate().mayBeAnother()) {
+      return done(GuestPlan.obstacle(guest.asSubject(), match.refusal(observed)));
     }
     if (!inventory.online(observed.node())) {
       return done(
@@ -198,37 +254,86 @@ public final class GuestPlanner implements KindPlanner {
               guest.asSubject(), "PIVM can't tell whether it is running on " + observed.node()));
     }
     if (guest.power() == DesiredGuest.Power.ABSENT) {
-      return done(GuestRemoval.plan(guest, observed, inventory, options));
+      ComparedObject compared = GuestSides.existence(guest, observed, options);
+      return new ComparedDraft(
+          done(
+              compared.keepsSome()
+                  ? GuestPlan.NOTHING
+                  : GuestRemoval.plan(guest, observed, inventory, options)),
+          compared);
     }
     if (observed.unfinished() && !adoptedWithoutRootDisk(guest, observed)) {
       return done(GuestPlan.unknown(guest.asSubject(), unfinished(observed)));
     }
     DesiredGuest full =
         guest.firewall().cards() ? guest.filtering(observed.config().nextValues()) : guest;
+    return change(full, observed, observed.config(), inventory, options);
+  }
+
+  /** Plans the requested fields of a guest that exists, except those that the folder keeps. */
+  private static GuestDraft change(
+      DesiredGuest full,
+      ObservedGuest observed,
+      GuestConfig config,
+      Inventory inventory,
+      PlanOptions options) {
     RequestedEntry part =
-        whole ? null : new RequestedEntry(full, observed, observed.config(), inventory, options);
-    DesiredGuest entry = part == null ? full : part.entry();
-    GuestPlan plan =
-        new GuestChangePlanner(entry, observed, observed.config(), inventory, options).plan();
-    if (observed.unfinished() && !plan.steps().isEmpty()) {
-      return done(GuestPlan.unknown(guest.asSubject(), unfinished(observed)));
+        RequestedEntry.isWhole(options.fields().ofGuest(full.vmid()))
+            ? null
+            : new RequestedEntry(full, observed, config, inventory, options);
+    DesiredGuest asked = part == null ? full : part.entry();
+    GuestPlan first = new GuestChangePlanner(asked, observed, config, inventory, options).plan();
+    if (observed.unfinished() && !first.steps().isEmpty()) {
+      return done(GuestPlan.unknown(full.asSubject(), unfinished(observed)));
     }
-    return creation -> {
-      if (plan.obstacles().isEmpty()) {
-        creation.altered(entry, observed, plan.steps());
-      }
-      GuestPlan checked = creation.checked(plan, entry);
-      return part == null ? checked : withManualChanges(checked, part, observed);
-    };
+    ComparedObject compared =
+        GuestSides.compare(
+            full,
+            observed,
+            part == null && first.change() == null && first.obstacles().isEmpty(),
+            full.files().isEmpty()
+                ? List.of()
+                : new FilePlanner(full, observed, inventory).edited(options.files()),
+            inventory,
+            options);
+    DesiredGuest entry =
+        compared.keepsSome()
+            ? new RequestedEntry(
+                    full,
+                    observed,
+                    config,
+                    inventory,
+                    options.with(GuestSides.rest(full.vmid(), compared)))
+                .entry()
+            : asked;
+    GuestPlan plan =
+        compared.keepsSome()
+            ? new GuestChangePlanner(entry, observed, config, inventory, options).plan()
+            : first;
+    return new ComparedDraft(
+        creation -> {
+          if (plan.obstacles().isEmpty()) {
+            creation.altered(entry, observed, plan.steps());
+          }
+          GuestPlan checked = creation.checked(plan, entry);
+          return part == null
+              ? withWithdrawn(checked, compared.withdrawn())
+              : withManualChanges(checked, part, observed, compared);
+        },
+        compared);
   }
 
   /** A request for some fields neither creates nor destroys a guest. */
   private static GuestDraft existenceStays(
-      DesiredGuest guest, @Nullable ObservedGuest observed, FieldSelection requested) {
+      DesiredGuest guest,
+      @Nullable ObservedGuest observed,
+      FieldSelection requested,
+      ComparedObject compared) {
     if (observed != null) {
       var kept =
           new ManualChanges(List.of(ManualChanges.kept("state", "present", "absent")), List.of());
-      Change report = kept.report(ObjectKind.GUESTS, observed.asSubject(), observed.node());
+      Change report =
+          kept.by(compared).report(ObjectKind.GUESTS, observed.asSubject(), observed.node());
       return done(new GuestPlan(report, List.of(), List.of(), null));
     }
     if (requested.isEmpty()) {
@@ -245,12 +350,13 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   private static GuestPlan withManualChanges(
-      GuestPlan plan, RequestedEntry part, ObservedGuest observed) {
+      GuestPlan plan, RequestedEntry part, ObservedGuest observed, ComparedObject compared) {
     Change change = plan.change();
     if (!plan.obstacles().isEmpty()) {
       return plan;
     }
-    ManualChanges manual = part.manualChanges(change == null ? List.of() : change.fields());
+    ManualChanges manual =
+        part.manualChanges(change == null ? List.of() : change.fields()).by(compared);
     return new GuestPlan(
         change == null
             ? manual.report(ObjectKind.GUESTS, observed.asSubject(), observed.node())
@@ -258,6 +364,20 @@ public final class GuestPlanner implements KindPlanner {
         plan.steps(),
         plan.obstacles(),
         plan.unknown());
+  }
+
+  private static GuestPlan withWithdrawn(GuestPlan plan, List<String> fields) {
+    Change change = plan.change();
+    return change == null || fields.isEmpty()
+        ? plan
+        : new GuestPlan(
+            change.withMomentary(
+                "taking "
+                    + String.join(", ", fields)
+                    + " out of the entry removes nothing in Proxmox; pivm undo takes back a run"),
+            plan.steps(),
+            plan.obstacles(),
+            plan.unknown());
   }
 
   private static GuestDraft done(GuestPlan plan) {
@@ -430,6 +550,16 @@ public final class GuestPlanner implements KindPlanner {
     private final List<UnreadPart> unknown = new ArrayList<>();
     private final SortedMap<Integer, PlanBasis> basis = new TreeMap<>();
     private final List<String> declared = new ArrayList<>();
+    private final List<ComparedObject> compared = new ArrayList<>();
+    private final List<String> unchanged = new ArrayList<>();
+
+    void add(DesiredGuest guest, @Nullable ComparedObject found) {
+      if (ComparedObject.NONE.equals(found)) {
+        unchanged.add(Base.key(guest.vmid()));
+      } else if (found != null) {
+        compared.add(found);
+      }
+    }
 
     void add(DesiredGuest guest, GuestPlan plan, Inventory inventory) {
       if (plan.change() != null) {
@@ -466,7 +596,8 @@ public final class GuestPlanner implements KindPlanner {
     }
 
     Fragment fragment(List<Subject> foreign) {
-      return new Fragment(changes, steps, obstacles, foreign, unknown, basis, declared);
+      return new Fragment(changes, steps, obstacles, foreign, unknown, basis, declared)
+          .with(new Comparison(compared, unchanged));
     }
   }
 }

@@ -10,21 +10,30 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredImage;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.ImageSource;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.operation.ImageOperation;
+import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.ComparedObject;
+import pivm.engine.model.plan.Comparison;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.IncomingImages;
 import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.ObjectValues;
 import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.space.StorageSpace;
 
@@ -51,6 +60,12 @@ final class ImageDraft {
   /** What the files planned so far leave free. */
   private final StorageSpace space;
 
+  /** True if the images were asked for by name, or a new guest may need them. */
+  private final boolean needed;
+
+  private final List<ComparedObject> compared = new ArrayList<>();
+  private Sides sides = Sides.NONE;
+
   ImageDraft(
       DesiredImages declared,
       String storage,
@@ -62,7 +77,20 @@ final class ImageDraft {
     this.observation = observation;
     this.inventory = inventory;
     this.space = new StorageSpace(inventory);
+    this.needed =
+        declared.partial()
+            || desired.guests().stream()
+                .anyMatch(one ->
+                    inventory.guest(one.vmid()) == null
+                        && one.power() != DesiredGuest.Power.ABSENT
+                        && !(one.origin() instanceof Origin.Existing));
     this.uses = new ImageUses(desired, observation.uses());
+  }
+
+  /** Makes the draft compare its files with the base. */
+  ImageDraft with(Sides known) {
+    sides = known;
+    return this;
   }
 
   KindPlanner.Fragment fragment() {
@@ -78,7 +106,8 @@ final class ImageDraft {
         unknown,
         new TreeMap<>(),
         List.copyOf(rested),
-        new IncomingImages(incoming, awaited));
+        new IncomingImages(incoming, awaited),
+        new Comparison(compared, List.of()));
   }
 
   Set<ImagePlace> placesAtRisk() {
@@ -230,7 +259,16 @@ final class ImageDraft {
       return;
     }
     Storage.Volume existing = held.find(fetching.volume());
-    if (existing == null) {
+    var values =
+        new ObjectValues(
+            Base.key(Address.IMAGES, place.owner() + "/" + fetching.volume()),
+            fetching.change(ChangeAction.CREATE, null).about(),
+            Map.of(),
+            existing == null ? null : Map.of());
+    compared.add(sides.compare(() -> needed ? values.enforced() : values, FieldSelection.ALL));
+    if (compared.getLast().keepsSome()) {
+      held.unsure(entry);
+    } else if (existing == null) {
       missing(place, entry, offer, fetching);
     } else {
       present(place, entry, offer, fetching, existing);

@@ -47,7 +47,9 @@ public final class ImagePlanner implements KindPlanner {
 
   @Override
   public Fragment plan(DesiredState desired, Inventory inventory, PlanOptions options) {
-    return new ImageDraft(declared, storage, observation, desired, inventory).fragment();
+    return new ImageDraft(declared, storage, observation, desired, inventory)
+        .with(options.sides())
+        .fragment();
   }
 
   @Override

@@ -119,7 +119,7 @@ public record NetworkImport(String node, NodeNetwork network, Consumer<UnreadPar
     return fields;
   }
 
-  private static String field(String key, @Nullable String value) {
+  static String field(String key, @Nullable String value) {
     if (FLAGS.contains(key)) {
       return key + "=" + (value != null);
     }

@@ -24,6 +24,8 @@ import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.ComparedObject;
+import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
@@ -32,6 +34,7 @@ import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.ApiCall;
 
@@ -175,7 +178,7 @@ public final class NetworkPlanner implements KindPlanner {
 
   @Override
   public Fragment plan(DesiredState guests, Inventory inventory, PlanOptions planOptions) {
-    var builder = new FragmentBuilder(options.with(activeHa(inventory)), planOptions.fields());
+    var builder = new FragmentBuilder(options.with(activeHa(inventory)), planOptions);
     noSuchNodes(inventory, builder);
     declared(desired, inventory).forEach(builder::node);
     return builder.fragment();
@@ -218,6 +221,8 @@ public final class NetworkPlanner implements KindPlanner {
   private final class FragmentBuilder {
     private final NetworkOptions apply;
     private final RequestedFields fields;
+    private final Sides sides;
+    private final List<ComparedObject> compared = new ArrayList<>();
     private final List<Change> changes = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     private final List<Obstacle> obstacles = new ArrayList<>();
@@ -225,13 +230,15 @@ public final class NetworkPlanner implements KindPlanner {
     private final List<String> declared = new ArrayList<>();
     private @Nullable String last;
 
-    FragmentBuilder(NetworkOptions apply, RequestedFields fields) {
+    FragmentBuilder(NetworkOptions apply, PlanOptions planOptions) {
       this.apply = apply;
-      this.fields = fields;
+      this.fields = planOptions.fields();
+      this.sides = planOptions.sides();
     }
 
     Fragment fragment() {
-      return new Fragment(changes, steps, obstacles, List.of(), unknown, new TreeMap<>(), declared);
+      return new Fragment(changes, steps, obstacles, List.of(), unknown, new TreeMap<>(), declared)
+          .with(new Comparison(compared, List.of()));
     }
 
     void node(String node, DesiredNetwork.OfNode of) {
@@ -248,14 +255,16 @@ public final class NetworkPlanner implements KindPlanner {
 
     private void seen(String node, DesiredNetwork.OfNode of, ObservedNetwork network) {
       var requested = RequestedNetwork.of(fields, desired, node);
-      NodePlan plan = NodePlan.of(node, requested.entry(of, network.network()), network);
+      var found = new NetworkSides(node, of, network, requested, sides);
+      compared.addAll(found.all());
+      NodePlan plan = NodePlan.of(node, requested.entry(found.rest(), network.network()), network);
       List<Change> planned =
           Stream.concat(
                   plan.changes().stream(),
                   apply.stageOnly() ? Stream.of() : plan.otherChanges().stream())
               .toList();
       requested
-          .withManualChanges(node, of, network, planned)
+          .withManualChanges(node, found.rest(), network, planned, found)
           .forEach(change -> changes.add(withNotes(change, !plan.interfaces().isEmpty(), network)));
       obstacles.addAll(plan.obstacles());
       if (network.foreign() != null && plan.interfaces().isEmpty() && plan.obstacles().isEmpty()) {

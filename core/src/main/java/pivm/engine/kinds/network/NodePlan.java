@@ -71,6 +71,16 @@ record NodePlan(
     return builder.buildReplacement();
   }
 
+  static Subject subject(String node, String name) {
+    Subject words =
+        switch (name) {
+          case "dns" -> Subject.plain("name servers");
+          case "hosts" -> Subject.plain("hosts file");
+          default -> Subject.of("interface", name);
+        };
+    return words.at(Address.network(node, name));
+  }
+
   private static final class Builder {
     private final String node;
     private final DesiredNetwork.OfNode desired;
@@ -201,7 +211,7 @@ record NodePlan(
         List<String> notes) {
       return new Change(
           NetworkOperation.KIND,
-          subject(name).at(Address.network(node, name)),
+          subject(node, name),
           node,
           action,
           reason,
@@ -211,14 +221,6 @@ record NodePlan(
               .filter(NodeNetwork.Dns.LOSS::equals)
               .map(note -> MarkedNote.of(note, MarkedNote.Mark.PROMINENT))
               .toList());
-    }
-
-    private static Subject subject(String name) {
-      return switch (name) {
-        case "dns" -> Subject.plain("name servers");
-        case "hosts" -> Subject.plain("hosts file");
-        default -> Subject.of("interface", name);
-      };
     }
 
     private void dns() {

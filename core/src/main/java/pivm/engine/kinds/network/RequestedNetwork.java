@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredInterface;
@@ -26,7 +27,7 @@ import pivm.engine.model.plan.RequestedFields;
  */
 public record RequestedNetwork(RequestedFields fields, String scope) {
 
-  private static final String EXISTENCE = "type";
+  static final String EXISTENCE = "type";
 
   /** Stands for a node's DNS settings and hosts file. No interface can have this name. */
   public static final String NAMES = " names";
@@ -64,7 +65,7 @@ public record RequestedNetwork(RequestedFields fields, String scope) {
     return all;
   }
 
-  private static Map<String, String> declared(DesiredInterface one) {
+  static Map<String, String> declared(DesiredInterface one) {
     var values = new HashMap<>(one.set());
     one.unset().forEach(name -> values.put(name, ""));
     values.keySet().removeAll(one.ignored());
@@ -72,7 +73,7 @@ public record RequestedNetwork(RequestedFields fields, String scope) {
     return values;
   }
 
-  private static Map<String, String> names(OfNode node) {
+  static Map<String, String> names(OfNode node) {
     var values = new HashMap<String, String>();
     DesiredNetwork.Dns dns = node.dns();
     if (dns != null && dns.search() != null) {
@@ -86,7 +87,7 @@ public record RequestedNetwork(RequestedFields fields, String scope) {
     return values;
   }
 
-  private FieldSelection of(String name) {
+  FieldSelection of(String name) {
     return fields.of(NetworkOperation.KIND, scope + "/" + name);
   }
 
@@ -98,13 +99,7 @@ public record RequestedNetwork(RequestedFields fields, String scope) {
       if (requested.has(EXISTENCE)) {
         interfaces.add(one);
       } else if (!requested.isEmpty() && !one.absent() && present(one, seen) != null) {
-        var set = new TreeMap<>(one.set());
-        var unset = new TreeSet<>(one.unset());
-        set.keySet().removeIf(name -> !requested.has(name));
-        unset.removeIf(name -> !requested.has(name));
-        interfaces.add(
-            new DesiredInterface(
-                one.place(), one.name(), one.type(), false, set, unset, one.ignored()));
+        interfaces.add(without(one, name -> !requested.has(name)));
       }
     }
     FieldSelection names = of(NAMES);
@@ -120,13 +115,22 @@ public record RequestedNetwork(RequestedFields fields, String scope) {
         full.hosts().stream().filter(host -> names.has("hosts." + host.address())).toList());
   }
 
+  static DesiredInterface without(DesiredInterface one, Predicate<String> fields) {
+    var set = new TreeMap<>(one.set());
+    var unset = new TreeSet<>(one.unset());
+    set.keySet().removeIf(fields);
+    unset.removeIf(fields);
+    return new DesiredInterface(
+        one.place(), one.name(), one.type(), one.absent(), set, unset, one.ignored());
+  }
+
   private static @Nullable NetworkInterface present(DesiredInterface one, NodeNetwork seen) {
     return seen.interfaces().get(seen.resolve(one.name()));
   }
 
   /** Returns the changes of a plan with notes about the manual changes that it runs into. */
   List<Change> withManualChanges(
-      String node, OfNode full, ObservedNetwork seen, List<Change> planned) {
+      String node, OfNode full, ObservedNetwork seen, List<Change> planned, NetworkSides sides) {
     if (fields.hasAll(NetworkOperation.KIND)) {
       return planned;
     }
@@ -145,7 +149,8 @@ public record RequestedNetwork(RequestedFields fields, String scope) {
               .map(field -> ManualChanges.kept(field.path(), field.from(), field.to()))
               .toList();
       var manual =
-          new ManualChanges(kept, overwritten(all.about().address().id(), full, seen.network()));
+          new ManualChanges(kept, overwritten(all.about().address().id(), full, seen.network()))
+              .by(sides.of(all.about().address().id()));
       Change noted =
           own == null ? manual.report(all.kind(), all.about(), node) : manual.noteIn(own);
       if (own != null) {

@@ -1,13 +1,13 @@
 package pivm.engine.model.backup;
 
 import java.util.List;
-import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
 
 /**
  * Identifies the temporary copy used in a rehearsal, and the original guest.
  *
- * @param identity the original's {@link GuestIdentity}
+ * @param identity the original's {@link GuestIdentity#label}
  * @param name the original's name
  * @param vmid the copy's VMID
  * @param ended the phase in which the rehearsal ended
@@ -33,6 +33,6 @@ public record RehearsedCopy(
   boolean isOf(ObservedGuest guest) {
     return guest.config() == null
         ? name.equals(guest.name())
-        : identity.equals(GuestIdentity.of(guest));
+        : identity.equals(GuestIdentity.label(guest));
   }
 }

@@ -145,6 +145,7 @@ public record ClusterHealth(
    * @param guests the guests that it names
    * @param task the task that has failed; null if there is none
    * @param next the command that helps; empty if the message says it all
+   * @param before the change to its object that came just before it; null if none is known
    */
   public record Risk(
       String subject,
@@ -154,7 +155,20 @@ public record ClusterHealth(
       String message,
       List<Integer> guests,
       @Nullable NodeTask task,
-      String next) {
+      String next,
+      @Nullable Preceding before) {
+    public Risk(
+        String subject,
+        @Nullable String node,
+        Cause cause,
+        @Nullable Double share,
+        String message,
+        List<Integer> guests,
+        @Nullable NodeTask task,
+        String next) {
+      this(subject, node, cause, share, message, guests, task, next, null);
+    }
+
     public Risk(
         String subject,
         @Nullable String node,
@@ -168,6 +182,10 @@ public record ClusterHealth(
         NodeTask task, String subject, Cause cause, String message, List<Integer> guests) {
       return new Risk(
           subject, null, cause, null, message, guests, task, "pivm task show " + task.id());
+    }
+
+    public Risk after(Preceding change) {
+      return new Risk(subject, node, cause, share, message, guests, task, next, change);
     }
 
     public Risk advising(String command) {
@@ -198,9 +216,22 @@ public record ClusterHealth(
     }
   }
 
+  /**
+   * A change that came before a risk.
+   *
+   * @param id of an observed change, or of a run
+   */
+  public record Preceding(
+      String id, String subject, String what, Instant earliest, Instant latest) {}
+
   public ClusterHealth {
     risks = List.copyOf(risks);
     unknown = List.copyOf(unknown);
+  }
+
+  public ClusterHealth with(List<Risk> others) {
+    return new ClusterHealth(
+        cluster, quorate, nodesOnline, nodesTotal, guestsRunning, guestsTotal, others, unknown);
   }
 
   /**

@@ -74,4 +74,13 @@ public record ClusterVotes(
             + (device > 0 && !connected ? ", as the QDevice is not connected" : "")
             + (without(node, inventory) ? ", which is enough" : ", which is NOT enough");
   }
+
+  /** True for two running nodes without a QDevice, neither of which has quorum alone. */
+  public boolean isBarePair(Inventory inventory) {
+    return known
+        && nodes.size() == 2
+        && device == 0
+        && nodes.keySet().stream()
+            .allMatch(node -> inventory.online(node) && !without(node, inventory));
+  }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -77,6 +78,19 @@ public final class RawLines {
     return setting == null
         ? null
         : setting instanceof Setting.Value(String text) ? all(text) : List.of();
+  }
+
+  /** True for a container's entry that reports added settings, but has no lines to compare. */
+  public static boolean lacks(DesiredGuest entry) {
+    return entry.type() == GuestType.LXC
+        && entry.others() != DesiredGuest.Others.IGNORE
+        && declared(entry) == null
+        && !entry.ignored().contains(GuestConfig.RAW);
+  }
+
+  /** Returns the lines that such an entry's guest has; null if there are none. */
+  public static @Nullable String undeclared(DesiredGuest entry, ObservedGuest guest) {
+    return lacks(entry) && guest.config() != null ? text(own(guest.config())) : null;
   }
 
   /** Returns a config that has exactly these lines. */

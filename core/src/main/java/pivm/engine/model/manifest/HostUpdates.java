@@ -32,6 +32,22 @@ public record HostUpdates(
     healthChecks = List.copyOf(healthChecks);
   }
 
+  /** Returns these settings with {@code reboot: never}. */
+  public HostUpdates withoutReboot() {
+    return new HostUpdates(
+        schedule,
+        securityOnly,
+        Reboot.NEVER,
+        rebootSaid,
+        drain,
+        hold,
+        dryRun,
+        window,
+        healthChecks,
+        minFreeMib,
+        timeout);
+  }
+
   /** The policy for restarting a node after its update. */
   public enum Reboot {
     IF_REQUIRED("if-required"),

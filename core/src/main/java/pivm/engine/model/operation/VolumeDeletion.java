@@ -89,7 +89,7 @@ public record VolumeDeletion(
             : "permanently delete the unused disk " + volume;
     return new WorkDescription(
         key.isEmpty() ? "being deleted" : "deleting " + key,
-        key.isEmpty() ? "deleted" : "lost its " + key,
+        key.isEmpty() ? "deleted" : "had its unused disk deleted",
         List.of(new DestructiveAction(DestructiveAction.Kind.DELETE_VOLUME, words)),
         new UndoRemainder(subject(), "it was deleted permanently", ""),
         Set.of(WorkDescription.Trait.REPEATABLE));

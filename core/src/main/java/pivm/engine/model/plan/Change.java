@@ -190,6 +190,11 @@ public record Change(
     return fields.stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
   }
 
+  /** True if a field stays because the folder keeps changes made in Proxmox. */
+  public boolean keeps() {
+    return fields.stream().anyMatch(FieldChange::isKept);
+  }
+
   /** True if the step carries out a part of this change. */
   public boolean includes(Step step) {
     Integer vmid = vmid();

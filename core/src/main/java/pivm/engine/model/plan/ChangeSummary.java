@@ -42,7 +42,9 @@ public record ChangeSummary(Subject about, ChangeAction action, String values) {
       if (!field.matches()) {
         parts.add(
             part.replace("packages as installed → upgraded", "package upgrades")
-                .replace("packages as installed → ", ""));
+                .replace("packages as installed → ", "")
+                .replace("backup none → to ", "backup to ")
+                .replace("state now → snapshot ", "rollback to "));
       } else if (!field.group(1).equals("power")
           || !(switches || field.group(2).equals(field.group(3)))) {
         parts.add(

@@ -20,7 +20,8 @@ public record Coverage(
     boolean compares,
     SortedMap<ObjectKind, Integer> byKind,
     List<UnreadPart> unseen,
-    Map<ObjectKind, Integer> absent) {
+    Map<ObjectKind, Integer> absent,
+    Comparison comparison) {
 
   /**
    * The coverage of a plan that only carries out a command, and therefore compares nothing with the
@@ -35,7 +36,7 @@ public record Coverage(
   }
 
   public Coverage(boolean compares, Map<ObjectKind, Integer> byKind, List<UnreadPart> unseen) {
-    this(compares, new TreeMap<>(byKind), unseen, Map.of());
+    this(compares, new TreeMap<>(byKind), unseen, Map.of(), Comparison.NONE);
   }
 
   /** Constructor for manifests that only declare guests. */

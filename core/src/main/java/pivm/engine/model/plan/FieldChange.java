@@ -30,6 +30,7 @@ public record FieldChange(
   private static final int LONGEST = 60;
   private static final String PACKAGES = "packages";
   private static final String UPGRADED = "upgraded";
+  private static final String KEPT = "manual_changes: keep";
   private static final String HIDDEN = "Proxmox doesn't show the present value";
   private static final Pattern MEMORY = Pattern.compile("\\d{1,12}");
   private static final Pattern DISK =
@@ -79,7 +80,21 @@ public record FieldChange(
    * True if the entry declares a different value, but PIVM never applies that value to the guest.
    */
   public boolean isLeft() {
-    return effect == ChangeEffect.REPORTED && to != null;
+    return effect == ChangeEffect.REPORTED && to != null && !isKept();
+  }
+
+  static FieldChange ofKept(Difference kept) {
+    return new FieldChange(
+        kept.field(),
+        kept.actual(),
+        Objects.requireNonNullElse(kept.declared(), "none"),
+        ChangeEffect.REPORTED,
+        KEPT);
+  }
+
+  /** True if the field only stays because its folder keeps changes made in Proxmox. */
+  public boolean isKept() {
+    return why.equals(KEPT);
   }
 
   /** Returns a value for people: {@code 8 GiB} for the memory {@code 8192}. */

@@ -102,7 +102,9 @@ public interface KindPlanner {
       List<UnreadPart> unknown,
       SortedMap<Integer, PlanBasis> basis,
       List<String> declared,
-      IncomingImages incoming) {
+      IncomingImages incoming,
+      Comparison comparison) {
+
     public Fragment(
         List<Change> changes,
         List<Step> steps,
@@ -111,11 +113,26 @@ public interface KindPlanner {
         List<UnreadPart> unknown,
         SortedMap<Integer, PlanBasis> basis,
         List<String> declared) {
-      this(changes, steps, obstacles, foreign, unknown, basis, declared, IncomingImages.NOTHING);
+      this(
+          changes,
+          steps,
+          obstacles,
+          foreign,
+          unknown,
+          basis,
+          declared,
+          IncomingImages.NOTHING,
+          Comparison.NONE);
     }
 
     Fragment withSteps(List<Step> others) {
-      return new Fragment(changes, others, obstacles, foreign, unknown, basis, declared, incoming);
+      return new Fragment(
+          changes, others, obstacles, foreign, unknown, basis, declared, incoming, comparison);
+    }
+
+    public Fragment with(Comparison found) {
+      return new Fragment(
+          changes, steps, obstacles, foreign, unknown, basis, declared, incoming, found);
     }
 
     public Fragment {

@@ -1,8 +1,15 @@
 package pivm.engine.model.plan;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 
 /**
@@ -10,29 +17,102 @@ import pivm.engine.model.inventory.Subject;
  *
  * @param kept the differences that the plan leaves as they are
  * @param overwritten the requested fields that were also changed by hand
+ * @param known the differences whose sides the base tells
  */
-public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
+public record ManualChanges(
+    List<FieldChange> kept, List<String> overwritten, List<Difference> known) {
 
   private static final int LONGEST = 40;
+  private static final String KEPT = "not requested";
+  private static final String OVERWRITES = "this overwrites a manual change to ";
 
   public ManualChanges {
     kept = List.copyOf(kept);
     overwritten = List.copyOf(overwritten);
   }
 
+  public ManualChanges(List<FieldChange> kept, List<String> overwritten) {
+    this(kept, overwritten, List.of());
+  }
+
+  /** Returns a copy that tells earlier edits from manual changes. */
+  public ManualChanges by(ComparedObject compared) {
+    List<Difference> all = compared.differences();
+    List<String> manual = new ArrayList<>(overwritten);
+    manual.removeIf(path ->
+        Comparison.side(
+                    all.stream()
+                        .filter(one ->
+                            !one.spared() && (one.concerns(path) || one.paths().contains(path))))
+                .orElse(Side.UNKNOWN)
+            == Side.MANIFEST);
+    return new ManualChanges(kept, manual, all);
+  }
+
+  /**
+   * Adds to a plan's changes what it leaves alone because its folder keeps changes made in Proxmox.
+   */
+  public static Plan notedIn(Plan plan, Inventory inventory) {
+    Map<Address, List<Difference>> kept = new LinkedHashMap<>();
+    plan.comparison()
+        .kept()
+        .forEach(
+            one -> kept.computeIfAbsent(one.about().address(), _ -> new ArrayList<>()).add(one));
+    if (kept.isEmpty()) {
+      return plan;
+    }
+    List<Change> changes = new ArrayList<>();
+    for (Change change : plan.changes()) {
+      List<Difference> own = kept.remove(change.about().address());
+      changes.add(own == null ? change : withKept(change, own));
+    }
+    kept.forEach((address, own) -> {
+      ObservedGuest guest = inventory.guest(address.vmid());
+      ObjectKind kind =
+          plan.coverage().byKind().keySet().stream()
+              .filter(one -> one.word().equals(address.kind()))
+              .findFirst()
+              .orElse(ObjectKind.GUESTS);
+      changes.add(
+          withKept(
+              new Change(
+                  kind,
+                  own.getFirst().about(),
+                  guest != null ? guest.node() : kind.ofNode() ? address.node() : null,
+                  ChangeAction.REPORT,
+                  "drift",
+                  List.of(),
+                  List.of()),
+              own));
+    });
+    return plan.withChanges(changes);
+  }
+
+  private static Change withKept(Change change, List<Difference> kept) {
+    List<FieldChange> fields = kept.stream().map(FieldChange::ofKept).distinct().toList();
+    Change all = change;
+    for (FieldChange field : fields) {
+      all = all.with(field);
+    }
+    return new ManualChanges(fields, List.of(), kept).noteIn(all);
+  }
+
+  /** True if a change already says that it overwrites manual changes. */
+  public static boolean isNotedIn(Change change) {
+    return change.notes().stream().anyMatch(note -> note.startsWith(OVERWRITES));
+  }
+
   /** Describes a difference that stays. */
   public static FieldChange kept(String path, @Nullable String actual, @Nullable String declared) {
     return new FieldChange(
-        path, actual, declared == null ? "none" : declared, ChangeEffect.REPORTED, "not requested");
+        path, actual, declared == null ? "none" : declared, ChangeEffect.REPORTED, KEPT);
   }
 
   /** Adds notes about the manual changes. Approvals don't depend on them. */
   public Change noteIn(Change change) {
     return change
         .withMomentary(
-            overwritten.isEmpty()
-                ? null
-                : "this overwrites a manual change to " + String.join(", ", overwritten),
+            overwritten.isEmpty() ? null : OVERWRITES + String.join(", ", overwritten),
             MarkedNote.Mark.MANUAL_CHANGE)
         .withMomentary(kept.isEmpty() ? null : keptNote(), MarkedNote.Mark.MANUAL_CHANGE);
   }
@@ -46,8 +126,36 @@ public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
   }
 
   private String keptNote() {
-    return (kept.size() == 1 ? "a manual change stays: " : "manual changes stay: ")
-        + kept.stream().map(ManualChanges::words).collect(Collectors.joining(", "));
+    var bySide = new TreeMap<Side, List<String>>();
+    for (FieldChange field : kept) {
+      Side side =
+          Comparison.side(
+                  known.stream()
+                      .filter(one ->
+                          one.spared()
+                              && (one.concerns(field.path())
+                                  || one.field().equals(Difference.EXISTENCE))))
+              .orElse(Side.PROXMOX);
+      bySide
+          .computeIfAbsent(side, _ -> new ArrayList<>())
+          .add(side == Side.MANIFEST ? field.path() : words(field));
+    }
+    return bySide.entrySet().stream()
+        .map(one ->
+            lead(one.getKey(), one.getValue().size() == 1)
+                + ": "
+                + String.join(", ", one.getValue()))
+        .collect(Collectors.joining("; "));
+  }
+
+  private static String lead(Side side, boolean one) {
+    return switch (side) {
+      case MANIFEST -> one ? "another edit isn't applied yet" : "other edits aren't applied yet";
+      case PROXMOX -> one ? "a manual change stays" : "manual changes stay";
+      case BOTH -> "changed both in the manifest and in Proxmox, and left as it is";
+      case UNKNOWN ->
+          one ? "a difference of unknown origin stays" : "differences of unknown origin stay";
+    };
   }
 
   private static String words(FieldChange field) {
@@ -55,7 +163,8 @@ public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
     if (value == null) {
       return "no " + field.path();
     }
-    if (field.path().equals("power")) {
+    if (field.path().equals("power")
+        || (field.isKept() && field.path().equals(Difference.EXISTENCE))) {
       return "it is " + value;
     }
     boolean fits =
@@ -63,5 +172,28 @@ public record ManualChanges(List<FieldChange> kept, List<String> overwritten) {
             && value.matches("[\\w.,:;=/-]*")
             && !field.path().matches("description|comment|notes.*");
     return fits ? field.path() + " " + field.recorded(value) : field.path();
+  }
+
+  /** Takes the differences that stay out of a change; null if nothing else is in it. */
+  static @Nullable Change withoutKept(Change change) {
+    List<String> notes =
+        change.notesWith(MarkedNote.Mark.MANUAL_CHANGE).stream()
+            .map(MarkedNote::text)
+            .filter(text -> !text.startsWith(OVERWRITES))
+            .toList();
+    List<FieldChange> fields =
+        change.fields().stream().filter(one -> !one.why().equals(KEPT) && !one.isKept()).toList();
+    return change.action() == ChangeAction.REPORT && fields.isEmpty() && !change.fields().isEmpty()
+        ? null
+        : new Change(
+            change.kind(),
+            change.about(),
+            change.node(),
+            change.action(),
+            change.reason(),
+            fields,
+            change.notes().stream().filter(one -> !notes.contains(one)).toList(),
+            change.marked().stream().filter(one -> !notes.contains(one.text())).toList(),
+            change.facts());
   }
 }

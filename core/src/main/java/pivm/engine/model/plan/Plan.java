@@ -15,6 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
@@ -43,7 +45,8 @@ public record Plan(
     List<Subject> foreign,
     List<UnreadPart> unknown,
     Coverage coverage,
-    SortedMap<Integer, PlanBasis> basis) {
+    SortedMap<Integer, PlanBasis> basis,
+    GuestMatches guests) {
   public Plan {
     changes = List.copyOf(changes);
     steps = List.copyOf(steps);
@@ -53,30 +56,77 @@ public record Plan(
     basis = Collections.unmodifiableSortedMap(new TreeMap<>(basis));
   }
 
+  public Plan(
+      String id,
+      List<Change> changes,
+      List<Step> steps,
+      List<Obstacle> obstacles,
+      List<Subject> foreign,
+      List<UnreadPart> unknown,
+      Coverage coverage,
+      SortedMap<Integer, PlanBasis> basis) {
+    this(id, changes, steps, obstacles, foreign, unknown, coverage, basis, GuestMatches.NONE);
+  }
+
   /** True if the plan has nothing to do and contains no obstacles. */
   public boolean isEmpty() {
     return steps.isEmpty() && obstacles.isEmpty();
   }
 
+  public Comparison comparison() {
+    return coverage.comparison();
+  }
+
+  /** Returns each difference with its side, whether or not the plan resolves it. */
+  public List<Difference> differences() {
+    return comparison().differences();
+  }
+
+  /** Returns the differences that the plan leaves alone, other than edits. */
+  public List<Difference> spared() {
+    return differences().stream()
+        .filter(one -> one.spared() && one.side() != Side.MANIFEST)
+        .toList();
+  }
+
+  /** Returns a copy for a screen that lists the {@link #spared} differences itself. */
+  public Plan withoutSpared() {
+    return withChanges(
+            changes.stream()
+                .flatMap(one -> Stream.ofNullable(ManualChanges.withoutKept(one)))
+                .toList())
+        .covering(
+            new Coverage(
+                coverage.compares(),
+                coverage.byKind(),
+                coverage.unseen(),
+                coverage.absent(),
+                comparison().withoutKept()));
+  }
+
   /** Returns a copy with the steps replaced. */
   public Plan withSteps(List<Step> others) {
-    return new Plan(id, changes, others, obstacles, foreign, unknown, coverage, basis);
+    return new Plan(id, changes, others, obstacles, foreign, unknown, coverage, basis, guests);
   }
 
   /** Returns a copy with the changes replaced. */
   public Plan withChanges(List<Change> others) {
-    return new Plan(id, others, steps, obstacles, foreign, unknown, coverage, basis);
+    return new Plan(id, others, steps, obstacles, foreign, unknown, coverage, basis, guests);
   }
 
   /** Returns a copy that lists the parts that could not be read. */
   public Plan withUnknown(List<UnreadPart> unseen) {
-    return new Plan(id, changes, steps, obstacles, foreign, unseen, coverage, basis);
+    return new Plan(id, changes, steps, obstacles, foreign, unseen, coverage, basis, guests);
+  }
+
+  public Plan with(GuestMatches found) {
+    return new Plan(id, changes, steps, obstacles, foreign, unknown, coverage, basis, found);
   }
 
   public Plan with(Obstacle obstacle) {
     var all = new ArrayList<>(obstacles);
     all.add(obstacle);
-    return new Plan(id, changes, steps, all, foreign, unknown, coverage, basis);
+    return new Plan(id, changes, steps, all, foreign, unknown, coverage, basis, guests);
   }
 
   /**
@@ -84,7 +134,7 @@ public record Plan(
    * selected.
    */
   public Plan ofSome() {
-    return new Plan(id, changes, steps, obstacles, List.of(), unknown, coverage, basis);
+    return new Plan(id, changes, steps, obstacles, List.of(), unknown, coverage, basis, guests);
   }
 
   /**
@@ -141,7 +191,8 @@ public record Plan(
         foreign,
         unknown,
         coverage,
-        basis);
+        basis,
+        this.guests);
   }
 
   /** A commit writes all objects of its transaction, so it is only kept if all their steps are. */
@@ -185,8 +236,10 @@ public record Plan(
             coverage.compares(),
             coverage.byKind(),
             coverage.unseen().stream().filter(isKnown).toList(),
-            coverage.absent()),
-        basis);
+            coverage.absent(),
+            comparison().only(known)),
+        basis,
+        guests.only(known));
   }
 
   private boolean isLeft(Change change, Set<Integer> gone, List<Step> rest) {
@@ -234,12 +287,13 @@ public record Plan(
         List.of(),
         unknown,
         new Coverage(false, Map.of(), unseen),
-        basis);
+        basis,
+        guests);
   }
 
   /** Returns a copy with the coverage replaced. */
   public Plan covering(Coverage other) {
-    return new Plan(id, changes, steps, obstacles, foreign, unknown, other, basis);
+    return new Plan(id, changes, steps, obstacles, foreign, unknown, other, basis, guests);
   }
 
   /**

@@ -3,6 +3,13 @@ package pivm.engine.model.plan;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import pivm.engine.model.identity.Fate;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.model.identity.GuestMatch;
+import pivm.engine.model.identity.GuestMatches;
+import pivm.engine.model.identity.GuestTasks;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.RailPolicy;
 
 /**
@@ -11,7 +18,7 @@ import pivm.engine.model.settings.RailPolicy;
  * @param windowOpen true if the maintenance window is open now
  * @param shutdownTimeoutSeconds time after which a shutdown counts as failed
  * @param incoming images that other parts of the same plan provide
- * @param before earlier declarations of the guests
+ * @param sides the base, and what to do about changes that were made in Proxmox
  * @param setups guests that PIVM created and whose setup has not started
  * @param fields the fields that may be changed
  * @param asked guests whose restart is planned, and then needs approval, although their entries
@@ -22,12 +29,13 @@ public record PlanOptions(
     boolean windowOpen,
     int shutdownTimeoutSeconds,
     IncomingImages incoming,
-    DeclaredBefore before,
+    Sides sides,
     SortedSet<Integer> setups,
     RequestedFields fields,
     SortedSet<Integer> asked,
     ImageOffers images,
-    GuestFileFacts files) {
+    GuestFileFacts files,
+    GuestMatches guests) {
 
   public PlanOptions {
     setups = Collections.unmodifiableSortedSet(new TreeSet<>(setups));
@@ -39,12 +47,13 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         IncomingImages.NOTHING,
-        DeclaredBefore.UNKNOWN,
+        Sides.NONE,
         new TreeSet<>(),
         RequestedFields.ALL,
         new TreeSet<>(),
         ImageOffers.NONE,
-        GuestFileFacts.NONE);
+        GuestFileFacts.NONE,
+        GuestMatches.NONE);
   }
 
   PlanOptions with(IncomingImages others) {
@@ -53,15 +62,24 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         others,
-        before,
+        sides,
         setups,
         fields,
         asked,
         images,
-        files);
+        files,
+        guests);
   }
 
-  public PlanOptions with(DeclaredBefore known) {
+  public Base before() {
+    return sides.base();
+  }
+
+  public PlanOptions with(Base other) {
+    return with(sides.with(other));
+  }
+
+  public PlanOptions with(Sides known) {
     return new PlanOptions(
         policy,
         windowOpen,
@@ -72,7 +90,8 @@ public record PlanOptions(
         fields,
         asked,
         images,
-        files);
+        files,
+        guests);
   }
 
   public PlanOptions withSetups(SortedSet<Integer> due) {
@@ -81,12 +100,13 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        before,
+        sides,
         due,
         fields,
         asked,
         images,
-        files);
+        files,
+        guests);
   }
 
   public PlanOptions with(RequestedFields only) {
@@ -95,12 +115,13 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        before,
+        sides,
         setups,
         only,
         asked,
         images,
-        files);
+        files,
+        guests);
   }
 
   public PlanOptions with(ImageOffers offers) {
@@ -109,12 +130,13 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        before,
+        sides,
         setups,
         fields,
         asked,
         offers,
-        files);
+        files,
+        guests);
   }
 
   public PlanOptions with(GuestFileFacts read) {
@@ -123,12 +145,28 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        before,
+        sides,
         setups,
         fields,
         asked,
         images,
-        read);
+        read,
+        guests);
+  }
+
+  public PlanOptions with(GuestMatches found) {
+    return new PlanOptions(
+        policy,
+        windowOpen,
+        shutdownTimeoutSeconds,
+        incoming,
+        sides,
+        setups,
+        fields,
+        asked,
+        images,
+        files,
+        found);
   }
 
   public PlanOptions asking(SortedSet<Integer> restarts) {
@@ -137,15 +175,30 @@ public record PlanOptions(
         windowOpen,
         shutdownTimeoutSeconds,
         incoming,
-        before,
+        sides,
         setups,
         fields,
         restarts,
         images,
-        files);
+        files,
+        guests);
   }
 
   public static PlanOptions defaults() {
     return new PlanOptions(RailPolicy.defaults(), false, 180);
+  }
+
+  /** Says whether a guest is its entry's; by its marks alone if the caller hasn't found out. */
+  public GuestMatch match(DesiredGuest entry, ObservedGuest guest) {
+    GuestMatch found = guests.of(entry.vmid());
+    if (found != null && found.fate() != Fate.GONE && found.fate() != Fate.UNSEEN) {
+      return found;
+    }
+    GuestIdentity known = before().identity(entry.vmid());
+    return GuestMatch.of(
+        entry,
+        known,
+        guest,
+        () -> known == null || known.seen() == null ? GuestTasks.NONE : GuestTasks.UNREAD);
   }
 }

@@ -139,7 +139,8 @@ public final class Planner {
             true,
             count(kind -> kind.declares(desired, inventory)),
             unseen,
-            count(kind -> kind.declaresAbsent(desired))),
+            count(kind -> kind.declaresAbsent(desired)),
+            Comparison.of(fragments.stream().map(KindPlanner.Fragment::comparison).toList())),
         basis);
   }
 
@@ -183,7 +184,8 @@ public final class Planner {
         plan.foreign(),
         plan.unknown(),
         plan.coverage(),
-        plan.basis());
+        plan.basis(),
+        plan.guests());
   }
 
   /** Combines several plans that don't depend on each other. */
@@ -212,7 +214,8 @@ public final class Planner {
         plan.foreign(),
         plan.unknown(),
         plan.coverage(),
-        plan.basis());
+        plan.basis(),
+        plan.guests());
   }
 
   /** Returns the guests whose configuration is needed for planning. */

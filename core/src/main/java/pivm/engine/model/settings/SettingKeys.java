@@ -24,6 +24,13 @@ public final class SettingKeys {
           new SettingType.Fingerprint(),
           null,
           "the certificate to accept");
+  public static final SettingKey AUTHORITY =
+      key(
+          "proxmox",
+          "authority",
+          new SettingType.Text(),
+          null,
+          "the absolute path of a copy of /etc/pve/pve-root-ca.pem; unlike a fingerprint, it outlasts renewals");
   public static final SettingKey CLIENT_ADDRESSES =
       key(
           "proxmox",
@@ -345,6 +352,7 @@ public final class SettingKeys {
                   TOKEN,
                   READ_ONLY_TOKEN,
                   FINGERPRINT,
+                  AUTHORITY,
                   CLIENT_ADDRESSES,
                   PMXCFS,
                   VIA,
@@ -406,6 +414,7 @@ public final class SettingKeys {
                   HOST_DRY_RUN,
                   REALMS),
               SshKeys.ALL,
+              FolderKeys.ALL,
               StoreKeys.ALL,
               GitKeys.ALL,
               NotificationKeys.ALL)
@@ -420,6 +429,7 @@ public final class SettingKeys {
       List.of(
           "proxmox",
           "ssh",
+          "folder",
           "rails",
           "health",
           "accepted",

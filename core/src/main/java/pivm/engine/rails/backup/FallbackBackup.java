@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.GuestDisk;
-import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
@@ -95,7 +95,7 @@ sealed interface FallbackBackup {
         copies.backups().all().reversed().stream()
             .sorted(Comparator.comparing(one -> one.keptUntil(request) != null))
             .toList();
-    var notes = new BackupNotes(GuestIdentity.of(guest), meaning, purpose);
+    var notes = new BackupNotes(GuestIdentity.label(guest), meaning, purpose);
     return make(guest, notes.text(), BackupStorages.of(node, request), older);
   }
 

@@ -276,6 +276,9 @@ public final class GuestProtection {
     SnapshotAbility ability =
         SnapshotAbility.forSafety(asBefore(changes.getFirst(), of), request.inventory());
     if (!ability.possible()) {
+      if (goesBackWithoutBackup(of)) {
+        return false;
+      }
       new BackupSteps(of, changes, request, safeguards)
           .add(
               "no snapshot is possible (" + ability.reason() + ")",
@@ -301,6 +304,29 @@ public final class GuestProtection {
             + ")"
             + taken.remarks().stream().map(remark -> "; " + remark).collect(Collectors.joining()));
     return true;
+  }
+
+  /**
+   * A VM's backup starts it, so it would fail for the very reason that an undo is about to remove.
+   */
+  private boolean goesBackWithoutBackup(ObservedGuest of) {
+    boolean futile =
+        request.overrides().undone().contains(vmid)
+            && !BackupFirst.isAsked(vmid, request)
+            && BackupStart.concerns(of)
+            && changes.stream().allMatch(step -> step.operation() instanceof Operation.Configure)
+            && (request.background().broken().contains(vmid)
+                || BackupStart.obstacle(of, request.inventory()) != null
+                || BackupStart.missingBridge(of, request.inventory()) != null);
+    if (futile) {
+      String note =
+          "gets no snapshot or backup: a backup would have to start it as it is, and only its settings go back";
+      safeguards.allowed(
+          changes.getFirst(),
+          vmid + " " + note,
+          new VerdictDetail.Protection(VerdictDetail.Substitute.NOT_NEEDED, "it " + note));
+    }
+    return futile;
   }
 
   /** Settings alone need no new copy of a guest that a change has broken. */

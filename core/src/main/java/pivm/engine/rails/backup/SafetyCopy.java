@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
@@ -64,7 +64,7 @@ public record SafetyCopy(
   /** Returns null unless PIVM made the backup of this very guest, in place of a snapshot. */
   static @Nullable SafetyCopy of(Storage.Volume backup, ObservedGuest guest) {
     BackupNotes notes = BackupNotes.parse(backup.notes());
-    return notes != null && notes.guest().equals(GuestIdentity.of(guest))
+    return notes != null && notes.guest().equals(GuestIdentity.label(guest))
         ? new SafetyCopy(
             Form.BACKUP,
             backup.id(),

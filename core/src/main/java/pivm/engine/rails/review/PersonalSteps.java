@@ -28,7 +28,7 @@ import pivm.engine.rails.consequence.Consequence;
 public record PersonalSteps(Set<String> writes, Set<String> moves, Set<String> root) {
   public static final PersonalSteps NONE = new PersonalSteps(Set.of(), Set.of(), Set.of());
 
-  static final String REMARK = "it waits for a person, and is sent with that person's own login";
+  static final String REMARK = "once a person approves, it is sent with that person's own login";
 
   static PersonalSteps of(
       ReviewRequest request, List<Step> steps, ClusterConsequences consequences, Set<String> root) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.operation.Operation;
@@ -290,7 +290,7 @@ final class PlanQuestions {
     return steps.stream()
         .map(step -> request.inventory().guest(step.vmid()))
         .filter(Objects::nonNull)
-        .map(guest -> guest.vmid() + " " + guest.name() + " " + GuestIdentity.of(guest))
+        .map(guest -> guest.vmid() + " " + guest.name() + " " + GuestIdentity.label(guest))
         .distinct()
         .sorted()
         .toList();

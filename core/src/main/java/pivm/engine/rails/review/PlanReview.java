@@ -182,7 +182,7 @@ final class PlanReview {
             plan.steps().stream()
                     .anyMatch(one -> one.operation().makesGuest() && one.vmid() == step.vmid())
                 ? "create as root"
-                : RootSteps.CHANGE);
+                : step.onGuest() ? RootSteps.CHANGE : "use root's login to change");
     boolean said =
         pending.stream()
             .flatMap(one -> one.actions().stream())

@@ -42,7 +42,6 @@ import pivm.engine.rails.rule.QuorumRail;
 import pivm.engine.rails.rule.ReleasedVolumeRail;
 import pivm.engine.rails.rule.ReplicationRail;
 import pivm.engine.rails.rule.RequestedSnapshotRail;
-import pivm.engine.rails.rule.ReusedVmidRail;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.rails.rule.SelfProtectionRail;
 import pivm.engine.rails.rule.SharedVolumes;
@@ -176,7 +175,7 @@ public final class Rails {
       rules.add(new DiskKeeperRail());
       rules.add(new ReplicationRail());
       rules.add(new MissingGuestRail());
-      rules.add(new ReusedVmidRail());
+
       rules.add(new ImportSizeRail());
       rules.add(new RequestedSnapshotRail());
       rules.add(new ReleasedVolumeRail());

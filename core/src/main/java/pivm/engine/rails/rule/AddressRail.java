@@ -80,6 +80,8 @@ public final class AddressRail implements RailRule {
         .advising(
             address.kind().equals("MAC")
                 ? "remove the address to let Proxmox choose one"
-                : "use a unique address");
+                : "use a unique address, or "
+                    + card
+                    + (address.text().contains(":") ? ".ip6=auto" : ".ip=dhcp"));
   }
 }

@@ -2,11 +2,16 @@ package pivm.engine.rails.rule;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.identity.Fate;
+import pivm.engine.model.identity.GuestMatch;
+import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.Setting;
@@ -56,7 +61,7 @@ public final class MissingGuestRail implements RailRule {
     GuestType type = pulls ? GuestType.LXC : ExistenceRail.type(step.operation());
 
     Storage.Volume backup = youngest(vmid, type, former.destroyed(), before);
-    String trace = trace(former, backup, before);
+    String trace = trace(vmid, former, backup, before);
     return trace == null
         ? List.of()
         : List.of(
@@ -65,7 +70,7 @@ public final class MissingGuestRail implements RailRule {
                     step.id(),
                     before.subject(step),
                     "no longer exists (" + trace + ")")
-                .advising(choices(vmid, backup != null)));
+                .advising(choices(vmid, backup != null, before.request().plan().guests())));
   }
 
   /** True for the fields of a storage for backups. */
@@ -90,7 +95,7 @@ public final class MissingGuestRail implements RailRule {
                         || mayHoldBackups(Setting.values(write.values()))));
   }
 
-  private static Advice choices(int vmid, boolean hasBackup) {
+  private static Advice choices(int vmid, boolean hasBackup, GuestMatches guests) {
     String restore = "pivm guest restore " + vmid;
     String recreate = "pivm guest recreate " + vmid;
     String remove = "pivm guest remove " + vmid;
@@ -102,12 +107,16 @@ public final class MissingGuestRail implements RailRule {
             + recreate
             + "), or remove it from the manifest ("
             + remove
-            + ")",
+            + ")"
+            + guests.hint(vmid),
         hasBackup ? List.of(restore, recreate, remove) : List.of(recreate, remove));
   }
 
   private static @Nullable String trace(
-      FormerGuestRecord former, Storage.@Nullable Volume backup, ProjectedCluster before) {
+      int vmid,
+      FormerGuestRecord former,
+      Storage.@Nullable Volume backup,
+      ProjectedCluster before) {
     if (backup != null) {
       Duration age =
           Duration.between(Instant.ofEpochSecond(backup.created()), before.request().now());
@@ -117,6 +126,13 @@ public final class MissingGuestRail implements RailRule {
       return "it was lost with the former cluster";
     }
     Instant known = former.known();
+    GuestMatch match = before.request().plan().guests().of(vmid);
+    if (known == null
+        && match != null
+        && match.fate() == Fate.GONE
+        && match.earlier().seen() != null) {
+      return "PIVM saw it on " + LocalDate.ofInstant(match.earlier().seen(), ZoneOffset.UTC);
+    }
     return known == null || former.destroyed() != null
         ? null
         : "PIVM last changed it " + known.truncatedTo(ChronoUnit.SECONDS);

@@ -1,11 +1,18 @@
 package pivm.engine.rails.rule;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.ProjectedCluster;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.KeyPermissions;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
 
 /**
  * Finds the steps that Proxmox only takes from root@pam, and those that amount to root on a node.
@@ -30,6 +37,21 @@ public final class RootSteps {
     return step.id().endsWith(RESTORE)
         ? List.of("only root can restore its bind mounts, devices or raw lines")
         : KeyPrivileges.of(step, before).rootOnly();
+  }
+
+  /** True if only root may give a guest's key another value; null unsets it. */
+  public static boolean isNeeded(ObservedGuest guest, String name, @Nullable String value) {
+    GuestKey key = GuestKeys.of(guest.type()).find(name);
+    try {
+      return key != null
+          && KeyPermissions.of(
+                      guest.type(), guest.vmid(), BooleanText.isOn(guest.value("unprivileged")))
+                  .toChange(key, guest.value(name), value)
+                  .rootOnly()
+              != null;
+    } catch (PropertyString.Malformed malformed) {
+      return false;
+    }
   }
 
   /** True if the operation creates a guest that only root can create. */

@@ -103,7 +103,7 @@ record NewGuestText(String storage, List<Card> cards) {
     if ("cdrom".equals(parts.get("media")) || volume.endsWith("cloudinit")) {
       return "";
     }
-    String[] place = volume.split(":", 2);
+    String[] place = volume.replaceFirst(":$", "").split(":", 2);
     if (volume.startsWith("/") || (place.length == 2 && !Size.isSize(place[1]))) {
       return "uses " + volume;
     }

@@ -32,6 +32,8 @@ public record PlanGroup(Category category, List<Line> lines) {
     WAITING("Waits for a restart"),
     /** Changes that a user has put on hold. */
     HELD("Held"),
+    /** Differences that stay because the folder keeps changes made in Proxmox. */
+    KEPT("Kept as it is"),
     LEFT("Left as it is"),
     UNCHECKED("Not checked");
 
@@ -55,7 +57,7 @@ public record PlanGroup(Category category, List<Line> lines) {
     boolean counts() {
       return switch (this) {
         case APPROVAL, TOGETHER, DECLINED, BLOCKED, APPROVED, FREE, SCHEDULED -> true;
-        case WAITING, HELD, LEFT, UNCHECKED -> false;
+        case WAITING, HELD, KEPT, LEFT, UNCHECKED -> false;
       };
     }
   }
@@ -150,7 +152,7 @@ public record PlanGroup(Category category, List<Line> lines) {
                 switch (category) {
                   case APPROVAL, APPROVED, DECLINED -> false;
                   case TOGETHER -> many;
-                  case BLOCKED, FREE, SCHEDULED, WAITING, HELD, LEFT, UNCHECKED -> true;
+                  case BLOCKED, FREE, SCHEDULED, WAITING, HELD, KEPT, LEFT, UNCHECKED -> true;
                 }));
   }
 

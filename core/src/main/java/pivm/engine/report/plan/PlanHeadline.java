@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.plan.PlanGroup.Category;
 
@@ -171,6 +172,9 @@ final class PlanHeadline {
     }
     if (report.held() > 0) {
       words.append(' ').append(PlanWords.held(report));
+    }
+    if (report.changes().stream().anyMatch(Change::keeps)) {
+      words.append(' ').append(SideText.kept(report.coverage().comparison()));
     }
     int unseen = report.coverage().unseen().size();
     if (unseen > 0) {

@@ -102,6 +102,7 @@ public final class PlanHtml {
       paragraph(PlanWords.effects(change));
     }
     change.notes().forEach(this::paragraph);
+    SideText.notes(report.coverage().comparison(), change).forEach(this::paragraph);
     ServicesText.of(change, report).forEach(this::paragraph);
     if (!change.fields().isEmpty()) {
       html.append("<table>\n<thead><tr><th>Field</th><th>Value</th>");

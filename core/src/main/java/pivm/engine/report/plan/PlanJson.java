@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
@@ -21,7 +22,11 @@ public final class PlanJson {
         .put("format", PlanReport.FORMAT)
         .put("id", report.id())
         .put("summary", summary(report))
-        .put("changes", Json.array(report.changes().stream().map(PlanJson::change).toList()))
+        .put(
+            "changes",
+            Json.array(
+                report.changes().stream().map(one -> change(one, report.coverage())).toList()))
+        .put("differences", differences(report))
         .put("steps", Json.array(report.steps().stream().map(PlanJson::step).toList()))
         .put("verdicts", verdicts(report))
         .put(
@@ -55,7 +60,7 @@ public final class PlanJson {
         .build();
   }
 
-  private static Json.Obj change(Change change) {
+  private static Json.Obj change(Change change, Coverage coverage) {
     Json.Builder object = Json.object().put("kind", change.kind().word());
     if (change.vmid() == null) {
       object.put("name", change.subject());
@@ -67,7 +72,17 @@ public final class PlanJson {
         .put("node", change.node())
         .put("action", change.action().word())
         .put("reason", change.reason())
-        .put("fields", Json.array(change.fields().stream().map(PlanJson::field).toList()))
+        .put(
+            "fields",
+            Json.array(
+                change.fields().stream()
+                    .map(one ->
+                        coverage.compares()
+                            ? field(one)
+                                .with(
+                                    "side", Json.of(coverage.comparison().side(change, one).word()))
+                            : field(one))
+                    .toList()))
         .put("notes", texts(change.notes()))
         .build();
   }
@@ -80,6 +95,29 @@ public final class PlanJson {
         .put("effect", field.effect().word())
         .put("why", field.why())
         .build();
+  }
+
+  /** Lists each difference with its side, whether or not the plan resolves it. */
+  public static Json.Arr differences(PlanReport report) {
+    return Json.array(
+        report.coverage().comparison().differences().stream()
+            .map(one ->
+                Json.object()
+                    .put("kind", one.about().address().kind())
+                    .put("id", one.about().address().id())
+                    .put(
+                        "node",
+                        one.about().address().scope().isEmpty()
+                            ? null
+                            : one.about().address().scope())
+                    .put("subject", one.about().text())
+                    .put("field", one.field())
+                    .put("from", one.actual())
+                    .put("to", one.declared())
+                    .put("side", one.side().word())
+                    .put("spared", one.spared())
+                    .build())
+            .toList());
   }
 
   private static Json.Obj step(PlanReport.StepLine step) {

@@ -163,7 +163,8 @@ public final class PlanLines {
                   against.isEmpty() ? waitsFor(change, steps) : sentences(change, against);
               case FREE, SCHEDULED, APPROVED, TOGETHER -> harmless(change, happening, steps);
               case WAITING -> waiting(change, happening, steps);
-              case LEFT, UNCHECKED -> change.notes().stream().map(LossText::sentence).toList();
+              case KEPT, LEFT, UNCHECKED ->
+                  change.notes().stream().map(LossText::sentence).toList();
             });
     notes.addAll(0, FirewallDiff.text(change.fields()).stream().map(PrintableText::line).toList());
     // Always show how work on a node affects the node's guests, and what a backup contains.
@@ -184,6 +185,9 @@ public final class PlanLines {
     // A drain lists them in the rows of its guests.
     boolean mayRun =
         category != Category.BLOCKED && category != Category.HELD && category != Category.WAITING;
+    if (mayRun && !steps.isEmpty()) {
+      notes.addAll(SideText.notes(report.coverage().comparison(), change));
+    }
     if (mayRun && !caveats.isEmpty()) {
       notes.addAll(
           sentences(
@@ -235,7 +239,7 @@ public final class PlanLines {
       return Category.BLOCKED;
     }
     if (steps.isEmpty()) {
-      return change.waits() ? Category.WAITING : Category.LEFT;
+      return change.waits() ? Category.WAITING : change.keeps() ? Category.KEPT : Category.LEFT;
     }
     if (steps.stream().anyMatch(step -> step.state() == StepState.BLOCKED)) {
       List<Verdict> against = blockingVerdicts(steps);

@@ -29,9 +29,8 @@ public final class PlanMarkdown {
     text.append("## Plan ").append(report.id()).append("\n\n");
     text.append("**").append(escaped(PlanHeadline.impersonal(report, each))).append("**\n");
     List<PlanLine> lines = SimilarLines.byReason(each);
-    for (Category category : Category.values()) {
-      table(text, category, lines.stream().filter(line -> line.category() == category).toList());
-    }
+    SideText.sections(report, lines, Category::title)
+        .forEach((title, section) -> table(text, title, section));
     ConsequenceLine.byTitle(ConsequenceLine.of(report))
         .forEach((title, section) ->
             list(
@@ -72,7 +71,7 @@ public final class PlanMarkdown {
         + "\nShortened to fit in a comment. For the whole plan, use `--output markdown`.\n";
   }
 
-  private static void table(StringBuilder text, Category category, List<PlanLine> lines) {
+  private static void table(StringBuilder text, String title, List<PlanLine> lines) {
     List<List<String>> rows = new ArrayList<>();
     List<String> above = List.of();
     for (PlanLine line : lines) {
@@ -94,7 +93,7 @@ public final class PlanMarkdown {
                           .before(repeats ? List.of("Same notes as above.") : above)))));
     }
     if (!rows.isEmpty()) {
-      text.append("\n### ").append(category.title()).append("\n\n");
+      text.append("\n### ").append(title).append("\n\n");
       text.append(TextTable.markdown(List.of("Action", "Name", "What", "Where", "Notes"), rows));
     }
   }

@@ -298,7 +298,11 @@ public record PlanReport(
    * messages and exit codes that report "in sync" must use this method.
    */
   public boolean inSync() {
-    return isEmpty() && coverage.complete() && waiting().isEmpty() && gone().isEmpty();
+    return isEmpty()
+        && coverage.complete()
+        && coverage.comparison().kept().isEmpty()
+        && waiting().isEmpty()
+        && gone().isEmpty();
   }
 
   /** True if an apply has nothing left to do, although some fields may only be readable by root. */

@@ -2,8 +2,10 @@ package pivm.engine.report.plan;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.FirewallDiff;
 import pivm.engine.rails.Question;
@@ -33,6 +35,7 @@ public final class PlanText {
   private final String free;
 
   private boolean brief;
+  private @Nullable KeptText kept;
 
   private PlanText(PlanReport report, OutputMedium screen, boolean open, String free) {
     this.open = open;
@@ -74,6 +77,23 @@ public final class PlanText {
     return of(text, null);
   }
 
+  /** Formats the plan for a folder's edits, together with the changes in Proxmox that it keeps. */
+  public static String beside(KeptText kept, PlanReport edits, @Nullable Instant applied) {
+    if (edits.inSync() && edits.changes().isEmpty() && edits.consequences().isEmpty()) {
+      return kept.headline() + "\n" + kept.sections();
+    }
+    var text = new PlanText(edits, kept.screen(), true, "Your edits");
+    text.kept = kept;
+    return of(text, applied);
+  }
+
+  private String headline(List<PlanLine> lines) {
+    String own = PlanHeadline.of(report, lines);
+    return kept == null
+        ? own
+        : report.inSync() ? kept.headline() : own.replaceFirst("\\.$", "") + "; " + kept.headline();
+  }
+
   /** Formats only the sections with consequences; empty if there are none. */
   public static String ofConsequences(PlanReport report, OutputMedium screen) {
     var sections = new PlanText(report, screen, true, "");
@@ -94,7 +114,7 @@ public final class PlanText {
   }
 
   private void forPeople(List<PlanLine> each, @Nullable Instant applied) {
-    String headline = PlanHeadline.of(report, each);
+    String headline = headline(each);
     // Too long for one line, the totals get the first, and the approvals and obstacles the second.
     if (!brief) {
       folded(
@@ -104,7 +124,7 @@ public final class PlanText {
               : headline);
     }
     // A guest that is blocked because it can't be read is only named once.
-    List<PlanLine> lines =
+    List<PlanLine> joined =
         SimilarLines.byReason(
             each.stream()
                 .filter(one ->
@@ -116,18 +136,25 @@ public final class PlanText {
                                     && other.word().equals(one.word())
                                     && other.names().equals(one.names())))
                 .toList());
+    List<PlanLine> lines = new ArrayList<>();
+    Map<Integer, String> titles = new HashMap<>();
+    SideText.sections(report, joined, group -> title(group, applied))
+        .forEach((title, section) -> {
+          titles.put(lines.size(), title);
+          lines.addAll(section);
+        });
     var rows = new PlanRows(lines, style, screen.width() - INDENT.length());
     String note = INDENT + (brief ? INDENT : rows.hanging());
     // In this case, the title already contains the summary.
     boolean onlyWaits = lines.stream().allMatch(line -> line.category() == Category.WAITING);
-    Category group = null;
+
     for (int i = 0; i < lines.size(); i++) {
       PlanLine line = lines.get(i);
-      if (line.category() != group) {
-        group = line.category();
+      String title = titles.get(i);
+      if (title != null) {
         line("");
-        if (!onlyWaits && !(brief && lines.getFirst().category() == lines.getLast().category())) {
-          line(style.strong(title(group, applied)));
+        if (!onlyWaits && !(brief && titles.size() == 1 && !SideText.isOfReverts(title))) {
+          line(style.strong(title));
         }
       }
       row(line, rows.lines(i));
@@ -202,6 +229,9 @@ public final class PlanText {
   }
 
   private void rest() {
+    if (kept != null) {
+      text.append(kept.sections());
+    }
     List<String> rest = new PlanFooter(report).sentences(open && !screen.terminal());
     if (!rest.isEmpty()) {
       line("");
@@ -210,7 +240,7 @@ public final class PlanText {
   }
 
   private void forPrograms(List<PlanLine> lines) {
-    line(PlanHeadline.of(report, lines));
+    line(headline(lines));
     for (PlanLine line : lines) {
       PlanSubject subject = line.subjects().getFirst();
       List<String> cells = new ArrayList<>();

@@ -154,6 +154,9 @@ final class PlanWords {
     if (report.held() > 0) {
       sentences.add(held(report));
     }
+    if (!coverage.comparison().kept().isEmpty()) {
+      sentences.add(SideText.kept(coverage.comparison()));
+    }
     if (!report.gone().isEmpty()) {
       sentences.add("Gone: " + names(report.gone().stream().map(Change::subject)) + ".");
     }

@@ -11,11 +11,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Change;
-import pivm.engine.model.plan.DeclaredBefore;
+import pivm.engine.model.plan.NextBase;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.proxmox.GuestType;
 
 /** Plans for an existing guest: the changes, their reasons and their effects on the guest. */
 class ChangeOfGuestTest {
@@ -204,7 +207,11 @@ class ChangeOfGuestTest {
   @Test
   void aGuestThatWasTheDeclaredOneIsRenamed() {
     PlanOptions known =
-        PlanOptions.defaults().with(DeclaredBefore.complete(310).withName(310, "web-new"));
+        PlanOptions.defaults()
+            .with(
+                new NextBase(Base.complete(310))
+                    .identify(310, GuestIdentity.named(GuestType.QEMU, "web-new"))
+                    .base());
     Plan plan = PlanningWorld.standard().options(known).change("running vm", "name: web-new", null);
     assertThat(fields(plan)).isEqualTo("name: web-new → db LIVE");
     Plan other = PlanningWorld.standard().options(known).change("running vm", "name: mail", null);

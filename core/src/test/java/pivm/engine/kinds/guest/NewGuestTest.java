@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.model.plan.GuestFileFacts;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.IncomingImages;
@@ -26,6 +26,7 @@ import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.settings.RailPolicy;
 
 /** The settings of newly created guests. */
@@ -246,12 +247,13 @@ class NewGuestTest {
             false,
             60,
             incoming,
-            DeclaredBefore.UNKNOWN,
+            Sides.NONE,
             new TreeSet<>(),
             RequestedFields.ALL,
             new TreeSet<>(),
             ImageOffers.NONE,
-            GuestFileFacts.NONE);
+            GuestFileFacts.NONE,
+            GuestMatches.NONE);
     String manifest = entry("lxc", "'storage': 'ceph:8'");
     return new GuestPlanner().plan(PlanningWorld.read(manifest), world.inventory(), options);
   }

@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 
@@ -24,9 +24,9 @@ import pivm.engine.model.plan.PlanOptions;
  * Proxmox.
  */
 class WholeKeysTest {
-  private static final DeclaredBefore WHOLE = DeclaredBefore.complete(210, 310);
+  private static final Base WHOLE = Base.complete(210, 310);
 
-  private static Plan container(String value, String declared, DeclaredBefore before) {
+  private static Plan container(String value, String declared, Base before) {
     String key = value.substring(0, value.indexOf(':'));
     return PlanningWorld.standard()
         .options(PlanOptions.defaults().with(before))
@@ -39,7 +39,7 @@ class WholeKeysTest {
                 .formatted(declared(key, declared)));
   }
 
-  private static Plan vm(String value, String declared, DeclaredBefore before) {
+  private static Plan vm(String value, String declared, Base before) {
     String key = value.substring(0, value.indexOf(':'));
     return PlanningWorld.standard()
         .options(PlanOptions.defaults().with(before))
@@ -86,7 +86,7 @@ class WholeKeysTest {
         container(
             "net0: name=eth0,bridge=vmbr0,firewall=1,hwaddr=BC:24:11:00:00:01,tag=40,type=veth",
             "name=eth0,bridge=vmbr0",
-            DeclaredBefore.UNKNOWN);
+            Base.NONE);
 
     assertThat(plan.steps()).isEmpty();
     assertThat(plan.changes().getFirst().action()).isEqualTo(ChangeAction.REPORT);
@@ -100,7 +100,7 @@ class WholeKeysTest {
         container(
             "net0: name=eth0,bridge=vmbr0,firewall=1,hwaddr=BC:24:11:00:00:01,tag=40,type=veth",
             "name=eth0,bridge=vmbr0,ip=dhcp",
-            DeclaredBefore.UNKNOWN);
+            Base.NONE);
 
     assertThat(sent(plan, 210, "net0")).contains("firewall=1").contains("tag=40");
     assertThat(field(plan, "net0.tag").effect()).isEqualTo(ChangeEffect.REPORTED);
@@ -115,7 +115,7 @@ class WholeKeysTest {
         container(
             "net0: name=eth0,bridge=vmbr0,firewall=1,hwaddr=BC:24:11:00:00:01,tag=40,type=veth",
             "name=eth0,bridge=vmbr0",
-            new DeclaredBefore(new TreeSet<>(), named));
+            Base.NONE.withParts(named));
 
     assertThat(sent(plan, 210, "net0")).contains("firewall=1").doesNotContain("tag");
     assertThat(field(plan, "net0.firewall").effect()).isEqualTo(ChangeEffect.REPORTED);

@@ -15,7 +15,7 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
@@ -123,7 +123,7 @@ class FallbackBackupTest {
 
   private static String own(World world, int vmid, String meaning) {
     return new BackupNotes(
-            GuestIdentity.of(Objects.requireNonNull(world.guests.get(vmid))),
+            GuestIdentity.label(Objects.requireNonNull(world.guests.get(vmid))),
             meaning,
             CopyPurpose.CHANGE)
         .text();

@@ -316,7 +316,9 @@ public record ApprovalNeed(Needs needs, String why, Cause cause) {
             .filter(one -> !one.approved())
             .flatMap(one -> one.progress().runs().stream())
             .toList();
-    return !record.mayReachBack() && record.forward().stream().map(Run::id).allMatch(own::contains);
+    return record.observed() == null
+        && !record.mayReachBack()
+        && record.forward().stream().map(Run::id).allMatch(own::contains);
   }
 
   /**

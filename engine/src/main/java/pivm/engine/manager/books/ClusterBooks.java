@@ -19,12 +19,13 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.books.StoredHolds.Copy;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.SshNodes;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.model.identity.SameGuest;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.HeldGuest;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.store.Documents;
@@ -129,7 +130,7 @@ public final class ClusterBooks {
         byGuest.put(
             hold.vmid(),
             guests.containsKey(hold.vmid())
-                ? hold.on(HeldGuest.of(guests.get(hold.vmid())))
+                ? hold.on(GuestIdentity.of(guests.get(hold.vmid()), hold.since()).masked())
                 : hold));
     if (!holds.isEmpty()) {
       visit.write(byGuest.keySet(), byGuest, _ -> true);
@@ -154,6 +155,7 @@ public final class ClusterBooks {
     try {
       var guests = new TreeMap<>(observer.observe(ObservationRequest.of(vmids)).guests());
       guests.keySet().retainAll(vmids);
+      guests.values().removeIf(guest -> !SameGuest.showsMarks(guest));
       return guests;
     } catch (ProxmoxException away) {
       // The holds then bind whichever guests have their VMIDs.

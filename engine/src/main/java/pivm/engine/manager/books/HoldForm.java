@@ -3,7 +3,7 @@ package pivm.engine.manager.books;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
-import pivm.engine.rails.HeldGuest;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.rails.Hold;
 import pivm.proxmox.json.Json;
 
@@ -15,7 +15,7 @@ final class HoldForm {
   /** No guest has this number. */
   static final int ASSISTANTS = 0;
 
-  /** The member with each VMID's {@link HeldGuest}. */
+  /** The member with each VMID's {@link GuestIdentity}. */
   static final String GUESTS = "guests";
 
   static final Hold STOP =
@@ -78,7 +78,8 @@ final class HoldForm {
               reason.replaceAll("\\p{Cc}", " "),
               endless ? Hold.ANY_ENTRY : form.text("entry", Hold.ANY_ENTRY),
               endless ? null : until,
-              HeldGuest.parse(form.get(GUESTS).asObject().text(Integer.toString(guest), "")));
+              GuestIdentity.parseOrNull(
+                  form.get(GUESTS).asObject().text(Integer.toString(guest), "")));
     } catch (DateTimeParseException wrong) {
       throw new IllegalArgumentException(
           "the hold on guest " + guest + " has an invalid time", wrong);

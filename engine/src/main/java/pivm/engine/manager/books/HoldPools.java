@@ -95,6 +95,15 @@ final class HoldPools {
     }
   }
 
+  /** Deletes the pools whose holds have all expired. */
+  void removeExpired(Instant now) {
+    byPool.forEach((name, holds) -> {
+      if (holds.stream().allMatch(hold -> hold.until() != null && hold.until().isBefore(now))) {
+        pools.delete(name);
+      }
+    });
+  }
+
   /** Returns true if another machine may have copied one of the holds to a new pool meanwhile. */
   private boolean remove(Set<Hold> holds) {
     boolean copied = false;

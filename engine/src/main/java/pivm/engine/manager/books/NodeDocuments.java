@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,25 @@ final class NodeDocuments implements Documents {
       }
     }
     throw new StoreUnavailable("others keep changing " + place(document));
+  }
+
+  /**
+   * Removes the documents that say nothing, unless somebody changes them meanwhile.
+   *
+   * @return the places of the others
+   */
+  List<String> removeEmpty() {
+    List<String> kept = new ArrayList<>();
+    for (String document : List.of(StoredHolds.HOLDS, StoredHolds.POLICY)) {
+      List<String> file = files().get(document);
+      if (file != null
+          && Set.of("[]", "{\"stopped\":false}").contains(JsonText.write(read(document)))) {
+        run("\n", "put", document, file.get(1));
+      } else if (file != null) {
+        kept.add(place(document));
+      }
+    }
+    return kept;
   }
 
   @Override

@@ -28,6 +28,7 @@ import pivm.engine.store.FileStores;
 import pivm.engine.store.MachineName;
 import pivm.engine.store.Store;
 import pivm.engine.store.StoreFiles;
+import pivm.engine.workspace.SavedLogin;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Stores;
 import pivm.engine.workspace.Workspace;
@@ -117,6 +118,7 @@ public record ClusterConnection(
       if (starter != null) {
         return open(starter);
       }
+      failIfLoginIsUnused(workspace);
       NodeAccess.requireMounted();
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -270,6 +272,10 @@ public record ClusterConnection(
         both, Observer.onNode(node.pmxcfs(), both), user, place, node, files, simulated);
   }
 
+  public ClusterConnection with(Observer other) {
+    return new ClusterConnection(proxmox, other, user, place, node, files, simulated, ssh);
+  }
+
   /** False if PIVM only has a copy of the cluster file system. */
   public boolean hasApi() {
     return !(proxmox instanceof ReadOnly);
@@ -296,8 +302,7 @@ public record ClusterConnection(
   public boolean sharesNetwork(Workspace workspace) {
     return node != null
         ? node.folder() == null
-        : ConfiguredEndpoints.named(workspace.settings()).stream()
-            .noneMatch(ConfiguredEndpoints::isTunnel);
+        : ConfiguredEndpoints.named(workspace).stream().noneMatch(ConfiguredEndpoints::isTunnel);
   }
 
   public GuestUnlocker unlocker() {
@@ -338,18 +343,18 @@ public record ClusterConnection(
   /** Returns the settings for access over HTTPS. */
   public static HttpsSettings settings(Workspace workspace) {
     return HttpsSettings.of(
-        ConfiguredEndpoints.named(workspace.settings()), token(workspace, SettingKeys.TOKEN));
+        ConfiguredEndpoints.named(workspace), token(workspace, SettingKeys.TOKEN));
   }
 
   /**
    * @param changer the name of the token that can make changes
    */
   private static Proxmox https(Workspace workspace, String changer) {
-    var endpoints = new ConfiguredEndpoints(workspace.settings(), StateFolder.of(workspace));
+    var endpoints = new ConfiguredEndpoints(workspace);
     if (workspace.settings().text(SettingKeys.READ_ONLY_TOKEN) == null) {
       return endpoints.connect(settings(workspace));
     }
-    List<Endpoint> named = ConfiguredEndpoints.named(workspace.settings());
+    List<Endpoint> named = ConfiguredEndpoints.named(workspace);
     return new ReadOnlyToken(
         endpoints.connect(HttpsSettings.of(named, token(workspace, SettingKeys.READ_ONLY_TOKEN))),
         changer,
@@ -358,8 +363,14 @@ public record ClusterConnection(
 
   private static Credentials.ApiToken token(Workspace workspace, SettingKey key) {
     Settings settings = workspace.settings();
+    Credentials.ApiToken personal =
+        key.equals(SettingKeys.TOKEN) ? SavedLogin.personalSecret(workspace) : null;
+    if (personal != null) {
+      return personal;
+    }
     String text = settings.text(key);
     if (text == null) {
+      failIfLoginIsUnused(workspace);
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
@@ -383,6 +394,13 @@ public record ClusterConnection(
     } catch (SecretUnavailable unavailable) {
       throw new PivmException(
           ExitCode.WRONG_USAGE, List.of(String.valueOf(unavailable.getMessage())), unavailable);
+    }
+  }
+
+  private static void failIfLoginIsUnused(Workspace workspace) {
+    String why = SavedLogin.whyUnused(workspace);
+    if (why != null) {
+      throw new PivmException(ExitCode.WRONG_USAGE, why);
     }
   }
 

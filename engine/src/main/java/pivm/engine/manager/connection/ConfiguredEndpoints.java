@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,8 +18,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.secret.FileTrust;
+import pivm.engine.workspace.SafeFile;
+import pivm.engine.workspace.SavedLogin;
+import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.FileUpload;
@@ -29,6 +37,8 @@ import pivm.proxmox.https.ClusterEndpoints;
 import pivm.proxmox.https.Endpoint;
 import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
+import pivm.proxmox.https.MachineTrust;
+import pivm.proxmox.https.Renewals;
 
 /**
  * The nodes that can be used to connect to a cluster: the nodes listed in the settings, plus any
@@ -45,13 +55,13 @@ public final class ConfiguredEndpoints {
   private final List<Endpoint> named;
   private final Path file;
 
-  public ConfiguredEndpoints(Settings settings, Path stateFolder) {
-    named = named(settings);
+  public ConfiguredEndpoints(Workspace workspace) {
+    named = named(workspace);
     String names =
         named.stream()
             .map(endpoint -> endpoint.address().getAuthority().replaceAll("[^A-Za-z0-9.-]", "_"))
             .collect(Collectors.joining("+"));
-    file = stateFolder.resolve("nodes").resolve(names + ".json");
+    file = StateFolder.of(workspace).resolve("nodes").resolve(names + ".json");
   }
 
   /** Returns the configured addresses, each cut off after its port number. */
@@ -62,14 +72,43 @@ public final class ConfiguredEndpoints {
         .toList();
   }
 
-  public static List<Endpoint> named(Settings settings) {
+  public static List<Endpoint> named(Workspace workspace) {
+    Settings settings = workspace.settings();
+    SavedLogin login = SavedLogin.trustedIn(workspace);
+    Renewals renewals = login == null ? authority(workspace) : login.node(workspace).renewals();
     Set<CertificateFingerprint> trusted =
         words(settings.text(SettingKeys.FINGERPRINT))
             .map(CertificateFingerprint::parse)
             .collect(Collectors.toSet());
     return addresses(settings).stream()
-        .map(address -> new Endpoint(address, trusted, isThisMachine(address) ? OWN_NODE : null))
+        .map(address ->
+            new Endpoint(address, trusted, isThisMachine(address) ? OWN_NODE : null, renewals))
         .toList();
+  }
+
+  private static @Nullable Renewals authority(Workspace workspace) {
+    String file = workspace.settings().text(SettingKeys.AUTHORITY);
+    if (file == null) {
+      return null;
+    }
+    // A relative path would mean a file of the commit that is being applied.
+    String problem =
+        Path.of(file).isAbsolute()
+            ? new FileTrust(List.of()).problem(Path.of(file))
+            : "it must be an absolute path";
+    try {
+      if (problem == null) {
+        return new Renewals(
+            Files.readString(Path.of(file)),
+            MachineTrust.of(workspace.environment()),
+            Set.of(),
+            null);
+      }
+    } catch (IOException unreadable) {
+      problem = SafeFile.why(unreadable);
+    }
+    throw new PivmException(
+        ExitCode.WRONG_USAGE, SettingKeys.AUTHORITY.path() + " is " + file + ": " + problem + ".");
   }
 
   private static boolean isThisMachine(URI address) {
@@ -79,7 +118,17 @@ public final class ConfiguredEndpoints {
 
   /** Returns the fingerprints and host names without which the settings' connection would fail. */
   public static Set<String> trusted(Workspace workspace) {
-    return named(workspace.settings()).stream()
+    SavedLogin login = SavedLogin.trustedIn(workspace);
+    if (login == null
+        ? workspace.settings().text(SettingKeys.AUTHORITY) != null
+        : login.trust().authority() != null && !login.trust().proxy()) {
+      Set<String> known = new HashSet<>(login == null ? List.of() : login.trust().names());
+      addresses(workspace.settings())
+          .forEach(one -> known.add(one.getHost().toLowerCase(Locale.ROOT)));
+      known.add(ObjectReader.CLUSTER_AUTHORITY);
+      return known;
+    }
+    return named(workspace).stream()
         .filter(endpoint -> endpoint.ownNode() == null || !Files.isDirectory(OWN_NODE))
         .flatMap(endpoint ->
             endpoint.trusted().isEmpty()
@@ -112,7 +161,11 @@ public final class ConfiguredEndpoints {
     }
     var proxmox = new HttpsProxmox(settings);
     proxmox.connect();
-    proxmox.fallBackTo(StoredNodes.read(file));
+    Renewals renewals = settings.endpoints().getFirst().renewals();
+    proxmox.fallBackTo(
+        StoredNodes.read(file).stream()
+            .map(node -> new Endpoint(node.address(), node.trusted(), null, renewals))
+            .toList());
     return new RecordingProxmox(proxmox, this);
   }
 

@@ -11,8 +11,10 @@ import pivm.proxmox.json.JsonText;
  * create_ticket_do). A valid ticket can be used as the password.
  *
  * @param needsCode true if the ticket is only valid for entering the second factor
+ * @param user as Proxmox spells it, which a realm that ignores case may do otherwise than the
+ *     person
  */
-public record LoginTicket(String text, boolean needsCode) {
+public record LoginTicket(String text, boolean needsCode, String user) {
   /**
    * Marks a ticket that still needs a second factor; the marker is followed by JSON that lists the
    * user's types of second factor (proxmox-tfa, src/api/mod.rs).
@@ -77,7 +79,10 @@ public record LoginTicket(String text, boolean needsCode) {
   }
 
   private static LoginTicket read(Json answer) {
-    return new LoginTicket(answer.asObject().text("ticket", ""), answer.asObject().flag("NeedTFA"));
+    return new LoginTicket(
+        answer.asObject().text("ticket", ""),
+        answer.asObject().flag("NeedTFA"),
+        answer.asObject().text("username", ""));
   }
 
   @Override

@@ -27,8 +27,8 @@ import pivm.proxmox.https.HttpsProxmox;
 import pivm.proxmox.https.HttpsSettings;
 
 /**
- * A person's own login to Proxmox VE, with which Proxmox checks and logs their changes to access.
- * It only exists in memory.
+ * A person's own login to Proxmox VE, with which Proxmox checks and logs their changes to access. A
+ * password or ticket only exists in memory.
  *
  * @param account {@code USER@REALM}, or the person's own token
  * @param opener opens a new connection, which the caller closes
@@ -71,6 +71,7 @@ public record OwnLogin(String account, Supplier<Proxmox> opener) {
   private static boolean isService(String account, Proxmox proxmox, Workspace workspace) {
     String user = AccessHolder.account(account).user();
     return !account.equals(user)
+        && !AccessNames.isPersonalToken(account)
         && (workspace.settings().text(GitKeys.URL) != null
             || proxmox.call(ApiCall.get("/access/users")).objects().stream()
                 .noneMatch(one -> user.equals(one.text("userid")) && !AccessNames.isPivms(one)));

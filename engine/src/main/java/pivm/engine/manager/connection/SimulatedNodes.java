@@ -41,8 +41,7 @@ public record SimulatedNodes(
    */
   static @Nullable SimulatedNodes of(Workspace workspace) {
     String named = workspace.environment().getOrDefault(VARIABLE, "");
-    List<Endpoint> endpoints =
-        named.isEmpty() ? List.of() : ConfiguredEndpoints.named(workspace.settings());
+    List<Endpoint> endpoints = named.isEmpty() ? List.of() : ConfiguredEndpoints.named(workspace);
     if (endpoints.size() != 1) {
       return null;
     }

@@ -23,6 +23,7 @@ import pivm.engine.model.outage.GuestOutcome.Result;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.SshKeys;
 import pivm.engine.observe.ClusterIdentity;
+import pivm.engine.workspace.SavedLogin;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.Proxmox;
@@ -99,7 +100,8 @@ public final class SshNodes implements NodeShell {
           key == null ? null : key(key, workspace),
           named,
           others,
-          StateFolder.of(workspace).resolve("ssh"));
+          StateFolder.of(workspace).resolve("ssh"),
+          SavedLogin.supplies(all, SshKeys.HOSTS));
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -223,7 +225,7 @@ public final class SshNodes implements NodeShell {
   Proxmox asRoot() {
     try {
       return OwnLogin.ofTicket(
-              ConfiguredEndpoints.named(workspace.settings()),
+              ConfiguredEndpoints.named(workspace),
               AccessState.ROOT,
               output(NodeAccess.TICKET).strip())
           .opener()

@@ -20,10 +20,12 @@ import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.GuestFile;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.edit.EntryFields;
+import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.NeedsCheck;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.UserFiles;
@@ -131,6 +133,10 @@ record GuestTexts(Workspace workspace, GuestManifests guests, KnownKeys keys, Ed
           && isPerGuest(file)) {
         fields.add(file.role().shown() + "=" + file.path());
       }
+    }
+    if (FolderKeys.keeps(workspace.settings())
+        && FieldSource.of(texts.text(guests.main()), vmid, List.of("others")) == null) {
+      fields.add("others=report");
     }
     fields.removeIf(field -> typed.contains(field.substring(0, field.indexOf('=') + 1)));
     edit(guests.main(), text -> EntryFields.set(text, vmid, fields));

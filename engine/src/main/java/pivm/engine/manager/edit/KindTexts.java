@@ -66,9 +66,23 @@ final class KindTexts {
    * the same name would get their permissions and their places in jobs.
    */
   void unlink(String kind, Set<String> names) throws IOException {
+    unlink(kind, names, Link::endsByItself);
+  }
+
+  /** Variant for a guest that somebody else has deleted. It declares nothing as absent. */
+  void forgetGuest(Set<String> names, boolean purged) throws IOException {
+    unlink(
+        Address.GUESTS,
+        names,
+        link ->
+            link.endsByItself()
+                && (link.onRemoval() == Link.OnRemoval.UNLISTS ? purged : !link.required()));
+  }
+
+  private void unlink(String kind, Set<String> names, Predicate<Link> ends) throws IOException {
     for (ClusterCollection row : ClusterCollections.ALL) {
       for (Link link : row.links()) {
-        if (link.kind().equals(kind) && link.endsByItself()) {
+        if (link.kind().equals(kind) && ends.test(link)) {
           for (DesiredObject entry :
               current(ResourceKinds.of(row)).orElse(DesiredObjects.NONE).objects().values()) {
             unlink(row, entry, link, names);

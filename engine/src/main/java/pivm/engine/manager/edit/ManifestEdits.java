@@ -22,6 +22,7 @@ import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.workspace.AllManifests;
@@ -79,7 +80,10 @@ public final class ManifestEdits {
     for (Path file : written.files()) {
       workspace.remark(
           workspace.relative(file)
-              + " was reverted too. Commit it, so that git agrees with the cluster.");
+              + " was reverted too."
+              + (FolderKeys.commits(workspace.settings())
+                  ? ""
+                  : " Commit it, so that git agrees with the cluster."));
     }
     errors(workspace).stream()
         .filter(one -> !known.contains(withoutPlace(one)))

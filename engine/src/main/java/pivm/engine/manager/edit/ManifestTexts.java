@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,12 +50,14 @@ import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.FirewallEditor;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ImageEditor;
+import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.edit.NetworkEditor;
@@ -62,7 +65,9 @@ import pivm.engine.model.manifest.edit.NewGuestDefaults;
 import pivm.engine.model.manifest.edit.RenamedNeeds;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.FileEdits;
+import pivm.engine.workspace.FolderTexts;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
 import pivm.engine.workspace.ManifestVersions;
@@ -180,7 +185,13 @@ public final class ManifestTexts {
           kinds.unlink(Address.GUESTS, entries.desired().wordsFor(names));
           remove(new TreeSet<>(names.keySet()));
         }
-        case ManifestChange.AsItRuns(var vmids, boolean minimal) -> asItRuns(vmids, minimal);
+        case ManifestChange.AsItRuns(var vmids, boolean minimal, var fields) ->
+            asItRuns(vmids, minimal, fields);
+        case ManifestChange.ForgetGuest(int vmid, boolean purged) -> {
+          kinds.forgetGuest(entries.desired().wordsFor(Map.of(vmid, "")), purged);
+          remove(new TreeSet<>(List.of(vmid)));
+        }
+        case ManifestChange.ForgetObject(String kind, String id) -> forget(kind, id);
         case ManifestChange.Ignore(var vmids, var fields) -> ignore(vmids, fields);
         case ManifestChange.EditEntries(var edits) -> edit(edits);
         case ManifestChange.AddImage(String os, var fields) ->
@@ -219,18 +230,37 @@ public final class ManifestTexts {
         case ManifestChange.AddFile(String path, String text) ->
             texts.add(kinds.folder().resolve(path), text);
         case ManifestChange.SetUpdates(boolean nodes, var fields) -> kinds.updates(nodes, fields);
-        case ManifestChange.DeclareObjects(String word, var objects, boolean update) -> {
+        case ManifestChange.DeclareObjects(
+                String word,
+                var objects,
+                boolean update,
+                var fields) -> {
           ClusterCollection row = ClusterCollections.get(word);
           kinds.edit(
               ResourceKinds.of(row),
               CollectionImport.empty(row),
-              text -> CollectionImport.into(row, text, objects, update));
+              text -> CollectionImport.into(row, text, objects, update, fields));
         }
       }
     } catch (IllegalArgumentException wrong) {
       throw refused(
           ExitCode.WRONG_USAGE, (wrong.getMessage() + ".").replaceFirst("\\?\\.$", "?"), "");
     }
+  }
+
+  private void forget(String kind, String id) throws IOException {
+    if (kind.equals(Address.NETWORK)) {
+      kinds.edit(
+          ResourceKinds.NETWORK, NetworkEditor.EMPTY, text -> NetworkEditor.without(text, id));
+      return;
+    }
+    ClusterCollection row = ClusterCollections.get(kind);
+    List<String> ids = List.of(entryId(row, id));
+    kinds.edit(
+        ResourceKinds.of(row),
+        CollectionImport.empty(row),
+        text -> CollectionEditor.without(row, text, ids));
+    leave(row, id);
   }
 
   /** An entry that names a removed HA rule or backup job would make the manifests invalid. */
@@ -396,7 +426,9 @@ public final class ManifestTexts {
           return EntryFields.set(
               ManifestEditor.add(text, added.entry()),
               vmid,
-              Stream.concat(kept.stream(), fields.stream()).toList());
+              source == null
+                  ? NewGuestDefaults.in(text).withStorage(fields)
+                  : Stream.concat(kept.stream(), fields.stream()).toList());
         });
     entries.complete(vmid, fields, source);
   }
@@ -434,7 +466,8 @@ public final class ManifestTexts {
     }
   }
 
-  private void asItRuns(SortedSet<Integer> vmids, boolean minimal) throws IOException {
+  private void asItRuns(SortedSet<Integer> vmids, boolean minimal, ImportedFields fields)
+      throws IOException {
     SortedMap<Integer, Path> places = entries.declaring(vmids);
 
     // Only a reading of everything has the raw lines.
@@ -451,7 +484,7 @@ public final class ManifestTexts {
     Map<FirewallScope, List<String>> rules =
         inventory.firewall() == null
             ? Map.of()
-            : FirewallImport.ofDeclared(inventory, before, vmids);
+            : fields.firewalls(FirewallImport.ofDeclared(inventory, before, vmids));
     firewalls(rules);
     var adopted = new ArrayList<ObservedGuest>();
     for (int vmid : vmids) {
@@ -467,7 +500,8 @@ public final class ManifestTexts {
         adopted.add(guest);
       } else {
         EntryUpdate.Result result =
-            new EntryUpdate(guest, inventory, keys, UserFiles.of(workspace)::text)
+            new EntryUpdate(
+                    guest, inventory, keys, UserFiles.of(workspace)::text, fields.ofGuest(vmid))
                 .in(texts.text(declaring));
         updates.put(
             vmid,
@@ -475,6 +509,9 @@ public final class ManifestTexts {
                 ? result.with(DeclaredFirewall.FIELD)
                 : result);
         entries.restate(declaring, _ -> result.text());
+        if (result.changed().contains(EntryUpdate.NOTES_IGNORED)) {
+          notes.add(guest.subject() + ": " + GuestImport.SECRET_NOTES);
+        }
       }
     }
     followNames(before.only(new TreeSet<>(places.keySet())), before);
@@ -483,9 +520,11 @@ public final class ManifestTexts {
           new GuestAdoption(
               adopted,
               withoutListedMembers(inventory),
-              minimal ? GuestImport.Form.MINIMAL : GuestImport.Form.COMPLETE);
+              minimal ? GuestImport.Form.MINIMAL : GuestImport.Form.COMPLETE,
+              fields);
       entries.restate(guests.first(), text -> taken.into(text, keys));
       adoption = taken;
+      notes.addAll(taken.warnings());
     }
   }
 
@@ -590,6 +629,29 @@ public final class ManifestTexts {
    */
   public FileEdits write() throws IOException {
     return write(ManifestVersion.Event.of(ManifestVersion.Cause.EDIT));
+  }
+
+  /**
+   * @throws PivmException if the edits give the folder an error, such as between two manifests
+   */
+  public ManifestTexts requireNoNewErrors() throws IOException {
+    FolderTexts folder = FolderTexts.of(workspace);
+    if (folder == null || texts.files().isEmpty()) {
+      return this;
+    }
+    var edited = new HashMap<String, String>();
+    for (Path file : texts.files()) {
+      edited.put(folder.name(file), texts.text(file));
+    }
+    for (Finding error : ManifestEdits.errors(folder.supposing(Map.of(), edited))) {
+      String words = ManifestEdits.withoutPlace(error);
+      if (ManifestEdits.errors(workspace).stream()
+          .map(ManifestEdits::withoutPlace)
+          .noneMatch(words::equals)) {
+        throw refused(ExitCode.BAD_MANIFEST, PrintableText.ended(words), "");
+      }
+    }
+    return this;
   }
 
   FileEdits write(ManifestVersion.Event event) throws IOException {

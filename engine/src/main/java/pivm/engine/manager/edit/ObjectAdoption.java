@@ -2,6 +2,7 @@ package pivm.engine.manager.edit;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,6 +19,7 @@ import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.Family.Trait;
 import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.datacenter.ha.AffinityMembers;
 import pivm.engine.kinds.datacenter.ha.HaRows;
 import pivm.engine.manager.ClusterManager;
@@ -25,6 +27,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.Notes;
 import pivm.engine.model.manifest.ObjectSecret;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
@@ -148,6 +151,30 @@ public record ObjectAdoption(
       }
     }
     return new ObjectAdoption(changes, unread, leftOut, reading);
+  }
+
+  /** Leaves out the notes that seem to hold passwords, since manifests end up in git. */
+  public ObjectAdoption withoutPasswords() {
+    List<UnreadPart> secret = new ArrayList<>(leftOut);
+    List<ManifestChange.DeclareObjects> rest = new ArrayList<>();
+    for (ManifestChange.DeclareObjects change : changes) {
+      List<Json.Obj> entries = new ArrayList<>();
+      for (Json.Obj entry : change.entries()) {
+        var members = new LinkedHashMap<>(entry.members());
+        for (var field : members.entrySet()) {
+          if (Notes.seemToHoldPassword(field.getKey(), field.getValue().asText())) {
+            field.setValue(Json.Null.NULL);
+            secret.add(
+                new UnreadPart(
+                    ClusterCollections.get(change.collection()).asSubject(entry.text("id", "")),
+                    "its " + field.getKey() + ", which seems to hold a password"));
+          }
+        }
+        entries.add(new Json.Obj(members));
+      }
+      rest.add(new ManifestChange.DeclareObjects(change.collection(), entries, change.update()));
+    }
+    return new ObjectAdoption(rest, unread, secret, reader);
   }
 
   /** Omits the values that the new entries of the imported guests already declare. */

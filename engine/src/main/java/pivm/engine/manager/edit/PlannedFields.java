@@ -3,7 +3,9 @@ package pivm.engine.manager.edit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -21,9 +23,11 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Side;
 import pivm.engine.model.plan.Step;
 import pivm.engine.request.Request;
 import pivm.engine.workspace.ManifestVersions;
@@ -44,10 +48,7 @@ public record PlannedFields(DeclaredResources declared) {
     if (apply.fields() != null && versions.endsWithDraft()) {
       return versions.add(Event.of(Cause.APPLY_DRAFT, of(all)));
     }
-    // An edit that is blocked, or waits for approval, isn't a part of this request.
-    List<Step> steps = approved.planned().reviewed().runnable();
-    FieldSet begun =
-        of(all.stream().filter(one -> steps.stream().anyMatch(one::includes)).toList());
+    FieldSet begun = begun(approved);
     FieldSet asked = FieldSet.of(apply.requested());
     return versions.add(
         Event.of(
@@ -72,6 +73,15 @@ public record PlannedFields(DeclaredResources declared) {
     ManifestVersions.Pending version =
         new ManifestVersions(workspace).begin(Event.of(Cause.COMPARISON, compared));
     return plan -> version.end(unapplied(plan).and(undecided(plan)));
+  }
+
+  /** Returns the fields that a run changes, without those that are blocked or wait for approval. */
+  FieldSet begun(PreparedPlan approved) {
+    List<Step> steps = approved.planned().reviewed().runnable();
+    return of(
+        approved.planned().plan().changes().stream()
+            .filter(one -> isWork(one) && steps.stream().anyMatch(one::includes))
+            .toList());
   }
 
   /** Returns the fields that a plan would change. */
@@ -129,5 +139,39 @@ public record PlannedFields(DeclaredResources declared) {
       id = id.replaceFirst("/(dns|hosts)$", "/" + RequestedNetwork.NAMES);
     }
     return new Field(address.kind(), id.isEmpty() ? FieldSet.ANY : id, FieldSet.ANY);
+  }
+
+  /**
+   * Returns the edits that Proxmox lacks, even as pending values, whether a plan would apply them
+   * or not.
+   */
+  FieldSet openEdits(Plan plan) {
+    Set<Difference> waiting = Set.copyOf(plan.comparison().waiting());
+    Predicate<Difference> isOpen =
+        one -> one.side() != Side.PROXMOX && !waiting.contains(one) && !isUndeclared(one);
+    FieldSet others = differing(plan, isOpen.negate());
+    // Changes name whole keys, and differences name their parts.
+    return unapplied(plan)
+        .only(one -> one.isWhole() ? !others.covers(one) : !others.touches(one))
+        .and(differing(plan, isOpen));
+  }
+
+  /** What was taken out of the manifests, and is only reported now, leaves nothing to apply. */
+  private static boolean isUndeclared(Difference one) {
+    return one.spared()
+        && (one.declared() == null
+            || (one.field().equals(Difference.EXISTENCE)
+                && Difference.ABSENT.equals(one.declared())));
+  }
+
+  private FieldSet differing(Plan plan, Predicate<Difference> test) {
+    List<Field> fields = new ArrayList<>();
+    for (Difference one : plan.differences()) {
+      if (test.test(one)) {
+        Field object = object(one.about().address());
+        one.paths().forEach(path -> fields.add(new Field(object.kind(), object.id(), path)));
+      }
+    }
+    return new FieldSet(fields);
   }
 }

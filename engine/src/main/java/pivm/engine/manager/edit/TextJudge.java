@@ -110,6 +110,19 @@ final class TextJudge implements EarlierTexts.Judge {
     return plan(texts, objects).map(fields::unapplied).orElse(FieldSet.NONE);
   }
 
+  /**
+   * Returns those of some fields of the present texts that the cluster doesn't have.
+   *
+   * @param known the fields that count as in effect if their object can't be compared
+   */
+  FieldSet notInEffect(FieldSet edited, FieldSet known) {
+    Optional<Plan> plan = plan(now, edited);
+    FieldSet unapplied = plan.map(fields()::openEdits).orElse(FieldSet.NONE);
+    FieldSet undecided = plan.map(fields()::undecided).orElse(FieldSet.ALL);
+    return edited.only(
+        one -> unapplied.touches(one) || (undecided.touches(one) && !known.covers(one)));
+  }
+
   @Override
   public boolean asksNoMore(
       Map<String, String> texts, Map<String, String> accepted, FieldSet objects) {

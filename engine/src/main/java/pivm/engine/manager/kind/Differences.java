@@ -9,7 +9,9 @@ import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Side;
 import pivm.engine.request.Request;
 
 /**
@@ -18,7 +20,24 @@ import pivm.engine.request.Request;
  * @param changes what an apply would do
  * @param unread the objects that couldn't be compared
  */
-public record Differences(List<Change> changes, List<UnreadPart> unread) {
+public record Differences(List<Change> changes, List<UnreadPart> unread, Comparison sides) {
+  Differences(List<Change> changes, List<UnreadPart> unread) {
+    this(changes, unread, Comparison.NONE);
+  }
+
+  /** Describes the changes, and says which of them overwrite what was changed in Proxmox. */
+  public List<String> sentences() {
+    return changes.stream()
+        .map(one -> {
+          Side side = sides.side(one, null);
+          return one.sentence()
+              + (side == Side.PROXMOX || side == Side.BOTH
+                  ? " (changed in " + side.shown() + ")"
+                  : "");
+        })
+        .toList();
+  }
+
   static Differences planned(ClusterManager manager, ResourceKind<?> kind)
       throws InterruptedException {
     return declares(manager, kind) ? byPlan(manager, kind) : new Differences(List.of(), List.of());
@@ -26,13 +45,14 @@ public record Differences(List<Change> changes, List<UnreadPart> unread) {
 
   static Differences byPlan(ClusterManager manager, ResourceKind<?> kind)
       throws InterruptedException {
-    Plan plan = manager.plan(Request.Reconcile.of(kind)).planned().plan();
+    Plan plan = manager.plan(Request.Reconcile.of(kind).keeping(false)).planned().plan();
     return new Differences(
         plan.changes().stream().filter(one -> one.action() != ChangeAction.REPORT).toList(),
         Stream.concat(
                 plan.coverage().unseen().stream(),
                 plan.obstacles().stream().map(one -> new UnreadPart(one.about(), one.message())))
-            .toList());
+            .toList(),
+        plan.comparison());
   }
 
   private static <T> boolean declares(ClusterManager manager, ResourceKind<T> kind) {
@@ -54,7 +74,8 @@ public record Differences(List<Change> changes, List<UnreadPart> unread) {
             .filter(one ->
                 id.apply(one.about()).isEmpty()
                     || (name.id() + "/").startsWith(id.apply(one.about()) + "/"))
-            .toList());
+            .toList(),
+        all.sides);
   }
 
   /** Returns the fields that differ, as entries name them. */

@@ -155,6 +155,7 @@ record RowContract(ClusterCollection row) implements KindContract {
                 scope.depth() == Adoption.Depth.NEW ? List.of() : List.of(row),
                 scope::has,
                 scope.depth() == Adoption.Depth.EXISTENCE)
+            .withoutPasswords()
             .besides(scope.minimal() ? List.of() : scope.newcomers());
     List<Json.Obj> entries =
         found.changes().stream().flatMap(one -> one.entries().stream()).toList();

@@ -13,7 +13,7 @@ import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.manager.request.RequestForm;
 import pivm.engine.model.action.Action;
-import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.EarlierFingerprints;
@@ -118,7 +118,7 @@ final class EarlierPlans {
         .forEach(change -> parts.add(change.subject() + EarlierFingerprints.text(change.fields())));
     for (PlanBasis basis : plan.basis().values()) {
       ObservedGuest guest = planned.inventory().guest(basis.vmid());
-      parts.add(basis.vmid() + basis.power() + (guest == null ? "" : GuestIdentity.of(guest)));
+      parts.add(basis.vmid() + basis.power() + (guest == null ? "" : GuestIdentity.label(guest)));
     }
     return String.join("\n", parts);
   }

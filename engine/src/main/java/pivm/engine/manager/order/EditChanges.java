@@ -6,7 +6,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.keep.UnappliedEdits;
 import pivm.engine.manager.kind.Adoption;
 import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.model.inventory.Inventory;
@@ -56,6 +59,13 @@ public final class EditChanges {
           null);
     }
     found.leftOut().forEach(line -> manager.workspace().remark("left out: " + line));
-    return found.changes();
+    return UnappliedEdits.of(
+            manager,
+            List.of(object.kind()),
+            object.kind().equals(ResourceKinds.GUESTS)
+                ? GuestChoice.plain(found.ids())
+                : List.<Integer>of())
+        .rest()
+        .limit(found.changes());
   }
 }

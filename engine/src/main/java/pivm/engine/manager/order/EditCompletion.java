@@ -2,6 +2,7 @@ package pivm.engine.manager.order;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -12,10 +13,13 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionField;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.ListEdit;
 import pivm.engine.kinds.collection.ObjectScope;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.edit.FoundImage;
@@ -24,6 +28,7 @@ import pivm.engine.manager.kind.Differences;
 import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.observe.ObservationRequest;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
@@ -108,7 +113,46 @@ public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
       return onNode(kind, row, edit.on(row.rules().normalId(edit.id())));
     }
     ObjectListing listing = listing(kind);
-    return checked(kind, listing, edit.on(listing.listed(manager, kind, edit.id())));
+    Edit checked = checked(kind, listing, edit.on(listing.listed(manager, kind, edit.id())));
+    return checked.with(
+        checked.set().stream().map(one -> wholeList(row, checked, listing, one)).toList());
+  }
+
+  /** Resolves a {@link ListEdit}, and leaves other assignments as they are. */
+  private String wholeList(
+      ClusterCollection row, Edit edit, ObjectListing listing, String assignment) {
+    ListEdit list = ListEdit.of(row, assignment);
+    if (list == null) {
+      return assignment;
+    }
+    if (Stream.concat(earlier.stream(), Stream.of(edit))
+            .filter(one -> one.kind().equals(edit.kind()) && one.id().equals(edit.id()))
+            .flatMap(one -> one.set().stream())
+            .filter(one -> Edit.field(one).equals(list.field()))
+            .count()
+        > 1) {
+      throw ManifestTexts.refused(
+          ExitCode.WRONG_USAGE, "Give " + list.field() + " only once, as in +A,-B.", "");
+    }
+    DesiredObject entry = manager.declared().of(ResourceKinds.of(row)).entry(row, edit.id());
+    Map<String, String> existing = listing.existing().get(edit.id());
+    Set<String> actual =
+        existing == null ? null : CollectionField.words(existing.get(list.field()));
+    if (actual != null && row.guestEnd() instanceof BackupJobMembers) {
+      // A guest whose own entry names the job must not be in the job's list too.
+      manager.declared().guests().guests().stream()
+          .filter(guest -> guest.backupJob().id().equals(edit.id()))
+          .forEach(guest -> actual.remove(Integer.toString(guest.vmid())));
+    }
+    try {
+      return list.whole(
+          entry != null && entry.settings().containsKey(list.field())
+              ? CollectionField.words(entry.value(list.field()))
+              : null,
+          actual);
+    } catch (IllegalArgumentException unclear) {
+      throw ManifestTexts.refused(ExitCode.WRONG_USAGE, String.valueOf(unclear.getMessage()), "");
+    }
   }
 
   /**
@@ -136,6 +180,21 @@ public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
       return edit;
     }
     ObjectListing listing = listing(ResourceKinds.NETWORK);
+    List<String> nodes =
+        edit.id().contains("/")
+            ? List.of()
+            : List.copyOf(
+                manager
+                    .connection()
+                    .observer()
+                    .observe(ObservationRequest.of(new TreeSet<>()))
+                    .nodes()
+                    .keySet());
+    if (nodes.size() == 1
+        && !nodes.contains(edit.id())
+        && !edit.id().equals(ObjectScope.EVERY_NODE)) {
+      return network(edit.on(nodes.getFirst() + "/" + edit.id()));
+    }
     Edit checked = checked(ResourceKinds.NETWORK, listing, edit);
     requireListPerNode(
         manager.declared(),

@@ -124,9 +124,12 @@ public final class PlanDraft implements AutoCloseable {
       throws InterruptedException {
     boolean planned = false;
     try {
+      // Whatever starts a plan later has no personal token, so the plan mustn't count on it.
+      Workspace acting =
+          rest.stream().anyMatch(Order::isScheduled) ? workspace.limited() : workspace;
       var created = new TreeSet<Integer>();
       for (Order order : rest) {
-        var draft = new OrderDraft(workspace, order, done + orders.size() > 0, caller);
+        var draft = new OrderDraft(acting, order, done + orders.size() > 0, caller);
         orders.add(draft);
         List<Integer> awaited = awaited(order, created);
         if (awaited.isEmpty()) {

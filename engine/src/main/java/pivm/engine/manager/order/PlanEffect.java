@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.action.Action;
-import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.operation.HostOperation;
@@ -128,7 +128,7 @@ public record PlanEffect(SortedMap<String, String> objects) {
 
   private static String identity(PlanningResult planned, int vmid) {
     ObservedGuest guest = planned.inventory().guest(vmid);
-    return guest == null ? "" : GuestIdentity.of(guest);
+    return guest == null ? "" : GuestIdentity.label(guest);
   }
 
   private static PlanEffect steps(PreparedPlan prepared, Depth depth) {

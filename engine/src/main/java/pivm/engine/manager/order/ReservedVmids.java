@@ -67,4 +67,15 @@ public record ReservedVmids(Store store) {
         });
     return id.get();
   }
+
+  /** Frees a VMID that was taken for a guest that never came to be. */
+  public void release(int vmid, Instant now) {
+    store.change(
+        DOCUMENT,
+        before -> {
+          SortedMap<String, Instant> given = given(before, now);
+          given.remove(Integer.toString(vmid));
+          return RecordCodec.COMMON.json(given);
+        });
+  }
 }

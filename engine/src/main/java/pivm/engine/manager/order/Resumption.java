@@ -20,6 +20,7 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.RollbackHolds;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.pipeline.RunIdentities;
 import pivm.engine.manager.record.OpenRequests;
 import pivm.engine.memory.Duty;
 import pivm.engine.memory.OpenRequest;
@@ -143,7 +144,11 @@ public final class Resumption {
     List<ExitCode> ends = new ArrayList<>();
     for (int vmid : restores) {
       if (requests()
-          .endRestore(vmid, one -> one.hasLostVmidTo(own.context().observer().guest(vmid)))) {
+          .endRestore(
+              vmid,
+              one ->
+                  new RunIdentities(own.context())
+                      .isAnother(one.owed(), own.context().observer().guest(vmid)))) {
         requests().keepStopped(Set.of(vmid));
         client.warn(
             "The interrupted work on guest "
@@ -177,7 +182,7 @@ public final class Resumption {
 
   private ExitCode finish() throws IOException, InterruptedException {
     client.settle();
-    requests().check(manager.context().observer());
+    requests().check(manager.context().observer(), new RunIdentities(manager.context())::isAnother);
     OpenRequest recorded = latest();
     if (recorded != null) {
       return finish(requests().owed(recorded));
@@ -288,7 +293,10 @@ public final class Resumption {
         rest == null
             ? begun
             : begun.sparingOthersWork(
-                rest.plan(), rest.inventory(), one -> client.warn(PrintableText.line(one)));
+                rest.plan(),
+                rest.inventory(),
+                new RunIdentities(manager.context()).replacedSince(begun),
+                one -> client.warn(PrintableText.line(one)));
     if (!less.equals(begun)) {
       requests().change(one -> one.equals(begun) ? less : one);
       throw new Overtaken();

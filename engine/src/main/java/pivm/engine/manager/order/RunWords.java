@@ -27,6 +27,7 @@ import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.RehearsalText;
 import pivm.engine.report.plan.PlanReport;
+import pivm.engine.report.plan.SideText;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
@@ -241,8 +242,10 @@ record RunWords(State state, String run, String told, boolean untouched, Set<Int
           : "The configuration is as asked, so don't repeat the change; tell the user what failed.";
     }
     int waiting = report.waiting().size();
-    int open = report.changes().size() - waiting;
-    return (open == 0 ? "" : "Still open: " + CountedNouns.of(open, "change") + ". ")
+    String kept = SideText.kept(report.coverage().comparison());
+    int open = left.plan().withoutSpared().changes().size() - waiting;
+    return (kept.isEmpty() ? "" : kept + " ")
+        + (open == 0 ? "" : "Still open: " + CountedNouns.of(open, "change") + ". ")
         + (waiting == 0
             ? ""
             : CountedNouns.of(waiting, "change waits", "changes wait")

@@ -35,7 +35,7 @@ public record LostGuests(Store store) {
   public boolean isRecreated(int vmid) {
     Instant since = read().get(Integer.toString(vmid));
     return since != null
-        && !new FormerGuests(store)
+        && !new VmidHistory(store)
             .last(
                 vmid,
                 one ->

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.RunOptionSteps;
-import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -37,6 +37,7 @@ import pivm.engine.model.plan.GuestFileFacts;
 import pivm.engine.model.plan.ImageOffers;
 import pivm.engine.model.plan.InterruptedGuests;
 import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.ManualChanges;
 import pivm.engine.model.plan.NeedsOrdering;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
@@ -44,6 +45,7 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.RunOptions;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.AddressFactsReader;
 import pivm.engine.observe.ClusterOutline;
@@ -186,6 +188,7 @@ public final class Pipeline {
    * @param guests selected guests; empty for all
    * @param kinds the other kinds
    * @param fields the fields that may be changed
+   * @param sides null to plan without telling which side has changed
    * @param asksRestarts true to plan the restarts that entries don't allow, so that they are asked
    *     about
    */
@@ -195,9 +198,10 @@ public final class Pipeline {
       List<KindObserver> kinds,
       RunOptions runOptions,
       RequestedFields fields,
-      boolean asksRestarts) {
+      boolean asksRestarts,
+      @Nullable Sides sides) {
     public Scope(boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds) {
-      this(withGuests, guests, kinds, RunOptions.USUAL, RequestedFields.ALL, false);
+      this(withGuests, guests, kinds, RunOptions.USUAL, RequestedFields.ALL, false, null);
     }
 
     public Scope {
@@ -236,8 +240,13 @@ public final class Pipeline {
       DesiredState all, Scope scope, ReviewInput input, BackgroundObservation.Result observed)
       throws InterruptedException {
     DesiredState desired = all.only(scope.guests());
+    PlanOptions usual = scope.sides() == null ? options() : options(scope.sides());
+    var identities = new EntryIdentities(context, observed.inventory(), usual.before());
+    GuestMatches matches =
+        scope.withGuests() ? identities.of(all, scope.guests()) : GuestMatches.NONE;
     PlanOptions options =
-        options()
+        usual
+            .with(matches)
             .with(scope.fields())
             .with(
                 scope.withGuests()
@@ -250,15 +259,19 @@ public final class Pipeline {
                     : ImageOffers.NONE);
     Planner planner = planner(scope, observed.inventory());
     Planner.Draft draft = planner.draft(desired, observed.inventory(), options);
+    GuestMatches checked = identities.checked(matches, all, draft.plan());
     return planAndReview(
         all,
         observed,
         draft.needs(),
         inventory -> {
           Plan plan =
-              draft.needs().isEmpty() ? draft.plan() : planner.plan(desired, inventory, options);
+              draft.needs().isEmpty()
+                  ? draft.plan()
+                  : planner.plan(desired, inventory, options.with(checked));
           return new RunOptionSteps(scope.runOptions(), all, inventory)
-              .in(scope.guests().isEmpty() ? plan : plan.ofSome());
+              .in(scope.guests().isEmpty() ? plan : plan.ofSome())
+              .with(checked);
         },
         input);
   }
@@ -317,7 +330,12 @@ public final class Pipeline {
         (inventory, _) -> {
           var singleGuest = new DesiredState(List.of(once.apply(inventory)));
           return guests
-              .plan(singleGuest, inventory, options.with(files(inventory).of(singleGuest.guests())))
+              .plan(
+                  singleGuest,
+                  inventory,
+                  options
+                      .with(files(inventory).of(singleGuest.guests()))
+                      .with(GuestMatches.own(singleGuest.guests())))
               .asked();
         },
         input);
@@ -394,10 +412,22 @@ public final class Pipeline {
     return new GuestFileReading(context.proxmox(), context.observer(), context.shell(), inventory);
   }
 
+  /** Returns the options for a command that applies one guest's entry. */
+  public PlanOptions options(int vmid, DesiredState all, Inventory inventory) {
+    PlanOptions usual = options();
+    return usual.with(
+        new EntryIdentities(context, inventory, usual.before())
+            .of(all, new TreeSet<>(List.of(vmid))));
+  }
+
   /** Returns the options for planners. */
   public PlanOptions options() {
+    return options(Sides.NONE.with(context.base().read()));
+  }
+
+  private PlanOptions options(Sides sides) {
     return new PlanOptions(context.policy(), context.window().open(), SHUTDOWN_SECONDS)
-        .with(new DeclaredStore(context.store()).read())
+        .with(sides)
         .withSetups(new DueSetups(context.store()).read());
   }
 
@@ -424,7 +454,8 @@ public final class Pipeline {
                 : Dependencies.of(detailed).order(StartOrder.of(desired)));
     Draft whole = addition.to(new Draft(orderedPlan, detailed));
     orderedPlan =
-        new WaitingLines(desired, whole.inventory(), context.proxmox()).notedIn(whole.plan());
+        new WaitingLines(desired, whole.inventory(), context.proxmox())
+            .notedIn(ManualChanges.notedIn(whole.plan(), whole.inventory()));
     detailed =
         VolumeSizeReading.forSteps(context.proxmox(), whole.inventory(), orderedPlan.steps());
     List<UnreadPart> unread = detailed.unknown();
@@ -456,7 +487,7 @@ public final class Pipeline {
           ConsequenceFacts.withAccess(
               context, orderedPlan.steps(), inventory, promised.promises().access());
     }
-    ReviewRequest request = request(orderedPlan, inventory, promised, input);
+    ReviewRequest request = request(orderedPlan.with(made.guests()), inventory, promised, input);
     SortedMap<Integer, Preflight> preflights = preflights(request, inventory);
     request = request.withPreflights(preflights);
     ReviewedPlan reviewed = Rails.review(request);
@@ -537,12 +568,21 @@ public final class Pipeline {
 
   private ReviewRequest request(
       Plan plan, Inventory inventory, DesiredState desired, ReviewInput input) {
+    SortedMap<Integer, Hold> holds = input.obeysHolds() ? holds(plan, inventory) : new TreeMap<>();
+    GuestMatches matches =
+        plan.guests()
+            .withReplacedSinceHold(EntryIdentities.replaced(context, holds.values(), inventory));
     ReviewRequest request =
         ReviewRequest.of(
-                plan, inventory, desired, context.policy(), context.actor(), context.time().now())
+                plan.with(matches),
+                inventory,
+                desired,
+                context.policy(),
+                context.actor(),
+                context.time().now())
             .withGiven(input.given())
             .withApprovals(input.approvals())
-            .withHolds(input.obeysHolds() ? holds(plan, inventory) : new TreeMap<>())
+            .withHolds(holds)
             .withNamed(input.named())
             .withReset(input.reset())
             .withDeclines(input.declines())
@@ -553,7 +593,7 @@ public final class Pipeline {
                 plan.steps().isEmpty()
                     ? null
                     : ConnectionFacts.uses(context, plan.steps(), inventory, desired))
-            .withFormer(new FormerGuests(context.store()).of(plan))
+            .withFormer(new VmidHistory(context.store()).of(plan))
             .withHalfRestored(
                 new HalfRestoredGuests(context.store(), context.time().now()).of(plan, inventory))
             .withDetached(new DetachedDisks(context.store()).of(plan, inventory))

@@ -40,7 +40,8 @@ public record PipelineContext(
     ClusterLock clusterLock,
     NodeShell shell,
     UsesSource uses,
-    ClusterBooks books) {
+    ClusterBooks books,
+    BaseStore base) {
   /** Variant for a caller that doesn't know where PIVM connects from. */
   public PipelineContext(
       RunConnection connection,
@@ -61,7 +62,8 @@ public record PipelineContext(
         clusterLock,
         shell,
         UsesSource.UNKNOWN,
-        ClusterBooks.offline(store));
+        ClusterBooks.offline(store),
+        new BaseStore(store, null));
   }
 
   public Proxmox proxmox() {
@@ -98,7 +100,8 @@ public record PipelineContext(
         clusterLock,
         shell,
         uses,
-        books);
+        books,
+        base);
   }
 
   public PipelineContext withWorkers(OperationWorkers other) {
@@ -112,17 +115,28 @@ public record PipelineContext(
         clusterLock,
         shell,
         uses,
-        books);
+        books,
+        base);
   }
 
   public PipelineContext withLock(ClusterLock other) {
     return new PipelineContext(
-        connection, settings, services, time, store, preflights, other, shell, uses, books);
+        connection, settings, services, time, store, preflights, other, shell, uses, books, base);
   }
 
   public PipelineContext withShell(NodeShell other) {
     return new PipelineContext(
-        connection, settings, services, time, store, preflights, clusterLock, other, uses, books);
+        connection,
+        settings,
+        services,
+        time,
+        store,
+        preflights,
+        clusterLock,
+        other,
+        uses,
+        books,
+        base);
   }
 
   /** Returns a context for a run that doesn't wait for other runs or for quorum. */
@@ -139,7 +153,8 @@ public record PipelineContext(
         seizing,
         shell,
         uses,
-        ClusterBooks.offline(own));
+        ClusterBooks.offline(own),
+        base);
   }
 
   /** Without quorum, Proxmox takes ten seconds to refuse each attempt to write a lock. */

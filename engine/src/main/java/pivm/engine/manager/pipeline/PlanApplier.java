@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.guest.adopt.AppliedEntries;
-import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.memory.Run;
 import pivm.engine.rails.Hold;
@@ -173,19 +171,6 @@ public final class PlanApplier implements AutoCloseable {
           .expect(planned.reviewed().runnable(), planned.inventory(), pipelineContext.time().now());
       return new Executor(cause, history).run(planned.reviewed(), context, listener);
     }
-  }
-
-  /**
-   * Records what each guest's entry declares. If a part is later removed from the entry, PIVM can
-   * then remove it from the guest too.
-   *
-   * @param applied the applied plan
-   * @param now a plan of the same entries after the run
-   */
-  public static void remember(Store store, PlanningResult applied, PlanningResult now) {
-    new DeclaredStore(store)
-        .change(before ->
-            AppliedEntries.after(before, now.desired(), applied.plan().changes(), now.inventory()));
   }
 
   @Override

@@ -1,8 +1,11 @@
 package pivm.engine.manager.query;
 
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.RestorePlanner;
+import pivm.engine.model.identity.GuestTasks;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.observe.IdentityReader;
 import pivm.engine.observe.SavedConfig;
 import pivm.engine.rails.restore.IntendedRestore;
 import pivm.proxmox.GuestType;
@@ -37,5 +40,10 @@ public record ClusterBackups(Proxmox proxmox, NodeShell shell)
   @Override
   public boolean hasRootOn(String node) {
     return shell.reaches(node);
+  }
+
+  @Override
+  public GuestTasks tasks(int vmid, Instant since, Inventory inventory) {
+    return IdentityReader.byNodesClocks(proxmox, inventory).tasks(vmid, since);
   }
 }

@@ -14,6 +14,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.manager.observed.ClusterChanges;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StoragePlace;
@@ -190,6 +191,7 @@ public record ClusterQueries(ClusterManager manager) {
                 .surveying(List.of(SystemRows.KERNEL_ARGS)),
         store,
         settings,
-        now);
+        now,
+        new ClusterChanges(connection, () -> store)::explain);
   }
 }

@@ -8,6 +8,7 @@ import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.EntryAliases;
 import pivm.engine.kinds.collection.FoundObjects;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.observed.Readings;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.workers.collection.CollectionReading;
 
@@ -30,6 +31,7 @@ public record CollectionListing(DesiredObjects declared, FoundObjects found) {
     FoundObjects found =
         new CollectionReading(manager.connection().proxmox(), inventory)
             .with(manager.declared().systems(manager.connection().shell()).surveying(List.of(row)))
+            .telling(Readings.of(manager.connection()).objects())
             .objects(row);
     var objects = aliases.written(found.objects());
     objects.keySet().removeIf(row.rules()::isOwn);

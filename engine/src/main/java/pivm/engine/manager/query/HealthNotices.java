@@ -1,5 +1,6 @@
 package pivm.engine.manager.query;
 
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +15,9 @@ import pivm.engine.notice.Notice;
 import pivm.engine.notice.NoticeSender;
 import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.observe.trouble.TroubleReader;
+import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
+import pivm.engine.report.TroubleText;
 import pivm.engine.store.CachedDocument;
 import pivm.engine.store.Store;
 
@@ -34,13 +37,16 @@ public final class HealthNotices {
     if (sender.sends(Notice.Event.FAILED)) {
       ClusterHealth health =
           new ClusterQueries(manager).troubles().health(seen, TroubleReader.Depth.QUICK);
+      var text =
+          new TroubleText(
+              new DateText(ZoneId.systemDefault(), manager.context().time().now(), false));
       health.risks().stream()
           .filter(one -> !title(one.cause()).isEmpty())
           .collect(
               Collectors.groupingBy(
                   ClusterHealth.Risk::cause,
                   TreeMap::new,
-                  Collectors.mapping(HealthNotices::line, Collectors.toList())))
+                  Collectors.mapping(risk -> line(risk) + text.before(risk), Collectors.toList())))
           .forEach((cause, lines) ->
               notices.add(new Notice(Notice.Event.FAILED, title(cause), lines, "pivm status")));
       // An unread backup server keeps its troubles, so it hides none that was notified.
@@ -66,7 +72,9 @@ public final class HealthNotices {
     List<Notice> before =
         Objects.requireNonNullElse(document.read(), new Current(List.of())).notices();
     if (!before.equals(notices)) {
-      before.stream().filter(one -> !notices.contains(one)).forEach(sender::forget);
+      before.stream()
+          .filter(one -> notices.stream().noneMatch(one::isSame))
+          .forEach(sender::forget);
       document.write(new Current(notices));
     }
   }

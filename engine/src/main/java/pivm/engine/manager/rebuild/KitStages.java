@@ -185,6 +185,8 @@ record KitStages(Stages stages, Kit kit) {
     Optional.ofNullable(stages.manager().connection().user())
         .filter(user -> user.contains("!"))
         .ifPresent(names::add);
+    Optional.ofNullable(stages.manager().workspace().login())
+        .ifPresent(login -> names.addAll(login.tokens()));
     return names;
   }
 

@@ -6,8 +6,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.identity.SameGuest;
 import pivm.engine.model.inventory.GuestDisk;
-import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.rails.rebuild.GuestSource;
 import pivm.proxmox.config.GuestConfig;
@@ -34,13 +34,15 @@ record LastConfigs(FormerCluster former, Survivors survivors, RebuildChoices cho
                     .anyMatch(one -> one.usableBackup() && former.isNewerThanKit(one))
             ? survivors.saved(guest, choices.node(String.valueOf(guest.node())))
             : null;
-    return later != null && isSame(kept, later) && !disks(kept).equals(disks(later)) ? null : kept;
+    return later != null && SameGuest.byMarks(kept, later) && !disks(kept).equals(disks(later))
+        ? null
+        : kept;
   }
 
   /** True if the kit shows that a backup is of this very guest. */
   boolean describes(LostGuest guest, GuestConfig saved) {
     String text = former.config(guest.vmid());
-    return text != null && isSame(parse(guest, text), saved);
+    return text != null && SameGuest.byMarks(parse(guest, text), saved);
   }
 
   private static GuestConfig parse(LostGuest guest, String text) {
@@ -49,12 +51,6 @@ record LastConfigs(FormerCluster former, Survivors survivors, RebuildChoices cho
 
   private static Set<String> disks(GuestConfig config) {
     return GuestDisk.of(config).stream().map(GuestDisk::volume).collect(Collectors.toSet());
-  }
-
-  /** Tells a guest from another one with its VMID. */
-  static boolean isSame(GuestConfig one, GuestConfig other) {
-    return GuestIdentity.of(one.type(), one, String.valueOf(one.name()))
-        .equals(GuestIdentity.of(other.type(), other, String.valueOf(other.name())));
   }
 
   /**

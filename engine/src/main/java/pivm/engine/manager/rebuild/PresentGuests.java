@@ -4,6 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.LostGuests;
 import pivm.engine.manager.rebuild.LostGuest.State;
+import pivm.engine.model.identity.SameGuest;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.proxmox.config.GuestConfig;
 
@@ -31,7 +32,7 @@ record PresentGuests(LastConfigs configs, Survivors survivors, LostGuests lost) 
               + present.subject()
               + " came from it");
     }
-    if (expected == null || !LastConfigs.isSame(expected, config)) {
+    if (expected == null || !SameGuest.byMarks(expected, config)) {
       return guest.in(
           State.KEPT,
           List.of(

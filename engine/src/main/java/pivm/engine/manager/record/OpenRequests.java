@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -197,7 +198,7 @@ public record OpenRequests(Store store, TimeSource time) {
    *
    * @return the guests that are still owed a start, and are known to be off
    */
-  public SortedSet<Integer> check(Observer observer) {
+  public SortedSet<Integer> check(Observer observer, BiPredicate<Owed, ObservedGuest> isAnother) {
     checkCleanUps(observer);
     var off = new TreeSet<Integer>();
     for (Owed owed : owed(Duty.Start.class)) {
@@ -210,7 +211,7 @@ public record OpenRequests(Store store, TimeSource time) {
           ObservedGuest guest = observer.guest(vmid);
           if (guest == null
               ? !owed.open().has(Duty.Restore.class)
-              : (guest.running() || owed.open().isReplaced(guest))) {
+              : (guest.running() || isAnother.test(owed, guest))) {
             left.remove(vmid);
           } else if (guest != null && guest.power() == PowerState.STOPPED) {
             off.add(vmid);

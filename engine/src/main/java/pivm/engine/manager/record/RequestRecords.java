@@ -22,9 +22,12 @@ import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.RequestRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
+import pivm.engine.memory.observed.ObservedChange;
+import pivm.engine.memory.observed.ObservedUndo;
 import pivm.engine.request.Request;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
+import pivm.engine.store.observed.ChangeLog;
 import pivm.proxmox.TimeSource;
 
 /** Puts the records of requests together, from their journals and their open duties. */
@@ -42,11 +45,21 @@ public final class RequestRecords {
   }
 
   /**
-   * Returns the record of the request that a run belongs to.
+   * Returns the record of the request that a run belongs to, or that of a change in Proxmox.
    *
    * @throws PivmException if the run doesn't exist
    */
   public RequestRecord of(String run) {
+    if (ObservedChange.isId(run)) {
+      ObservedChange change = observed(run);
+      return RequestRecord.of(
+          ObservedUndo.of(
+              change,
+              change.object().vmid() == 0
+                  ? List.of()
+                  : new ChangeLog(open.store()).since(change.seen()).changes()),
+          open.owed(Duty.class));
+    }
     return of(
         history
             .run(run)
@@ -64,6 +77,22 @@ public final class RequestRecords {
     return RequestRecord.of(requested(runs.getFirst()), runs, open.owed(Duty.class));
   }
 
+  /**
+   * @throws PivmException if no change in Proxmox has this id
+   */
+  public ObservedChange observed(String id) {
+    ObservedChange change = new ChangeLog(open.store()).find(id);
+    if (change == null) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "No change " + id + " is recorded here. Nothing was changed.",
+              "To list the changes: pivm changes"),
+          null);
+    }
+    return change;
+  }
+
   /** Earlier releases only kept a request with its plan, until that expired. */
   public JournalRecord.Requested requested(Run run) {
     JournalRecord.Requested line = run.requested();
@@ -77,11 +106,28 @@ public final class RequestRecords {
   }
 
   /**
-   * Parses a run id followed by a list of guests; both are optional.
+   * Parses a run id followed by a list of guests; both are optional. A change's id stands alone.
    *
    * @param guests resolves words to guests
    */
   public Request.Undo undo(List<String> words, Function<List<String>, SortedSet<Integer>> guests) {
+    if (!words.isEmpty() && ObservedChange.isId(words.getFirst())) {
+      ObservedChange change = observed(words.getFirst());
+      if (words.size() > 1
+          && (words.stream().skip(1).anyMatch(ObservedChange::isId)
+              || !guests
+                  .apply(words.subList(1, words.size()))
+                  .equals(Set.of(change.object().vmid())))) {
+        throw new PivmException(
+            ExitCode.WRONG_USAGE,
+            "Undo one change at a time, the newest first. "
+                + change.id()
+                + " is only about "
+                + change.name()
+                + ".");
+      }
+      return new Request.Undo(change.id(), new TreeSet<>());
+    }
     Run named = words.isEmpty() ? null : named(words.getFirst());
     List<String> rest = named == null ? words : words.subList(1, words.size());
     SortedSet<Integer> vmids = rest.isEmpty() ? new TreeSet<>() : guests.apply(rest);
@@ -162,7 +208,8 @@ public final class RequestRecords {
    * @param words those from which the undo was made
    */
   public Optional<String> passedOver(List<String> words, Request.Undo undo) {
-    if (!words.isEmpty() && named(words.getFirst()) != null) {
+    if (!words.isEmpty()
+        && (undo.run().equals(words.getFirst()) || named(words.getFirst()) != null)) {
       return Optional.empty();
     }
     Set<Integer> vmids = words.isEmpty() ? Set.of() : undo.guests();
@@ -184,7 +231,8 @@ public final class RequestRecords {
   }
 
   /**
-   * Returns the runs that were fully undone since a given time, each with the run that undid it.
+   * Returns the runs and changes in Proxmox that were fully undone since a given time, each with
+   * the run that undid it.
    */
   public SortedMap<String, String> undoneSince(Instant since) {
     var undone = new TreeMap<String, String>();
@@ -192,6 +240,7 @@ public final class RequestRecords {
       // An undo no longer counts if it has itself been undone.
       Request.Undo undo = undone.containsKey(run.id()) ? null : requested(run).undoes();
       if (undo != null && undo.guests().isEmpty() && of(run).isComplete()) {
+        undone.putIfAbsent(undo.run(), run.id());
         history.run(undo.run()).stream()
             .flatMap(one -> history.ofRequest(one.first()).stream())
             .forEach(one -> undone.putIfAbsent(one.id(), run.id()));
@@ -205,6 +254,9 @@ public final class RequestRecords {
    * this one.
    */
   public List<String> earlierPart(RequestRecord record) {
+    if (record.observed() != null) {
+      return List.of();
+    }
     Run first = record.runs().getFirst();
     return history
         .before(first.id())

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.dependency.Dependencies;
-import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.identity.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Reading;
@@ -108,7 +108,7 @@ final class DestructionEffects {
     boolean same =
         saved != null
             && guest.name().equals(saved.name())
-            && GuestIdentity.of(guest).equals(GuestIdentity.of(guest.type(), saved, ""));
+            && GuestIdentity.of(saved, null).sharesMark(GuestIdentity.of(guest, null));
     return new Preflight.Backup(
         listed.volume(),
         listed.taken(),

@@ -52,7 +52,7 @@ public record TaskLists(Proxmox proxmox, Inventory seen, Consumer<UnreadPart> un
         .toList();
   }
 
-  List<NodeTask> of(String node, UnaryOperator<ApiCall> filter) {
+  public List<NodeTask> of(String node, UnaryOperator<ApiCall> filter) {
     if (!seen.rights().has("/nodes/" + node, "Sys.Audit")) {
       unread.accept(
           new UnreadPart(

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -43,7 +44,11 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.tasklog.TaskFailure;
 
-/** Reads the one list of what is broken or near a limit. */
+/**
+ * Reads the one list of what is broken or near a limit.
+ *
+ * @param explanation adds the changes that came before the risks
+ */
 public record TroubleReader(
     Proxmox proxmox,
     Observer observer,
@@ -51,7 +56,8 @@ public record TroubleReader(
     Supplier<NodeSystems> systems,
     Store store,
     Settings settings,
-    Instant now) {
+    Instant now,
+    BiFunction<List<Risk>, Inventory, List<Risk>> explanation) {
   private static final Duration SSD_READING = Duration.ofMinutes(10);
 
   /** With more guests than this, it only judges the configurations that the caller has read. */
@@ -69,8 +75,10 @@ public record TroubleReader(
   }
 
   public ClusterHealth health(Inventory seen, Depth depth) {
-    return ClusterHealth.of(
-        seen, observer::withAddresses, settings.healthLimits(), conditions(seen, depth), now);
+    var health =
+        ClusterHealth.of(
+            seen, observer::withAddresses, settings.healthLimits(), conditions(seen, depth), now);
+    return health.with(explanation.apply(health.risks(), seen));
   }
 
   /** Reads what the inventory lacks. If the API is away, all of that is unknown. */
@@ -265,14 +273,16 @@ public record TroubleReader(
             merged(
                 new FailedStarts(failedTasks(seen, _ -> {})).explained(hosted),
                 new GuestTroubles(proxmox, observer, hasRoot).of(List.of(guest), hosted, _ -> {})));
-    return Stream.concat(
-            ClusterHealth.of(hosted, same -> same, settings.healthLimits(), conditions, now)
-                .risks()
-                .stream(),
-            new BackupServers(store, seen, now).risksOf(guest).stream())
-        .filter(one ->
-            one.cause() != ClusterHealth.Cause.DISK_FULL && one.guests().contains(guest.vmid()))
-        .toList();
+    List<Risk> risks =
+        Stream.concat(
+                ClusterHealth.of(hosted, same -> same, settings.healthLimits(), conditions, now)
+                    .risks()
+                    .stream(),
+                new BackupServers(store, seen, now).risksOf(guest).stream())
+            .filter(one ->
+                one.cause() != ClusterHealth.Cause.DISK_FULL && one.guests().contains(guest.vmid()))
+            .toList();
+    return explanation.apply(risks, hosted);
   }
 
   private List<Risk> slow(Inventory seen, Consumer<UnreadPart> unread) {

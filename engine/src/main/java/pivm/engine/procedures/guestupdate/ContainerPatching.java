@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.model.inventory.AccessRights;
@@ -282,23 +283,23 @@ public final class ContainerPatching {
                 heading(type),
                 "Node",
                 "System",
-                "Before",
-                "After",
+                "Packages",
                 "Changed",
                 "Security",
                 "Restart",
                 "Down",
                 "Result")
             .noWrap("System")
-            .spare("System", "Before", "After");
+            .spare("System", "Packages");
     for (Json.Obj entry : results.objects()) {
       Json.Obj result = entry.get("result").asObject();
       table.row(
           entry.text("subject", ""),
           entry.text("node", ""),
           result.text("system", ""),
-          number(result, "before"),
-          number(result, "after"),
+          Stream.of(number(result, "before"), number(result, "after"))
+              .distinct()
+              .collect(Collectors.joining(" → ")),
           Integer.toString(result.list("packages").size()),
           result.has("security") ? Integer.toString(result.list("security").size()) : "?",
           result.has("reboot") ? "needed" : result.has("restarted") ? "done" : "",

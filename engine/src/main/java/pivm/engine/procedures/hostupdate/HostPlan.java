@@ -68,6 +68,7 @@ final class HostPlan {
    * @param evacuations the evacuation of each node; empty if guests are not migrated
    * @param restarted nodes that have already restarted, and only need their guests moved back
    * @param drained what an interrupted update has done to the guests of each node
+   * @param staysUp true if the manifest's restarts are left out, because the quorum needs each node
    */
   record Observation(
       Inventory inventory,
@@ -78,7 +79,8 @@ final class HostPlan {
       SortedMap<String, Evacuation> evacuations,
       GuestRelations declared,
       KeptSnapshots kept,
-      SortedMap<String, DrainRecord> drained) {}
+      SortedMap<String, DrainRecord> drained,
+      boolean staysUp) {}
 
   /**
    * Creates the plan.
@@ -411,6 +413,10 @@ final class HostPlan {
     HostPreflight preflight = observation.preflights().get(node);
     if (preflight != null) {
       notes.addAll(preflight.lines());
+    }
+    if (observation.staysUp()) {
+      notes.add(
+          "warning: it is not restarted, even if the update needs that: two nodes without a QDevice would lose quorum");
     }
     if (restarts(node)) {
       note(notes, "moving restarts containers", guests(node, Evacuation.GuestMove::restarts));

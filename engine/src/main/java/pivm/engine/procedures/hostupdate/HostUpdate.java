@@ -214,6 +214,13 @@ public final class HostUpdate {
         restarted.add(node);
       }
     }
+    boolean staysUp =
+        manifest.reboot() == HostUpdates.Reboot.IF_REQUIRED
+            && votes.isBarePair(inventory)
+            && reports.values().stream()
+                .flatMap(one -> Stream.ofNullable(one.facts()))
+                .allMatch(facts -> facts.quorumDevice() == null);
+    HostUpdates possible = staysUp ? manifest.withoutReboot() : manifest;
     var kept = new KeptSnapshots(inventory, policy.keepUpdateSnapshot(), now);
     var observation =
         new HostPlan.Observation(
@@ -222,14 +229,15 @@ public final class HostUpdate {
             preflights,
             restarted,
             window,
-            evacuations(inventory, manifest, nodes, policy),
+            evacuations(inventory, possible, nodes, policy),
             declared.get(),
             kept,
-            records.drained());
-    Plan plan = HostPlan.of(manifest, nodes, observation);
+            records.drained(),
+            staysUp);
+    Plan plan = HostPlan.of(possible, nodes, observation);
     var lost = new TreeMap<String, List<LostSnapshot>>();
     observation.evacuations().forEach((node, moves) -> lost.put(node, kept.lostIfUpdated(moves)));
-    return new Prepared(manifest, nodes, preflights, plan, packages(reports), lost);
+    return new Prepared(possible, nodes, preflights, plan, packages(reports), lost);
   }
 
   /**
@@ -238,12 +246,18 @@ public final class HostUpdate {
    * @param named empty for every node
    */
   public List<Evacuation.GuestMove> undecided(
-      Observer observer, HostUpdates manifest, List<String> named, RailPolicy policy) {
+      Observer observer,
+      Proxmox proxmox,
+      HostUpdates manifest,
+      List<String> named,
+      RailPolicy policy) {
     Inventory inventory = inventory(observer, manifest);
-    return evacuations(
-            inventory, manifest, named.isEmpty() ? inventory.nodes().keySet() : named, policy)
-        .values()
-        .stream()
+    ClusterVotes votes = VoteReader.read(proxmox);
+    // A node that the quorum needs isn't restarted, whatever becomes of its guests.
+    List<String> restartable =
+        (named.isEmpty() ? inventory.nodes().keySet() : named)
+            .stream().filter(node -> votes.without(node, inventory)).toList();
+    return evacuations(inventory, manifest, restartable, policy).values().stream()
         .flatMap(one -> one.of(Evacuation.MoveMethod.UNDECIDED).stream())
         .toList();
   }

@@ -12,21 +12,27 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.GuestCopy;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.backup.RehearsedCopy;
-import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.model.identity.GuestTasks;
+import pivm.engine.model.identity.SameGuest;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.observe.ConfigReading;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.SavedConfig;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
+import pivm.engine.workers.guestfile.RawLineWriter;
 import pivm.engine.workers.health.HealthDiagnosis;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.command.WriteAccess;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.tasklog.TaskFailure;
 
@@ -97,7 +103,7 @@ final class CopyRun {
     if (former != null) {
       throw new NotTried(former + "; create a new backup: pivm guest backup " + member.vmid());
     }
-    guestCopy = new GuestCopy(EmptyMounts.shrink(saved), storage);
+    guestCopy = new GuestCopy(EmptyMounts.shrink(saved), storage).strippedByRoot();
     lacking = guestCopy.lacking();
     String shortage = room.currentShortage(context.observer(), copy.node(), guestCopy, member);
     if (shortage != null) {
@@ -129,8 +135,10 @@ final class CopyRun {
   /** Says whose backup it is; null if it is this guest's. */
   static @Nullable String ofFormerGuest(GuestConfig saved, ObservedGuest guest) {
     String name = Objects.requireNonNullElse(saved.name(), guest.name());
-    return name.equals(guest.name())
-            || GuestIdentity.of(guest.type(), saved, name).equals(GuestIdentity.of(guest))
+    return !SameGuest.ofBackup(GuestIdentity.of(saved, null), guest, () -> GuestTasks.NONE)
+                .fate()
+                .mayBeAnother()
+            || name.equals(guest.name())
         ? null
         : "the latest backup belongs to " + plain(name) + ", which used to have this VMID";
   }
@@ -209,7 +217,7 @@ final class CopyRun {
    * that PIVM sent.
    */
   private GuestConfig isolated() throws NotTried, IOException, InterruptedException {
-    GuestConfig config = config();
+    GuestConfig config = member.type() == GuestType.LXC ? stripped() : config();
     var cards = new TreeMap<String, Setting>();
     for (String key : CopyMark.connected(config)) {
       cards.put(
@@ -226,7 +234,7 @@ final class CopyRun {
     }
     var left = new TreeSet<>(CopyMark.connected(config));
     left.addAll(shared(config));
-    String raw = GuestCopy.rawOfHost(config);
+    String raw = member.type() == GuestType.LXC ? GuestCopy.rawOfHost(withRawLines()) : null;
     if (raw != null) {
       left.add(raw);
     }
@@ -237,6 +245,32 @@ final class CopyRun {
               + " with the original");
     }
     return config;
+  }
+
+  /** Removes from a container's copy what no token can. The caller checks what is left. */
+  private GuestConfig stripped() throws NotTried, IOException, InterruptedException {
+    GuestConfig config = config();
+    GuestConfig read = withRawLines();
+    if (GuestCopy.rawOfHost(read) != null) {
+      new RawLineWriter(shell)
+          .write(copy.node(), member.copy(), read, GuestCopy.withoutHostMounts(read));
+      config = config();
+    }
+    String keys = String.join(",", GuestCopy.hostKeys(config));
+    if (keys.isEmpty()) {
+      return config;
+    }
+    shell.run(
+        copy.node(),
+        NodeShell.Task.of("pct", "set", Integer.toString(member.copy()), "--delete", keys)
+            .within(Duration.ofMinutes(1))
+            .needing(WriteAccess.SYSTEM));
+    return config();
+  }
+
+  /** The observer's reading of a container may lack them. */
+  private GuestConfig withRawLines() {
+    return ConfigReading.ofContainer(context.proxmox(), copy.node(), member.copy());
   }
 
   private SortedSet<String> shared(GuestConfig config) {
@@ -279,7 +313,7 @@ final class CopyRun {
         original == null
             ? null
             : new RehearsedCopy(
-                GuestIdentity.of(original),
+                GuestIdentity.label(original),
                 original.name(),
                 member.copy(),
                 copy.node(),

@@ -239,7 +239,7 @@ public final class RehearsalPlanner {
     String problem =
         saved == null || seen.rights().everything()
             ? null
-            : new GuestCopy(saved, settings.storage()).notPermitted(seen.rights());
+            : new GuestCopy(saved, settings.storage()).strippedByRoot().notPermitted(seen.rights());
     return problem == null ? null : obstacle(vmid, problem);
   }
 
@@ -247,7 +247,7 @@ public final class RehearsalPlanner {
   private GuestCopy copy(ObservedGuest guest) {
     GuestConfig config =
         Objects.requireNonNullElse(saved(guest), Objects.requireNonNull(guest.config()));
-    return new GuestCopy(EmptyMounts.shrink(config), settings.storage());
+    return new GuestCopy(EmptyMounts.shrink(config), settings.storage()).strippedByRoot();
   }
 
   /** Returns the configuration in a guest's latest backup; null if it can't be read. */

@@ -4,6 +4,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.observed.ObjectKey;
+import pivm.proxmox.Upid;
+import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.json.ReadValues;
 
 /**
@@ -88,5 +91,18 @@ public record ActivityEntry(
 
   boolean isAny(Set<ActivityType> types) {
     return type != null && types.contains(type);
+  }
+
+  /** True if it is a task whose type matches a pattern. */
+  public boolean isTask(String types) {
+    Upid upid = Upid.parse(task);
+    return upid != null && CachedPatterns.matches(types, upid.type());
+  }
+
+  /** True for a call in a node's own log that may have written an object other than a guest. */
+  boolean writes(ObjectKey object) {
+    return task.isEmpty()
+        && object.vmid() == vmid
+        && (vmid > 0 ? keys().contains(ObjectKey.FIREWALL) : object.isWrittenAt("/" + subject));
   }
 }

@@ -5,6 +5,7 @@ public enum ActivityType {
   CONFIGURED("settings changed"),
   RESTORED("restored from a backup"),
   ROLLED_BACK("rolled back to a snapshot"),
+  BACKED_UP("backed up"),
   STARTED("started"),
   RESUMED("resumed"),
   RESTARTED("restarted"),

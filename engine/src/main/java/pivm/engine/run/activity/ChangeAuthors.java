@@ -8,40 +8,39 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
-import pivm.proxmox.Proxmox;
-import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.ValueComparison;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /** Finds the users who changed settings that differ from git, by asking {@link LastChange}. */
 public final class ChangeAuthors {
-  private final Proxmox proxmox;
-  private final NodeShell shell;
   private final Store store;
+  private final IntFunction<List<ObservedChange>> observed;
 
-  public ChangeAuthors(Proxmox proxmox, NodeShell shell, Store store) {
-    this.proxmox = proxmox;
-    this.shell = shell;
+  /**
+   * @param observed returns a guest's observed changes, newest first
+   */
+  public ChangeAuthors(Store store, IntFunction<List<ObservedChange>> observed) {
     this.store = store;
+    this.observed = observed;
   }
 
   /**
    * Looks up who changed each field in the {@link DriftLog}, and records the result there.
    *
    * @param inventory has the guests' current values
-   * @return the known users by field; a field is omitted if its user is unknown
    */
-  public SortedMap<Field, String> of(Inventory inventory, Instant now) throws InterruptedException {
+  public void record(Inventory inventory, List<ActivityEntry> entries) {
     var log = new DriftLog(store);
     SortedMap<Field, Instant> since = log.since();
     since
@@ -50,16 +49,7 @@ public final class ChangeAuthors {
           ObservedGuest guest = inventory.guest(field.vmid());
           return guest != null && guest.config() == null;
         });
-    if (!since.isEmpty()) {
-      try {
-        ClusterActivity activity =
-            ClusterActivity.since(now.minus(LastChange.RECENT), proxmox, shell, inventory);
-        log.authors(new TreeSet<>(since.keySet()), found(since, activity.entries(), inventory));
-      } catch (ProxmoxException later) {
-        // PIVM will search for the authors again next time.
-      }
-    }
-    return log.authors();
+    log.authors(new TreeSet<>(since.keySet()), found(since, entries, inventory));
   }
 
   private SortedMap<Field, String> found(
@@ -71,8 +61,9 @@ public final class ChangeAuthors {
     var found = new TreeMap<Field, String>();
     since.forEach((field, first) -> {
       ObservedGuest guest = inventory.guest(field.vmid());
-      List<ActivityEntry> logged = byGuest.get(field.vmid());
-      if (guest == null || logged == null) {
+      List<ActivityEntry> logged = byGuest.getOrDefault(field.vmid(), List.of());
+      List<ObservedChange> changes = observed.apply(field.vmid());
+      if (guest == null || (logged.isEmpty() && changes.isEmpty())) {
         return;
       }
       String name = field.name(guest.type());
@@ -83,6 +74,7 @@ public final class ChangeAuthors {
                   guest.value(name),
                   own.computeIfAbsent(field.vmid(), vmid -> OwnChange.of(history, vmid)),
                   logged)
+              .with(changes, name)
               .manual();
       if (manual != null
           && manual.by().size() == 1

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.observed.ObjectKey;
+import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -75,9 +77,28 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
    * @param inventory provides the names of guests
    */
   public ClusterActivity withOwnEdits(History history, Instant since, Inventory inventory) {
-    List<ActivityEntry> own = OwnEdits.of(history, since, vmid -> name(inventory, "lxc", vmid));
+    return with(OwnEdits.of(history, since, vmid -> name(inventory, "lxc", vmid)));
+  }
+
+  /** Replaces the log entries that only repeat an entry from a journal. */
+  ClusterActivity with(List<ActivityEntry> own) {
     List<ActivityEntry> all = new ArrayList<>(entries);
-    all.removeIf(one -> one.task().isEmpty() && own.stream().anyMatch(edit -> isSame(one, edit)));
+    List<ActivityEntry> edits =
+        own.stream().filter(one -> one.type() != ActivityType.BACKED_UP).toList();
+    for (ActivityEntry edit : edits) {
+      // What a token may not set is sent as root. Each edit explains only one of root's entries.
+      all.stream()
+          .filter(one -> isSame(one, edit))
+          .filter(one ->
+              one.by().equals(edit.by())
+                  || (one.by().equals(AccessState.ROOT) && one.edits().isEmpty()))
+          .min(
+              Comparator.comparing((ActivityEntry one) -> !one.by().equals(edit.by()))
+                  .thenComparing(one -> Duration.between(one.at(), edit.at()).abs()))
+          .ifPresent(all::remove);
+    }
+    all.removeIf(
+        one -> edits.stream().anyMatch(edit -> one.by().equals(edit.by()) && isSame(one, edit)));
     all.addAll(own);
     all.sort(Comparator.comparing(ActivityEntry::at).reversed());
     return new ClusterActivity(all, unread);
@@ -93,11 +114,16 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
         .toList();
   }
 
-  /** Returns true if another log entry, which lacks the values, describes the same edit. */
+  /** Returns true if another log entry, which lacks the values, may describe the same edit. */
   private static boolean isSame(ActivityEntry logged, ActivityEntry edit) {
-    return logged.subject().equals(edit.subject())
-        && logged.by().equals(edit.by())
-        && Duration.between(logged.at(), edit.at()).abs().compareTo(CLOSE) <= 0;
+    // The nodes' logs name other objects by their paths in the API.
+    return logged.task().isEmpty()
+        && Duration.between(logged.at(), edit.at()).abs().compareTo(CLOSE) <= 0
+        && logged.vmid() == edit.vmid()
+        && (logged.vmid() == 0
+            ? OwnEdits.mayName(logged.subject(), edit.subject())
+            : !edit.description().startsWith(ObjectKey.FIREWALL)
+                || logged.keys().contains(ObjectKey.FIREWALL));
   }
 
   /**

@@ -9,35 +9,38 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.SentValueCheck;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.run.follow.SentValueCheck;
 
 /**
  * The last change to a guest's field, as far as PIVM's history and Proxmox's records show.
  *
  * @param run the last run that set the field, or all fields of the guest; null if there is none
  * @param manual a later change made outside PIVM; null if none is known
+ * @param observed the record of that change; null if PIVM hasn't seen the value before it
  */
-public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
+public record LastChange(
+    @Nullable OwnChange run, @Nullable Manual manual, @Nullable ObservedChange observed) {
   /** How far back Proxmox's records are searched for a value that no run has set. */
   public static final Duration RECENT = Duration.ofDays(30);
 
   /** The maximum time by which a node's clock is assumed to be behind. */
   private static final Duration SKEW = Duration.ofSeconds(30);
 
-  private static final Set<ActivityType> ANY_SETTING =
+  static final Set<ActivityType> ANY_SETTING =
       Set.of(ActivityType.CONFIGURED, ActivityType.RESTORED, ActivityType.ROLLED_BACK);
 
-  private static final Set<ActivityType> STARTS =
+  static final Set<ActivityType> STARTS =
       Set.of(
           ActivityType.STARTED,
           ActivityType.RESUMED,
           ActivityType.RESTARTED,
           ActivityType.HA_START);
-  private static final Set<ActivityType> STOPS =
+  static final Set<ActivityType> STOPS =
       Set.of(ActivityType.SHUT_DOWN, ActivityType.POWERED_OFF, ActivityType.HA_STOP);
 
   /** The user under whose name HA starts, stops and moves guests. */
@@ -64,6 +67,45 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
    * removed.
    */
   private record Edit(ActivityEntry entry, @Nullable String value) {}
+
+  private LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
+    this(run, manual, null);
+  }
+
+  /**
+   * Adds what PIVM has seen itself, which outlasts Proxmox's logs.
+   *
+   * @param changes those of the guest, newest first
+   */
+  public LastChange with(List<ObservedChange> changes, String field) {
+    ObservedChange last =
+        changes.stream()
+            .filter(
+                one -> one.action() == ObservedChange.Action.CHANGED && one.field(field) != null)
+            .findFirst()
+            .orElse(null);
+    if (last == null || (run != null && !last.seen().isAfter(run.at()))) {
+      return this;
+    }
+    ObservedChange.Author author = last.author();
+    Manual known =
+        manual != null && !manual.by().isEmpty()
+            ? manual
+            : author != null && author.certain()
+                ? new Manual(
+                    author.at(),
+                    List.of(author.user()),
+                    Objects.requireNonNull(last.field(field)).from(),
+                    List.of())
+                : new Manual(
+                    null,
+                    List.of(),
+                    null,
+                    author != null
+                        ? List.of(author.user())
+                        : manual == null ? List.of() : manual.editors());
+    return new LastChange(run, known, last);
+  }
 
   /**
    * Finds the last change of a field.

@@ -1,16 +1,23 @@
 package pivm.engine.run.activity;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
+import pivm.engine.memory.observed.ObjectKey;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.HostOperation;
 import pivm.engine.model.operation.MaintenanceOperation;
+import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
@@ -22,7 +29,8 @@ import pivm.proxmox.GuestType;
 /**
  * Searches the journals of PIVM's runs for the container edits, updates and node maintenance that
  * PIVM performed. Proxmox records these changes neither as a task nor in the cluster log
- * (pve-container, src/PVE/API2/LXC/Config.pm).
+ * (pve-container, src/PVE/API2/LXC/Config.pm). It also lists their backups, which the task logs
+ * don't tell from those of scheduled jobs.
  */
 final class OwnEdits {
 
@@ -74,6 +82,19 @@ final class OwnEdits {
                 false,
                 run.id()));
       }
+      if (operation instanceof Operation.Backup backup) {
+        entries.add(
+            new ActivityEntry(
+                step.intents().getLast().at().truncatedTo(ChronoUnit.SECONDS),
+                user,
+                backup.vmid(),
+                name.apply(backup.vmid()).replaceFirst("^\\S+", backup.type().manifestName()),
+                ActivityType.BACKED_UP.words() + " to " + backup.storage(),
+                false,
+                step.upids().isEmpty() ? run.id() : step.upids().getLast(),
+                ActivityType.BACKED_UP,
+                List.of()));
+      }
       if (!step.upids().isEmpty()
           || changed.isEmpty()
           || !(operation instanceof Operation.Call call)
@@ -101,6 +122,20 @@ final class OwnEdits {
         || work instanceof MaintenanceOperation.Empty
         || work instanceof MaintenanceOperation.Reboot
         || work instanceof MaintenanceOperation.BringBack
-        || work instanceof ObjectOperation;
+        || work instanceof ObjectOperation
+        || work instanceof FirewallOperation
+        || work instanceof NetworkOperation.Apply
+        || work instanceof NetworkOperation.Write;
+  }
+
+  /** True if a path such as {@code storage/nas} may be that of a run's {@code storage nas}. */
+  static boolean mayName(String path, String subject) {
+    return Stream.of(ObjectKey.FIREWALL, Address.NETWORK)
+            .anyMatch(kind -> path.contains("/" + kind) && subject.startsWith(kind))
+        || ClusterCollections.ALL.stream()
+            .filter(row -> subject.startsWith(row.kind().noun()))
+            .anyMatch(row ->
+                new ObjectKey(row.word(), subject.substring(subject.lastIndexOf(' ') + 1))
+                    .isWrittenAt("/" + path));
   }
 }

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
+import pivm.engine.model.access.AccessState;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.MaintenanceOperation;
 import pivm.engine.model.operation.Operation;
@@ -45,7 +46,7 @@ public final class TaskRuns {
     boolean explains(ActivityEntry entry) {
       JournalRecord.RunStarted start = call.run().started();
       return start != null
-          && entry.by().equals(start.user())
+          && (entry.by().equals(start.user()) || entry.by().equals(AccessState.ROOT))
           && !entry.at().isBefore(call.from())
           && !entry.at().isAfter(call.to().plus(SLACK))
           && entry.edits().stream().allMatch(this::makes);

@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.SecretVariables;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.SentValueCheck;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.config.Variables;

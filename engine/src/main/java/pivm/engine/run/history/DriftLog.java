@@ -3,12 +3,16 @@ package pivm.engine.run.history;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.memory.observed.ObjectKey;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.TextDigest;
@@ -18,20 +22,24 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Side;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
+import pivm.engine.store.observed.ChangeLog;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * Records the time at which each field was first seen to differ from git. Proxmox doesn't store
- * this.
+ * Lists the fields that differ from the manifests now, and those that the git agent has just reset.
+ * A difference has the time and author of its observed change. An edit, or a change before the
+ * first reading, has none, and dates from the first plan that had it.
  */
 public final class DriftLog {
   private static final String DOCUMENT = "drift";
 
   private static final int DIGITS = 6;
   private static final Duration A_DAY = Duration.ofDays(1);
+  private static final Duration RECENT = Duration.ofDays(30);
 
   /**
    * A field of a guest.
@@ -111,6 +119,15 @@ public final class DriftLog {
    */
   public SortedMap<Field, Instant> seen(
       SortedSet<Field> differ, SortedSet<Integer> compared, Inventory inventory, Instant now) {
+    return seen(differ, compared, inventory, now, Map.of());
+  }
+
+  private SortedMap<Field, Instant> seen(
+      SortedSet<Field> differ,
+      SortedSet<Integer> compared,
+      Inventory inventory,
+      Instant now,
+      Map<Field, Instant> observed) {
     var since = new TreeMap<Field, Instant>();
 
     change(known -> {
@@ -126,7 +143,10 @@ public final class DriftLog {
       });
       for (Field field : differ) {
         FieldHistory before = known.get(field);
-        Instant first = before == null || before.since() == null ? now : before.since();
+        Instant first =
+            before == null || before.since() == null
+                ? observed.getOrDefault(field, now)
+                : before.since();
         Instant corrected = before == null ? null : before.corrected();
         String value = value(field, inventory);
         // Whoever set an earlier value isn't the author of this one.
@@ -153,7 +173,37 @@ public final class DriftLog {
         compared.add(guest.vmid());
       }
     }
-    return seen(fields(plan), compared, inventory, now);
+    return seen(fields(plan), compared, inventory, now, observed(plan, inventory, now));
+  }
+
+  /** Returns when the new differences that come from Proxmox were recorded. */
+  private Map<Field, Instant> observed(Plan plan, Inventory inventory, Instant now) {
+    var fresh = new TreeSet<Field>();
+    plan.differences().stream()
+        .filter(one -> one.side() == Side.PROXMOX)
+        .forEach(one -> fresh.add(new Field(one.about().address().vmid(), one.field())));
+    if (!fresh.isEmpty()) {
+      fresh.retainAll(fields(plan));
+      fresh.removeAll(differing());
+    }
+    if (fresh.isEmpty()) {
+      return Map.of();
+    }
+    Map<Field, Instant> times = new HashMap<>();
+    for (ObservedChange change :
+        new ChangeLog(store)
+            .of(
+                fresh.stream().map(one -> ObjectKey.guest(one.vmid())).toList(),
+                now.minus(RECENT))) {
+      ObservedGuest guest = inventory.guest(change.object().vmid());
+      fresh.stream()
+          .filter(one ->
+              guest != null
+                  && one.vmid() == guest.vmid()
+                  && change.field(one.name(guest.type())) != null)
+          .forEach(one -> times.putIfAbsent(one, change.seen()));
+    }
+    return times;
   }
 
   /** Returns the fields that differ from git. */

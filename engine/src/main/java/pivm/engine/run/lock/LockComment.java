@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockComment {
   private static final Pattern HOLDER = Pattern.compile("Holder: ([\\w.@!+, -]{1,120}), mark ");
+  private static final Pattern PROCESS = Pattern.compile(", process (\\d{1,10}), mark ");
   private static final Pattern UNTIL = Pattern.compile(", until ([\\d-]+T[\\d:]+Z)");
 
   static String write(String holder, String mark, Instant until) {
@@ -34,6 +35,15 @@ final class LockComment {
   static @Nullable Instant until(String comment) {
     Matcher found = UNTIL.matcher(comment);
     return found.find() ? Instant.parse(found.group(1)) : null;
+  }
+
+  /** True if the holder's process exists. Only meaningful on the holder's machine. */
+  static boolean isAlive(String comment, Instant now) {
+    Matcher process = PROCESS.matcher(comment);
+    Instant until = until(comment);
+    return until != null
+        && until.isAfter(now)
+        && (!process.find() || ProcessHandle.of(Long.parseLong(process.group(1))).isPresent());
   }
 
   private LockComment() {}

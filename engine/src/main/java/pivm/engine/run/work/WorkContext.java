@@ -263,7 +263,12 @@ public final class WorkContext {
 
   /** Records the fields that the step is about to change, so that it can be undone. */
   public void changing(List<FieldChange> fields) {
-    recorder.write(new JournalRecord.Changing(now(), step, fields));
+    changing("", fields);
+  }
+
+  /** Variant for what Proxmox changes along with the step, under the step's id and a suffix. */
+  public void changing(String suffix, List<FieldChange> fields) {
+    recorder.write(new JournalRecord.Changing(now(), step + suffix, fields));
   }
 
   /** Records a remark for the user. */

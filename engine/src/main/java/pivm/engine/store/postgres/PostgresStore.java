@@ -224,8 +224,8 @@ public final class PostgresStore implements Store {
   }
 
   @Override
-  public Path downloads() {
-    return files.downloads();
+  public Path folder() {
+    return files.folder();
   }
 
   @Override

@@ -157,8 +157,8 @@ public final class PowerStore implements Store {
   }
 
   @Override
-  public Path downloads() {
-    return files.downloads();
+  public Path folder() {
+    return files.folder();
   }
 
   @Override

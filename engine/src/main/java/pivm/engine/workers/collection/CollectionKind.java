@@ -15,6 +15,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.observe.ClusterOutline;
 import pivm.engine.observe.KindObserver;
 import pivm.engine.observe.UnreadableKind;
@@ -29,6 +30,7 @@ public final class CollectionKind implements KindObserver {
   private final SecretComparison secrets;
   private final boolean fromGit;
   private final RequestedFields fields;
+  private final Sides sides;
   private volatile @Nullable CollectionPlanner prepared;
 
   /**
@@ -42,7 +44,9 @@ public final class CollectionKind implements KindObserver {
       DesiredState guests,
       SecretComparison secrets,
       boolean fromGit,
-      RequestedFields fields) {
+      RequestedFields fields,
+      Sides sides) {
+    this.sides = sides;
     this.row = row;
     this.reading = reading;
     this.declared = declared;
@@ -91,7 +95,8 @@ public final class CollectionKind implements KindObserver {
             guests,
             reader,
             fields,
-            new DueSecrets(secrets.due(declared, reader), fromGit));
+            new DueSecrets(secrets.due(declared, reader), fromGit),
+            sides);
     // A request that only covers some guests has no declared objects.
     return declared.isEmpty() ? planner : planner.withAllGuests();
   }

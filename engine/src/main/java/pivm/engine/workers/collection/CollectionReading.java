@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -37,10 +38,20 @@ public final class CollectionReading implements ObjectReader {
   private final Map<ClusterCollection, SortedMap<String, SortedMap<String, String>>> values =
       new ConcurrentHashMap<>();
   private final Map<ClusterCollection, FoundObjects> found = new ConcurrentHashMap<>();
+  private final Set<ClusterCollection> told = ConcurrentHashMap.newKeySet();
   private volatile Map<String, Json> observed = Map.of();
   private volatile Set<String> trusted = Set.of();
   private volatile String identity = "";
   private volatile @Nullable NodeSystems systems;
+  private volatile Listener listener = (_, _, _) -> {};
+
+  /** Is told about each collection that was read. */
+  public interface Listener {
+    /**
+     * @param inFull selects the objects whose details were read
+     */
+    void read(ClusterCollection row, FoundObjects found, Predicate<String> inFull);
+  }
 
   public CollectionReading(Proxmox proxmox, Inventory inventory) {
     this.proxmox = proxmox;
@@ -77,7 +88,23 @@ public final class CollectionReading implements ObjectReader {
   @Override
   public FoundObjects objects(ClusterCollection row) {
     FoundObjects known = kept(found, row, ObjectReader.super::objects);
+    listener.read(row, known, _ -> true);
     return new FoundObjects(new TreeMap<>(known.objects()), new TreeMap<>(known.unread()));
+  }
+
+  @Override
+  public FoundObjects briefly(ClusterCollection row, Predicate<String> inFull) {
+    FoundObjects some = ObjectReader.super.briefly(row, inFull);
+    if (!found.containsKey(row)
+        && (told.add(row) || some.objects().keySet().stream().anyMatch(inFull))) {
+      listener.read(row, some, inFull);
+    }
+    return some;
+  }
+
+  public CollectionReading telling(Listener other) {
+    listener = other;
+    return this;
   }
 
   @Override

@@ -23,6 +23,8 @@ import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.ObjectUndo;
 import pivm.engine.kinds.collection.Ownership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.access.DeletedPermissions;
+import pivm.engine.kinds.datacenter.access.PermissionRows;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -74,6 +76,7 @@ public record CollectionsUndo(
     List<EntryEdit> memberEdits = new ArrayList<>();
     List<CollectionPlanner> planners = new ArrayList<>();
 
+    List<ObjectRunChanges> lost = new ArrayList<>();
     for (ClusterCollection row : ClusterCollections.ALL) {
       List<ObjectRunChanges> own = done.stream().filter(one -> one.row().equals(row)).toList();
       if (own.isEmpty()) {
@@ -96,6 +99,14 @@ public record CollectionsUndo(
           new EntryAliases(row, declared.apply(row), () -> entries, inventory.guests().values());
       DesiredObjects resolved = aliases.resolved();
       for (ObjectRunChanges one : own) {
+        if (row.equals(PermissionRows.PERMISSIONS)
+            && one.removed()
+            && lost.stream()
+                .anyMatch(
+                    other -> DeletedPermissions.goesWith(one.id(), other.row(), other.id()))) {
+          remains.addAll(one.lost("it isn't restored, since what it names doesn't come back", ""));
+          continue;
+        }
         UnreadPart unread = found.unread().get(row.owner(one.id()));
         if (unread != null) {
           remains.add(
@@ -112,6 +123,9 @@ public record CollectionsUndo(
         var undo = new ObjectUndo(one, found.objects().get(one.id()), resolved, naming, members);
         remains.addAll(undo.remains());
         DesiredObject former = undo.wanted();
+        if (former == null && one.removed()) {
+          lost.add(one);
+        }
         if (former != null
             && one.removed()
             && row.guestEnd() instanceof Membership end

@@ -3,6 +3,7 @@ package pivm.engine.workers.collection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,6 +16,7 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.kinds.datacenter.access.DeletedPermissions;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Step;
@@ -87,6 +89,10 @@ public final class ObjectWorker implements OperationWorker {
       String unusable = secrets.problem(write);
       if (unusable != null) {
         return WorkEnd.refused(write.subject() + " was left unchanged: " + unusable);
+      }
+      if (change.removes()) {
+        Optional.ofNullable(DeletedPermissions.before(row, write.id(), reading))
+            .ifPresent(fields -> context.changing(DeletedPermissions.RECORD, fields));
       }
       if (!created) {
         // The review may have taken a while.

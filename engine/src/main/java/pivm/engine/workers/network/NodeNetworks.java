@@ -3,6 +3,7 @@ package pivm.engine.workers.network;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.network.NodeNetwork;
 import pivm.proxmox.ApiCall;
@@ -22,6 +23,7 @@ public final class NodeNetworks {
   private final Proxmox proxmox;
   private final NodeShell shell;
   private final boolean byShell;
+  private volatile BiConsumer<String, NodeNetwork> listener = (_, _) -> {};
 
   /**
    * @param byShell true if pending changes must be read with a shell command: pvesh returns only
@@ -31,6 +33,12 @@ public final class NodeNetworks {
     this.proxmox = proxmox;
     this.shell = shell;
     this.byShell = byShell;
+  }
+
+  /** Sets who is told about each network that is read. */
+  public NodeNetworks telling(BiConsumer<String, NodeNetwork> other) {
+    listener = other;
+    return this;
   }
 
   Proxmox proxmox() {
@@ -48,7 +56,10 @@ public final class NodeNetworks {
    */
   public NodeNetwork read(String node) throws InterruptedException {
     Proxmox.Response response = proxmox.answer(ApiCall.get(path(node)));
-    return byShell ? NodeNetwork.of(response.data(), diff(node)) : NodeNetwork.of(response);
+    NodeNetwork network =
+        byShell ? NodeNetwork.of(response.data(), diff(node)) : NodeNetwork.of(response);
+    listener.accept(node, network);
+    return network;
   }
 
   private @Nullable String diff(String node) throws InterruptedException {

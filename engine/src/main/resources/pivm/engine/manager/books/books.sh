@@ -1,7 +1,8 @@
 #!/bin/sh
 # Reads and replaces the records that the nodes share.
 #   read NAME...     prints a line for each: its name, its checksum and its text in base64
-#   put NAME SUM     replaces one by a line of input in base64, if it still has that checksum
+#   put NAME SUM     replaces one by a line of input in base64, if it still has that checksum;
+#                    an empty line removes it, and the folder with the last one
 set -eu
 cd /etc/pve
 # Only the mounted cluster file system has this link.
@@ -50,7 +51,12 @@ trap 'rm -f "$file.ssh"; rmdir "$lock"' EXIT
 now=none
 [ ! -e "$file" ] || now=$(sum "$(text "$file")")
 if [ "$now" = "$2" ]; then
-  printf %s "$content" | base64 -d >"$file.ssh"
-  mv "$file.ssh" "$file"
+  if [ -n "$content" ]; then
+    printf %s "$content" | base64 -d >"$file.ssh"
+    mv "$file.ssh" "$file"
+  else
+    rm "$file"
+    rmdir "$folder" 2>/dev/null || true
+  fi
   echo written
 fi

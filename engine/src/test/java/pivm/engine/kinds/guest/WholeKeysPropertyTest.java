@@ -20,7 +20,7 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.operation.BootDevices;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
-import pivm.engine.model.plan.DeclaredBefore;
+import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
@@ -176,10 +176,7 @@ final class WholeKeysPropertyTest {
   private static Plan plan(
       ReadManifest<DesiredState> read, Inventory inventory, RandomFoundGuest found) {
     return new Planner(List.of(new GuestPlanner()))
-        .plan(
-            read.value(),
-            inventory,
-            PlanOptions.defaults().with(DeclaredBefore.complete(found.vmid())));
+        .plan(read.value(), inventory, PlanOptions.defaults().with(Base.complete(found.vmid())));
   }
 
   private static ObservedGuest guest(Inventory inventory, RandomFoundGuest found) {

@@ -86,7 +86,7 @@ class AddressClashTest {
             "net0 of lxc 210 ct-210 would get the MAC address bc:24:11:00:03:00, which"
                 + " net0 of lxc 300 db on pve-01 has on vmbr0; remove the address to let Proxmox choose one",
             "net0 of lxc 210 ct-210 would get the IP address 10.0.0.5, which net0 of lxc"
-                + " 300 db on pve-01 has on vmbr0; use a unique address");
+                + " 300 db on pve-01 has on vmbr0; use a unique address, or net0.ip=dhcp");
     assertThat(planned.reviewed().runnable()).isEmpty();
   }
 

@@ -15,6 +15,7 @@ import pivm.engine.kinds.collection.CollectionReader;
 import pivm.engine.kinds.datacenter.pool.PoolRows;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
@@ -101,7 +102,8 @@ class CreationSeriesAgeTest {
             guests,
             new SecretComparison(ROW, services.secrets(), _ -> {}),
             false,
-            RequestedFields.ALL);
+            RequestedFields.ALL,
+            Sides.NONE);
     return new Pipeline(context)
         .plan(
             guests,

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.RestorePlanner;
+import pivm.engine.model.identity.Fate;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.OperationCalls;
 import pivm.engine.model.plan.Step;
@@ -271,5 +272,32 @@ class GoneGuestTest {
         .findFirst()
         .orElseThrow()
         .integer("ctime", 0);
+  }
+
+  @Test
+  void aSuccessorWithItsNameAndMacAddressIsNotCutDownToTheEntry() throws Exception {
+    String manifest = all(container(210, ""));
+    applied(manifest);
+    PlanningResult seen = manager.plan(manifest);
+    manager
+        .context
+        .base()
+        .change(next -> next.identified(seen.plan(), seen.inventory(), seen.request().now(), true));
+    String card = String.valueOf(value(210, "net0"));
+    destroyedByOther(210);
+    done(
+        ApiCall.post("/nodes/pve-01/lxc")
+            .with("vmid", 210)
+            .with("hostname", "web-210")
+            .with("net0", card)
+            .with("memory", 768)
+            .with("ostemplate", "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst")
+            .with("rootfs", "local-lvm:1"));
+
+    for (String state : List.of("running", "absent")) {
+      PlanningResult planned = manager.plan(manifest.replace("running", state));
+      assertThat(planned.plan().guests().with(Fate.REPLACED)).as(state).hasSize(1);
+      assertThat(planned.plan().steps()).isEmpty();
+    }
   }
 }

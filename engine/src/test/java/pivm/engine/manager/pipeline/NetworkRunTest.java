@@ -402,7 +402,13 @@ class NetworkRunTest extends NetworkScene {
         person.pipeline.plan(
             Manager.read("[]"),
             new Pipeline.Scope(
-                false, new TreeSet<>(), List.of(person.kind), RunOptions.USUAL, fields, false),
+                false,
+                new TreeSet<>(),
+                List.of(person.kind),
+                RunOptions.USUAL,
+                fields,
+                false,
+                null),
             Pipeline.ReviewInput.none());
     Manager.run(person.pipeline, person.context, planned);
 

@@ -49,7 +49,7 @@ class PutOffRestartTest {
   private static PlanningResult asking(Manager manager) throws InterruptedException {
     var scope =
         new Pipeline.Scope(
-            true, new TreeSet<>(), List.of(), RunOptions.USUAL, RequestedFields.ALL, true);
+            true, new TreeSet<>(), List.of(), RunOptions.USUAL, RequestedFields.ALL, true, null);
     return manager.pipeline.plan(Manager.read(CHANGED), scope, Pipeline.ReviewInput.none());
   }
 

@@ -57,7 +57,7 @@ class RequestedFieldsTest {
     }
     return manager.pipeline.plan(
         Manager.read(manifest(versions[versions.length - 1])),
-        new Pipeline.Scope(true, new TreeSet<>(), List.of(), RunOptions.USUAL, fields, false),
+        new Pipeline.Scope(true, new TreeSet<>(), List.of(), RunOptions.USUAL, fields, false, null),
         Pipeline.ReviewInput.none());
   }
 

@@ -66,7 +66,7 @@ class HostUpdateGuestsTest extends HostUpdateScene {
     cluster.advance(Duration.ofSeconds(15));
     // Each guest fits on pve-02 on its own, which can allocate 80 % of its 8 GiB, but not all
     // together.
-    assertThat(blocks(plan(AGREED, null, "pve-01")))
+    assertThat(blocks(plan("{\"reboot\": \"always\"}", null, "pve-01")))
         .contains("vm 204 vm204 can't be moved: there is no room on other nodes")
         .doesNotContain("vm 203 vm203 can't be moved");
   }

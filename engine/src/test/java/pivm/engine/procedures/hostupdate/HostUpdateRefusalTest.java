@@ -31,7 +31,14 @@ class HostUpdateRefusalTest extends HostUpdateScene {
   @Test
   void aNodeWithoutWhichThereIsNoQuorumIsNotRestarted() throws InterruptedException {
     use(cluster("pve-01", "pve-02"));
-    assertThat(blocks(plan(AGREED, null, "pve-02")))
+    PlanningResult ifRequired = plan("{\"reboot\": \"if-required\"}", null, "pve-02");
+    assertThat(ifRequired.reviewed().runnable())
+        .extracting(step -> step.id())
+        .contains("node/pve-02/upgrade")
+        .doesNotContain("node/pve-02/drain", "node/pve-02/reboot");
+    assertThat(ifRequired.plan().changes().getFirst().notes())
+        .anyMatch(note -> note.contains("is not restarted"));
+    assertThat(blocks(plan("{\"reboot\": \"always\"}", null, "pve-02")))
         .contains("lose quorum", "1 of 2 votes are left without pve-02", "QDevice");
     assertThat(plan("{\"reboot\": \"never\"}", null).reviewed().blocked()).isFalse();
   }

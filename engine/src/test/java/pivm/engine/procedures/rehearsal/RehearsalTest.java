@@ -70,6 +70,8 @@ class RehearsalTest {
                         "local:snippets/a.sh",
                         "dev0",
                         "/dev/ttyUSB0",
+                        "lxc.mount.entry",
+                        "/dev/dri dev/dri none bind,optional,create=dir",
                         "protection",
                         "1")));
     world.backUp(202);
@@ -84,7 +86,7 @@ class RehearsalTest {
         .allSatisfy(one ->
             assertThat(one)
                 .contains("bridge=pivmr9000a", "onboot: 0", "pivm-rehearsal")
-                .doesNotContain("vmbr0", "mp0", "hookscript", "dev0"));
+                .doesNotContain("vmbr0", "mp0", "hookscript", "dev0", "/dev/dri"));
     assertThat(starts.get(0)).contains("hostname: db");
     assertThat(starts.get(1)).contains("hostname: web", "9000, 9001]");
     assertThat(world.state()).isEqualTo(before);

@@ -69,7 +69,10 @@ class ChangeAuthorsTest {
         Observer.over(pivm).observe(ObservationRequest.of(new TreeSet<>(List.of(101, 102))));
     var fields = new TreeSet<>(List.of(differ));
     new DriftLog(store).seen(fields, new TreeSet<>(List.of(101, 102)), seen, cluster.now());
-    return new ChangeAuthors(pivm, shell, store).of(seen, cluster.now());
+    new ChangeAuthors(store, _ -> List.of())
+        .record(
+            seen, ClusterActivity.since(NOW.minus(LastChange.RECENT), pivm, shell, seen).entries());
+    return new DriftLog(store).authors();
   }
 
   @Test

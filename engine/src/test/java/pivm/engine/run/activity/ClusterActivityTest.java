@@ -171,4 +171,18 @@ class ClusterActivityTest {
         .hasSize(4)
         .allMatch(one -> one.startsWith("root@pam!pivm"));
   }
+
+  @Test
+  void anEditThatARunSendsAsRootHidesOnlyItsOwnLogEntry() {
+    Instant at = Instant.EPOCH;
+    String token = "root@pam!pivm";
+    var own = new ActivityEntry(at, token, 102, "web", "mp1 none → /tank", false, "run");
+    var asRoot = ActivityEntry.of(at, "root@pam", 102, "web", List.of());
+    var asToken = ActivityEntry.of(at, token, 102, "web", List.of());
+    var manual = ActivityEntry.of(at.plusSeconds(3), "root@pam", 102, "web", List.of());
+    for (ActivityEntry sent : List.of(asRoot, asToken)) {
+      assertThat(new ClusterActivity(List.of(manual, sent), List.of()).with(List.of(own)).entries())
+          .containsExactly(manual, own);
+    }
+  }
 }

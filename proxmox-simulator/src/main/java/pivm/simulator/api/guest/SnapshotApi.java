@@ -432,7 +432,7 @@ final class SnapshotApi {
         values.put(key, value);
       }
     });
-    values.computeIfPresent("vmgenid", (k, old) -> cluster.random().uuid());
+    values.computeIfPresent("vmgenid", (k, old) -> old.equals("0") ? old : cluster.random().uuid());
     values.put("parent", name);
     keepAddedDisks(config.values(), values);
     List.copyOf(config.pending().keySet()).forEach(config::removePending);

@@ -185,6 +185,11 @@ final class QemuClone {
         config.put(key, value);
       }
     });
+    // Even the clone of a VM without a UUID gets one.
+    String smbios = config.get("smbios1", "");
+    if (!smbios.contains("uuid=")) {
+      config.put("smbios1", "uuid=0" + (smbios.isEmpty() ? "" : "," + smbios));
+    }
     renew(cluster, config);
     config.put(
         "name", call.get("name", "Copy-of-VM-" + values.getOrDefault("name", "" + source.vmid())));
@@ -220,7 +225,12 @@ final class QemuClone {
               .get("smbios1", "")
               .replaceFirst("uuid=[0-9a-fA-F-]+", "uuid=" + cluster.random().uuid()));
     }
-    if (config.has("vmgenid")) {
+    renewGeneration(cluster, config);
+  }
+
+  /** The value 0 turns the generation ID off. */
+  static void renewGeneration(Cluster cluster, GuestConfig config) {
+    if (!config.get("vmgenid", "0").equals("0")) {
       config.put("vmgenid", cluster.random().uuid());
     }
   }

@@ -48,6 +48,7 @@ record QemuRestore(Call call, Guest guest, String archive, @Nullable String stor
     cluster.replication().forgetRuns(guest.vmid());
     var backup = Volumes.need(cluster, guest.node(), archive);
     var config = ConfigText.read(Kind.QEMU, Objects.requireNonNullElse(backup.savedConfig(), ""));
+    QemuClone.renewGeneration(cluster, config);
     config.putAll(keys);
     config.values().forEach(this::checkPermission);
     if (live && !Volumes.storageOf(cluster, backup).type().equals("pbs")) {

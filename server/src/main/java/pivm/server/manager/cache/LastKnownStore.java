@@ -107,8 +107,8 @@ public final class LastKnownStore implements Store {
   }
 
   @Override
-  public Path downloads() {
-    return store.downloads();
+  public Path folder() {
+    return store.folder();
   }
 
   @Override

@@ -12,7 +12,6 @@ import pivm.engine.model.action.Action;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.procedures.rehearsal.Trials;
 import pivm.engine.report.NameList;
@@ -45,7 +44,7 @@ public record GuestOffers(ClusterCache.View view, AccessRights rights) {
   public boolean isLeftAlone(int vmid) {
     return view.report().changes().stream()
         .filter(change -> Objects.equals(change.vmid(), vmid))
-        .map(Change::action)
+        .map(change -> change.keeps() ? ChangeAction.CHANGE : change.action())
         .distinct()
         .toList()
         .equals(List.of(ChangeAction.REPORT));

@@ -47,7 +47,7 @@ public final class PageRequests {
     if (action == Action.APPLY) {
       ObjectName object = ObjectName.parse(request.object());
       if (object != null && object.kind().planned()) {
-        return Request.Reconcile.of(object.kind()).only(object.fields());
+        return Request.Reconcile.of(object.kind()).only(object.fields()).keeping(false);
       }
       return request.isAll() ? ClusterCache.ALL : guests(request.vmids());
     }

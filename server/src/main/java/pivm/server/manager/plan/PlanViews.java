@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.manager.edit.TextUndo;
 import pivm.engine.manager.query.Visibility;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -20,6 +21,7 @@ import pivm.engine.report.SameReasons;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
 import pivm.engine.report.plan.PlanReport.StepState;
+import pivm.engine.store.observed.ChangeLog;
 import pivm.gitops.git.ManifestPatch;
 import pivm.server.manager.OtherNodes;
 import pivm.server.manager.cache.ClusterCache;
@@ -220,6 +222,13 @@ public record PlanViews(
 
   private String title(boolean runs) {
     if (request.action() == Action.UNDO) {
+      ObservedChange manual =
+          ObservedChange.isId(request.object())
+              ? new ChangeLog(seen.store()).find(request.object())
+              : null;
+      if (manual != null) {
+        return "Undo the change of " + manual.name();
+      }
       return request.heading(
           seen.dates().moment(PastRuns.start(PastRuns.find(seen.store(), request.object())).at()));
     }
@@ -284,7 +293,9 @@ public record PlanViews(
    */
   private String emptyReason() {
     if (request.action() == Action.UNDO && userPlan.report().isEmpty()) {
-      return "This run has no changes left to undo on the cluster.";
+      return ObservedChange.isId(request.object())
+          ? "Nothing of this change is left to undo."
+          : "This run has no changes left to undo on the cluster.";
     }
     List<String> sentences = new ArrayList<>(seen.prepared().settled());
     userPlan.report().obstacles().forEach(one -> sentences.add(one.sentence()));

@@ -200,7 +200,7 @@ public final class UserPlan {
       case BLOCKED -> Kind.BLOCKED;
       case FREE, SCHEDULED, APPROVED ->
           permissionCheck.against(steps(line)).isEmpty() ? Kind.FREE : Kind.OTHER;
-      case APPROVAL, TOGETHER, DECLINED, WAITING, HELD, LEFT, UNCHECKED -> Kind.OTHER;
+      case APPROVAL, TOGETHER, DECLINED, WAITING, HELD, KEPT, LEFT, UNCHECKED -> Kind.OTHER;
     };
   }
 

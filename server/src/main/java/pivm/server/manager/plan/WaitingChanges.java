@@ -34,7 +34,7 @@ public record WaitingChanges(GuestOverview overview, AccessRights rights, List<P
 
   /** Changes that need no action from anyone. */
   private static final Set<Category> NO_ACTION_NEEDED =
-      EnumSet.of(Category.FREE, Category.APPROVED, Category.LEFT);
+      EnumSet.of(Category.FREE, Category.APPROVED, Category.KEPT, Category.LEFT);
 
   public WaitingChanges(GuestOverview overview, AccessRights rights) {
     this(overview, rights, groups(overview.view(), rights));

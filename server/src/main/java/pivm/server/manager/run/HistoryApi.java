@@ -12,7 +12,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.observed.Timeline;
+import pivm.engine.manager.observed.TimelineRow;
+import pivm.engine.manager.observed.TimelineUndos;
+import pivm.engine.manager.query.UndoRights;
 import pivm.engine.manager.query.Visibility;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.settings.RailPolicy;
@@ -21,7 +26,7 @@ import pivm.engine.rails.WindowState;
 import pivm.engine.report.DateText;
 import pivm.engine.report.GuestState;
 import pivm.engine.run.activity.ActivityEntry;
-import pivm.engine.run.activity.ClusterActivity;
+import pivm.engine.store.observed.ChangeLog;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.GuestOverview;
 import pivm.server.manager.cache.ClusterCache;
@@ -44,6 +49,7 @@ public final class HistoryApi {
   /** A recorded change explains a difference that PIVM notices this soon after it. */
   private static final Duration NOTICED_WITHIN = Duration.ofHours(1);
 
+  private static final String NOBODY = "user not recorded";
   private static final int MOST_MANUAL = 300;
   private static final int MOST_WINDOWS = 40;
 
@@ -61,22 +67,14 @@ public final class HistoryApi {
       GuestOverview overview, RunIndex runIndex, AccessRights rights, HistorySearch search) {
     Inventory seen = overview.view().planned().inventory();
     Instant now = time.now();
-    ClusterActivity activity =
-        cache.getAndRefresh(
-            "activity",
-            ClusterCache.SLOWLY,
-            manager ->
-                ClusterActivity.since(
-                    now.minus(SHOWN),
-                    manager.connection().proxmox(),
-                    manager.context().shell(),
-                    seen));
+    ReadChanges read = changes(overview.view(), seen);
+    Timeline activity = read == null ? null : read.timeline();
     List<RunLine> runs = runIndex.seenBy(rights);
     Map<String, CommitLine> applied =
         commits.applied(overview.view(), runs, new PlanFilter(overview.view().planned(), rights));
     List<Manual> manual =
         withUnrecorded(
-            activity == null ? List.of() : manual(activity, runIndex, rights, overview.view()),
+            read == null ? List.of() : manual(read, runIndex, rights, overview.view()),
             overview,
             rights);
     var people = new TreeSet<String>();
@@ -101,6 +99,29 @@ public final class HistoryApi {
         windows(overview.view().planned().request().policy().maintenanceWindow(), now));
   }
 
+  /**
+   * @param version that of the record which it was read from
+   */
+  private record ReadChanges(Timeline timeline, TimelineUndos undos, String version) {}
+
+  /** Returns null until the first reading has ended. */
+  private @Nullable ReadChanges changes(ClusterCache.View view, Inventory seen) {
+    var log = new ChangeLog(view.store());
+    ClusterCache.Reading<ReadChanges> reading =
+        manager -> {
+          Instant since = time.now().minus(SHOWN);
+          manager.changes().keepCurrent(seen);
+          String version = log.version();
+          Timeline timeline = manager.changes().timeline(since, seen);
+          return new ReadChanges(
+              timeline, TimelineUndos.of(timeline, manager.undoneSince(since)), version);
+        };
+    ReadChanges read = cache.getAndRefresh("activity", ClusterCache.SLOWLY, reading);
+    return read == null || read.version().equals(log.version())
+        ? read
+        : cache.getAndRefresh("activity", Duration.ZERO, reading);
+  }
+
   /** Returns the text in which a search looks for a run. */
   private static String words(RunLine run, @Nullable CommitLine commit) {
     return run.what()
@@ -109,7 +130,7 @@ public final class HistoryApi {
         + (commit == null ? "" : " " + commit.title() + " " + commit.by());
   }
 
-  /** Proxmox keeps no task for most edits, so PIVM only knows them as differences from git. */
+  /** An edit before the first reading is only known as a difference from git. */
   private static List<Manual> withUnrecorded(
       List<Manual> recorded, GuestOverview overview, AccessRights rights) {
     Map<Integer, Instant> latest = new HashMap<>();
@@ -131,10 +152,11 @@ public final class HistoryApi {
         all.add(
             new Manual(
                 since,
-                by == null ? "user not recorded" : by,
+                by == null ? NOBODY : by,
                 vmid,
                 guest.name() + ": found changed",
-                false));
+                false,
+                ""));
       }
     }
     all.sort(Comparator.comparing(Manual::at).reversed());
@@ -155,26 +177,36 @@ public final class HistoryApi {
   }
 
   private static List<Manual> manual(
-      ClusterActivity activity, RunIndex runIndex, AccessRights rights, ClusterCache.View view) {
+      ReadChanges read, RunIndex runIndex, AccessRights rights, ClusterCache.View view) {
     @Nullable String own = view.planned().request().access().identity();
     var filter = new PlanFilter(view.planned(), rights);
     List<Manual> manual = new ArrayList<>();
-    for (ActivityEntry entry : activity.entries()) {
-      // If PIVM uses an API token, all changes made with that token count as PIVM's. This doesn't
-      // apply to root, since anyone may have used that account.
+    for (TimelineRow row : read.timeline().seenBy(rights)) {
+      // If PIVM uses an API token, what is only logged for that token counts as PIVM's. This
+      // doesn't apply to root, since anyone may have used that account.
+      ActivityEntry entry = row.logged();
+      ObservedChange observed = row.observed();
       boolean ours =
-          runIndex.startedTask(entry.task())
-              || (own != null && own.contains("!") && own.equals(entry.by()));
-      int vmid = entry.vmid();
-      if (!ours && new Visibility(rights).seesGuest(vmid)) {
-        String prefix = entry.subject().isEmpty() ? "" : entry.subject() + ": ";
+          row.run() != null
+              || (observed == null
+                  && entry != null
+                  && (row.elsewhere()
+                      || runIndex.startedTask(entry.task())
+                      || (own != null && own.contains("!") && own.equals(entry.by()))));
+      if (!ours) {
+        String when = row.when(view.dates());
         manual.add(
             new Manual(
-                entry.at(),
-                entry.by(),
-                vmid,
-                filter.text(prefix + entry.description()),
-                entry.failed()));
+                row.at(),
+                row.by().isEmpty() ? NOBODY : row.who(),
+                row.earlier() ? 0 : row.vmid(),
+                filter.text(row.sentence())
+                    + (when.equals(view.dates().moment(row.at())) ? "" : " (" + when + ")")
+                    + filter.text(read.undos().noteWithReason(row)),
+                row.failed(),
+                read.undos().isOpen(row) && new UndoRights(rights).allow(observed)
+                    ? row.id()
+                    : ""));
       }
     }
     return manual;

@@ -14,11 +14,13 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.edit.TextUndo;
+import pivm.engine.manager.query.UndoRights;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.manager.record.RequestRecords;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
@@ -35,6 +37,7 @@ import pivm.engine.rails.Verdict;
 import pivm.engine.report.PastChanges;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
+import pivm.engine.store.observed.ChangeLog;
 import pivm.server.manager.ProposalApi;
 import pivm.server.manager.cache.RunIndex;
 import pivm.server.manager.plan.PageRequests;
@@ -106,9 +109,15 @@ public final class PastRuns {
   }
 
   /**
-   * @throws AccessRefused unless the user may undo the run
+   * @throws AccessRefused unless the user may undo the run, or the change in Proxmox
    */
   public static void checkUndo(Store store, String id, AccessRights rights) {
+    if (ObservedChange.isId(id)) {
+      if (!new UndoRights(rights).allow(new ChangeLog(store).find(id))) {
+        throw new AccessRefused(false, UndoRights.REFUSAL);
+      }
+      return;
+    }
     if (new History(store)
         .run(id)
         .filter(run -> run.id().equals(id) && mayUndo(run, rights))

@@ -9,6 +9,7 @@ import pivm.engine.manager.query.Visibility;
 import pivm.engine.manager.record.RequestRecords;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
+import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.rails.Actor;
@@ -157,7 +158,9 @@ public record RunApi(
     Request.Undo undo = records.requested(run).undoes();
     String purpose =
         undo != null
-            ? "Undo of run " + Run.shortId(undo.run())
+            ? ObservedChange.isId(undo.run())
+                ? "Undo of a change in Proxmox"
+                : "Undo of run " + Run.shortId(undo.run())
             : line == null || line.title().isEmpty() || !new Visibility(rights).seesEverything()
                 ? ""
                 : "“" + line.title() + "”";

@@ -1,7 +1,9 @@
 package pivm.engine.kinds.datacenter.access;
 
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.model.access.AccessHolder;
+import pivm.proxmox.config.CachedPatterns;
 import pivm.proxmox.json.Json;
 
 /**
@@ -19,7 +21,17 @@ public final class AccessNames {
   /** The member with which the shapes mark an object of PIVM or of a directory. */
   static final String PROVIDED = "provided";
 
+  /** Begins the name of the token that {@code pivm login} creates for a person. */
+  public static final String PERSONAL_TOKEN = "pivm-login-";
+
   private AccessNames() {}
+
+  /** True for a person's token from {@code pivm login}, with or without its secret. */
+  public static boolean isPersonalToken(@Nullable String token) {
+    return token != null
+        && CachedPatterns.matches(
+            USER + "!" + PERSONAL_TOKEN + "[A-Za-z0-9-]*-[0-9a-f]{6}(=\\S+)?", token);
+  }
 
   /** True for the user or token that PIVM is connected as, and for that token's user. */
   static boolean isConnected(String id, ObjectReader reader) {

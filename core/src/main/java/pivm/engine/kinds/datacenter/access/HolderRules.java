@@ -23,7 +23,7 @@ class HolderRules implements CollectionRules {
 
   @Override
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
-    return done.removed()
+    return DeletedPermissions.areLost(done)
         ? done.lost(
             "permissions that Proxmox deleted with it aren't restored, unless this plan lists them",
             "declare them, then run: pivm apply permissions")

@@ -20,11 +20,15 @@ final class TokenShape extends ObjectShape {
     UserShape.users(reader)
         .forEach((id, user) -> {
           for (Json.Obj token : user.get("tokens").objects()) {
+            String name = id + "!" + token.text("tokenid", "");
             tokens.put(
-                id + "!" + token.text("tokenid", ""),
+                name,
                 Expiry.read(token)
                     .without("tokenid")
-                    .with(AccessNames.PROVIDED, user.get(AccessNames.PROVIDED)));
+                    .with(
+                        AccessNames.PROVIDED,
+                        Json.of(
+                            user.flag(AccessNames.PROVIDED) || AccessNames.isPersonalToken(name))));
           }
         });
     return tokens;

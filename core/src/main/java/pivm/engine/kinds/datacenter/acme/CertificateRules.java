@@ -1,5 +1,6 @@
 package pivm.engine.kinds.datacenter.acme;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -129,7 +130,7 @@ final class CertificateRules implements CollectionRules {
     } else {
       return;
     }
-    ownConnection(present, AcmeDomain.names(change.after()), facts.reader().trusted(), review);
+    ownConnection(present, AcmeDomain.names(change.after()), facts.reader(), review);
   }
 
   /** Only lists the names, since a token can't read an account. */
@@ -149,7 +150,20 @@ final class CertificateRules implements CollectionRules {
   }
 
   private static void ownConnection(
-      NodeCertificate present, Set<String> names, Set<String> trusted, ObjectReview review) {
+      NodeCertificate present, Set<String> names, ObjectReader reader, ObjectReview review) {
+    Set<String> trusted = reader.trusted();
+    if (trusted.contains(ObjectReader.CLUSTER_AUTHORITY)) {
+      if (!names.isEmpty()
+          && Collections.disjoint(names, trusted)
+          && NodeCertificate.presented(
+                  reader.call(ApiCall.get("/nodes/localhost/certificates/info")))
+              .text("fingerprint", "")
+              .equals(present.fingerprint())) {
+        review.block(
+            "PIVM doesn't know this node by these names, and would lock itself out; apply this on the node, or apply them with ordered=false, run pivm login, and then set ordered=true");
+      }
+      return;
+    }
     String advice = "; apply this on the node itself, or through another node";
     if (trusted.contains(present.fingerprint())) {
       review.block("PIVM pins this certificate's fingerprint, and would lock itself out" + advice);
@@ -188,5 +202,10 @@ final class CertificateRules implements CollectionRules {
           failed.size()
               + " orders have failed within an hour, and more could reach the authority's rate limit; read their task logs, then wait, or run on the node: pvenode acme cert order");
     }
+  }
+
+  @Override
+  public boolean isOutcome(String field) {
+    return field.equals("ordered");
   }
 }

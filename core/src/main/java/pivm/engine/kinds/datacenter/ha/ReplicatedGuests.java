@@ -23,6 +23,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.GuestReplication;
 import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.proxmox.json.Json;
 
@@ -130,6 +131,27 @@ final class ReplicatedGuests extends Ownership {
       }
     }
     return found;
+  }
+
+  @Override
+  public List<EntryEdit> adopting(
+      DesiredGuest guest, String field, SortedMap<String, SortedMap<String, String>> present) {
+    boolean targets = field.equals(Difference.EXISTENCE);
+    List<Json> values =
+        GuestReplicas.jobsOf(guest.vmid(), present).values().stream()
+            .map(job -> job.getOrDefault(targets ? "target" : field, ""))
+            .distinct()
+            .sorted()
+            .<Json>map(text -> text.isEmpty() ? Json.Null.NULL : Json.of(text))
+            .toList();
+    if (targets) {
+      return List.of(
+          new EntryEdit(
+              guest.vmid(), NODES, values.isEmpty() ? Json.Null.NULL : Json.array(values)));
+    }
+    return field.equals("schedule") && values.size() == 1
+        ? List.of(new EntryEdit(guest.vmid(), SCHEDULE, values.getFirst()))
+        : List.of();
   }
 
   @Override

@@ -8,6 +8,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.kinds.datacenter.access.DeletedPermissions;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.Operation;
@@ -87,7 +88,7 @@ final class PoolRules implements CollectionRules {
 
   @Override
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
-    return done.removed()
+    return DeletedPermissions.areLost(done)
         ? done.lost(
             "any permissions on it were deleted with it",
             "grant them again under Datacenter > Permissions")

@@ -17,6 +17,7 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.SecretForm;
+import pivm.engine.kinds.datacenter.access.DeletedPermissions;
 import pivm.engine.kinds.datacenter.ceph.CephRows;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
@@ -373,7 +374,9 @@ final class StorageRules implements CollectionRules {
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
     return done.removed()
         ? done.lost(
-            "any permissions on it, and its membership in pools, were deleted with it",
+            DeletedPermissions.areLost(done)
+                ? "any permissions on it, and its membership in pools, were deleted with it"
+                : "any memberships in pools were deleted with it",
             "set them again under Datacenter > Permissions")
         : List.of();
   }

@@ -10,22 +10,29 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.kinds.guest.compare.GuestDiff;
+import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.guest.compare.KeyDifference;
+import pivm.engine.kinds.guest.compare.PartialValue;
 import pivm.engine.model.inventory.ImageMark;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.ImageReference;
+import pivm.engine.model.manifest.Notes;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.SecretVariables;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.FieldSource;
+import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.read.FileDigests;
 import pivm.engine.model.manifest.read.ManifestContext;
@@ -34,11 +41,14 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
 
 /**
  * Updates the manifest entry of a declared guest to match the guest. Only differing fields are
@@ -56,6 +66,10 @@ public final class EntryUpdate {
   private static final String CLOUD_INIT = "cloud_init";
   private static final List<String> ENABLE = List.of(CLOUD_INIT, "enable");
 
+  /** Is among the changes if the guest's new notes seem to hold a password. */
+  public static final String NOTES_IGNORED = "description is now ignored";
+
+  private final ImportedFields.OfObject adopted;
   private final ObservedGuest guest;
   private final Inventory inventory;
   private final KnownKeys keys;
@@ -82,18 +96,24 @@ public final class EntryUpdate {
         keys,
         path -> {
           throw new IOException("there is no file " + path);
-        });
+        },
+        ImportedFields.OfObject.ALL);
   }
 
-  /** Variant for an entry that may name files. */
+  /** Variant for an entry that may name files, and only takes some fields. */
   public EntryUpdate(
-      ObservedGuest guest, Inventory inventory, KnownKeys keys, ManifestContext.NamedFiles files) {
+      ObservedGuest guest,
+      Inventory inventory,
+      KnownKeys keys,
+      ManifestContext.NamedFiles files,
+      ImportedFields.OfObject adopted) {
+    this.adopted = adopted;
     this.files = files;
     this.guest = guest;
     this.inventory = afterRestart(guest, inventory);
     this.keys = keys;
     this.present =
-        GuestImport.forManifest(guest, inventory.cluster(), GuestImport.Form.COMPLETE).json();
+        GuestImport.forManifest(guest, inventory.cluster(), GuestImport.Form.COMPLETE, true).json();
   }
 
   /**
@@ -118,7 +138,7 @@ public final class EntryUpdate {
   public Result in(String manifest) {
     String text = manifest;
     SequencedSet<String> changed = new LinkedHashSet<>();
-    if (entry(text).power() == DesiredGuest.Power.ABSENT) {
+    if (entry(text).power() == DesiredGuest.Power.ABSENT && adopted.wanted().isAll()) {
       text = revived(text);
       changed.add("state absent → " + present.text("state", "present"));
     }
@@ -130,6 +150,11 @@ public final class EntryUpdate {
       // Between two edits of a round, the entry may be invalid.
       DesiredGuest entry = entry(text);
       for (FieldChange field : differing(entry)) {
+        if (Notes.seemToHoldPassword(field.path(), guest.value(Notes.KEY))) {
+          text = ignoringNotes(text, entry);
+          changed.add(NOTES_IGNORED);
+          continue;
+        }
         String edited = write(text, entry, field, round > 0);
         if (!edited.equals(text)) {
           changed.add(field.path() + " " + shown(field.to()) + " → " + shown(field.from()));
@@ -137,8 +162,23 @@ public final class EntryUpdate {
         }
       }
     }
-    List<String> left = differing(entry(text)).stream().map(FieldChange::path).distinct().toList();
+    List<String> left =
+        differing(entry(text)).stream()
+            .map(FieldChange::path)
+            .filter(path -> adopted.kept().parts(path).isEmpty())
+            .distinct()
+            .toList();
     return new Result(text, List.copyOf(changed), left);
+  }
+
+  private String ignoringNotes(String text, DesiredGuest entry) {
+    var ignored = new TreeSet<>(entry.ignored());
+    ignored.add(Notes.KEY);
+    return ManifestEditor.set(
+        text,
+        guest.vmid(),
+        List.of("ignore"),
+        Json.array(ignored.stream().<Json>map(Json::of).toList()));
   }
 
   private static String shown(@Nullable String value) {
@@ -196,6 +236,30 @@ public final class EntryUpdate {
       fields.add(
           new FieldChange(Origin.Image.FIELD, runs.brief(), named.brief(), ChangeEffect.NONE, ""));
     }
+    fields.addAll(placement(entry));
+    fields.removeIf(field -> !adopted.takes(GuestValues.field(field.path())));
+    return fields;
+  }
+
+  /** Returns the differences that no plan has, since an apply would leave them alone. */
+  private List<FieldChange> placement(DesiredGuest entry) {
+    List<FieldChange> fields = new ArrayList<>();
+    if (!adopted.wanted().isAll() && entry.node() != null && !guest.node().equals(entry.node())) {
+      fields.add(new FieldChange("node", guest.node(), entry.node(), ChangeEffect.NONE, ""));
+    }
+    if (entry.others() != DesiredGuest.Others.IGNORE) {
+      String raw = adopted.completes() ? RawLines.undeclared(entry, guest) : null;
+      if (raw != null) {
+        fields.add(new FieldChange(GuestConfig.RAW, raw, null, ChangeEffect.NONE, ""));
+      }
+      if (entry.pool() == null && guest.pool() != null) {
+        fields.add(new FieldChange("pool", guest.pool(), null, ChangeEffect.NONE, ""));
+      }
+      if (entry.ha() == null && guest.ha() != null) {
+        fields.add(new FieldChange("ha.state", guest.ha().state(), null, ChangeEffect.NONE, ""));
+      }
+    }
+    fields.removeIf(field -> entry.ignored().contains(FieldSelection.key(field.path())));
     return fields;
   }
 
@@ -252,7 +316,7 @@ public final class EntryUpdate {
       return ManifestEditor.set(text, guest.vmid(), ENABLE, Json.of(false));
     }
     List<String> path = path(key, field.path());
-    Json value = value(path);
+    Json value = withKeptParts(entry, key, value(path));
     if (path.getFirst().equals(CLOUD_INIT) && !key.equals("sshkeys") && !hasCloudInitDrive()) {
       // A field of cloud_init would ask for a drive.
       path = List.of("options", key);
@@ -273,8 +337,36 @@ public final class EntryUpdate {
       rest = ManifestEditor.set(rest, guest.vmid(), ENABLE, Json.of(true));
     }
     return value != null || again
-        ? ManifestEditor.set(rest, guest.vmid(), path, value == null ? Json.Null.NULL : value)
+        ? set(rest, path, value == null ? Json.Null.NULL : value)
         : ManifestEditor.unset(rest, guest.vmid(), path);
+  }
+
+  /** An exception to a range, a profile or the defaults goes once it equals the shared value. */
+  private String set(String text, List<String> path, Json value) {
+    String own = ManifestEditor.set(text, guest.vmid(), path, value);
+    String shared = ManifestEditor.unset(text, guest.vmid(), path);
+    if (shared.equals(text) || FieldSource.of(shared, guest.vmid(), path.subList(0, 1)) == null) {
+      return own;
+    }
+    DesiredGuest with = read(own).value().guest(guest.vmid());
+    ReadManifest<DesiredState> shorter = read(shared);
+    DesiredGuest without = shorter.hasErrors() ? null : shorter.value().guest(guest.vmid());
+    return with != null && without != null && with.declaresAs(without) ? shared : own;
+  }
+
+  /** Proxmox may have changed one part of a value, and an unapplied edit another. */
+  private @Nullable Json withKeptParts(DesiredGuest entry, String key, @Nullable Json value) {
+    Set<String> parts = adopted.kept().parts(key);
+    GuestKey known = GuestKeys.of(guest.type()).find(key);
+    if (parts.isEmpty() || known == null || (value == null && known.numbered())) {
+      return value;
+    }
+    String mixed =
+        new PartialValue(known, key, parts)
+            .inEntry(
+                entry.settings().get(key) instanceof Setting.Value(String declared) ? declared : "",
+                value == null ? "" : Objects.requireNonNullElse(value.asText(), ""));
+    return mixed.isEmpty() ? null : Json.of(mixed);
   }
 
   private static boolean isCloudInitDrive(String key, @Nullable String value) {

@@ -12,7 +12,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Notes;
 import pivm.engine.model.manifest.edit.EntryUnderDefaults;
+import pivm.engine.model.manifest.edit.ImportedFields;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.engine.model.manifest.read.ManifestReader;
@@ -32,6 +34,7 @@ import pivm.proxmox.json.Json;
 public final class GuestAdoption {
   private final List<ObservedGuest> guests;
   private final Inventory inventory;
+  private final ImportedFields fields;
   private final List<GuestImport.Entry> completeEntries;
   private final List<GuestImport.Entry> entries;
 
@@ -47,6 +50,18 @@ public final class GuestAdoption {
    * @param guests include their configuration
    */
   public GuestAdoption(List<ObservedGuest> guests, Inventory inventory, GuestImport.Form form) {
+    this(guests, inventory, form, ImportedFields.ALL);
+  }
+
+  /**
+   * @param fields decides which entries get their guests' notes
+   */
+  public GuestAdoption(
+      List<ObservedGuest> guests,
+      Inventory inventory,
+      GuestImport.Form form,
+      ImportedFields fields) {
+    this.fields = fields;
     this.guests = List.copyOf(guests);
     this.inventory = inventory;
     this.completeEntries = entries(GuestImport.Form.COMPLETE);
@@ -55,7 +70,9 @@ public final class GuestAdoption {
 
   private List<GuestImport.Entry> entries(GuestImport.Form form) {
     return guests.stream()
-        .map(guest -> GuestImport.forManifest(guest, inventory.cluster(), form))
+        .map(guest ->
+            GuestImport.forManifest(
+                guest, inventory.cluster(), form, fields.ofGuest(guest.vmid()).takes(Notes.KEY)))
         .toList();
   }
 
@@ -68,6 +85,15 @@ public final class GuestAdoption {
    * guest's name.
    */
   public List<String> notes() {
+    return remarks().stream().filter(one -> !one.endsWith(GuestImport.SECRET_NOTES)).toList();
+  }
+
+  /** Returns one sentence for each guest whose notes seem to hold a password. */
+  public List<String> warnings() {
+    return remarks().stream().filter(one -> one.endsWith(GuestImport.SECRET_NOTES)).toList();
+  }
+
+  private List<String> remarks() {
     List<String> notes = new ArrayList<>();
     for (int i = 0; i < guests.size(); i++) {
       String subject = guests.get(i).subject();

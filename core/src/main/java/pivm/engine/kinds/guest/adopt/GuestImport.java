@@ -21,6 +21,7 @@ import pivm.engine.model.inventory.VolumeName;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.ImageReference;
 import pivm.engine.model.manifest.MemoryKeys;
+import pivm.engine.model.manifest.Notes;
 import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -56,6 +57,9 @@ public final class GuestImport {
       notes = List.copyOf(notes);
     }
   }
+
+  public static final String SECRET_NOTES =
+      "its notes seem to hold a password, so the entry ignores them; only the guest and its backups have them";
 
   /** Config keys that have their own field in an entry, listed in the order of those fields. */
   private static final List<String> SIZE_FIELDS = List.of("memory", "swap", "cores", "sockets");
@@ -122,8 +126,8 @@ public final class GuestImport {
    * Like {@link #entry}, for a manifest that is kept: it leaves out passwords, and names a
    * container's image, pinned so that no newer one is a difference.
    */
-  static Entry forManifest(ObservedGuest guest, Cluster cluster, Form form) {
-    Entry plain = withIgnoredKeys(entry(guest, cluster, form), guest);
+  static Entry forManifest(ObservedGuest guest, Cluster cluster, Form form, boolean withNotes) {
+    Entry plain = withIgnoredKeys(entry(guest, cluster, form), guest, withNotes);
     ImageReference image = ImageMark.imageOf(guest.config());
     if (image == null || !plain.json().has("hostname")) {
       return plain;
@@ -134,13 +138,20 @@ public final class GuestImport {
         plain.json().with("template", Json.of(ImageReference.PREFIX + image.text())), notes);
   }
 
-  private static Entry withIgnoredKeys(Entry whole, ObservedGuest guest) {
+  private static Entry withIgnoredKeys(Entry whole, ObservedGuest guest, boolean withNotes) {
     Json.Obj all = whole.json().get("options").asObject();
     Json.Obj options = all;
     List<Json> ignored = new ArrayList<>();
     List<String> notes = new ArrayList<>(whole.notes());
     for (String key : all.members().keySet()) {
-      if (RedactedValue.hasPassword(key, all.text(key, ""))) {
+      boolean secret = Notes.seemToHoldPassword(key, all.text(key));
+      if (secret || (key.equals(Notes.KEY) && !withNotes)) {
+        options = options.without(key);
+        ignored.add(Json.of(key));
+        if (secret) {
+          notes.add(SECRET_NOTES);
+        }
+      } else if (RedactedValue.hasPassword(key, all.text(key, ""))) {
         options = options.without(key);
         ignored.add(Json.of(key));
         notes.add(

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.GuestFile;
@@ -19,23 +22,40 @@ import pivm.proxmox.config.RedactedValue;
 public final class FileNotes {
   private FileNotes() {}
 
-  public static List<MarkedNote> of(List<Step> steps, Inventory inventory) {
+  public static List<MarkedNote> of(
+      List<Step> steps, @Nullable ObservedGuest guest, Inventory inventory) {
     boolean isNew = steps.stream().anyMatch(step -> step.operation().makesGuest());
     return steps.stream()
         .flatMap(step ->
             step.operation() instanceof GuestFileOperation.PutFile put
                 ? of(put, isNew, inventory).stream()
-                : ofLines(step))
+                : ofLines(step, isNew ? null : guest))
         .distinct()
         .map(text -> MarkedNote.of(text, MarkedNote.Mark.PROMINENT))
         .toList();
   }
 
   /** They amount to root on the node, and a plan's text leaves out long values. */
-  private static Stream<String> ofLines(Step step) {
-    return step.operation() instanceof GuestFileOperation.SetRawLines set
-        ? set.lines().stream().map(line -> "raw line " + RedactedValue.of(GuestConfig.RAW, line))
-        : Stream.of();
+  private static Stream<String> ofLines(Step step, @Nullable ObservedGuest guest) {
+    if (!(step.operation() instanceof GuestFileOperation.SetRawLines set)) {
+      return Stream.of();
+    }
+    GuestConfig config = guest == null ? null : guest.config();
+    List<String> present = config == null ? List.of() : RawLines.own(config);
+    List<String> staying = present.stream().filter(set.lines()::contains).toList();
+    // A later line overrides an earlier one, so another order needs them all.
+    if (present.isEmpty()
+        || !staying.equals(set.lines().stream().filter(present::contains).toList())) {
+      return lines("raw line ", set.lines(), List.of());
+    }
+    return Stream.concat(
+        lines("new raw line ", set.lines(), staying), lines("removed raw line ", present, staying));
+  }
+
+  private static Stream<String> lines(String label, List<String> lines, List<String> except) {
+    return lines.stream()
+        .filter(line -> !except.contains(line))
+        .map(line -> label + RedactedValue.of(GuestConfig.RAW, line));
   }
 
   private static List<String> of(

@@ -31,6 +31,7 @@ import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.ComparedObject;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.model.plan.GuestFileFacts;
@@ -168,6 +169,31 @@ public final class FilePlanner {
         .toList();
   }
 
+  /** Returns a field for each file whose copy somebody has edited on a node. */
+  public List<FieldChange> edited(GuestFileFacts facts) {
+    List<FieldChange> fields = new ArrayList<>();
+    for (GuestFile file : entry.files().all()) {
+      Storage storage = isNamed(file) ? storage(file) : null;
+      List<String> nodes = new ArrayList<>();
+      for (HostingFacts.Listing place :
+          storage == null ? List.<HostingFacts.Listing>of() : places(storage)) {
+        GuestFileFacts.Copy copy =
+            facts.snippets().get(place) instanceof Reading.Known(var held)
+                ? held.get(file.name())
+                : null;
+        if (copy != null && !copy.holds(file)) {
+          nodes.add("edited on " + place.node());
+        }
+      }
+      if (!nodes.isEmpty()) {
+        fields.add(
+            new FieldChange(
+                file.role().copy(), String.join(", ", nodes), file.path(), ChangeEffect.NONE, ""));
+      }
+    }
+    return fields;
+  }
+
   private boolean isNamed(GuestFile file) {
     return guest != null && file.isIn(present(file.role().key()));
   }
@@ -187,6 +213,11 @@ public final class FilePlanner {
 
   /** Adds the copying to the plan for the {@link #resolved} entry. */
   public GuestPlan added(GuestPlan plan, PlanOptions options) {
+    return added(plan, options, ComparedObject.NONE);
+  }
+
+  /** Variant that leaves the edited copies which the folder keeps. */
+  public GuestPlan added(GuestPlan plan, PlanOptions options, ComparedObject compared) {
     if (!plan.obstacles().isEmpty()
         || (plan.steps().isEmpty() && (guest == null || plan.unknown() != null))) {
       return plan;
@@ -208,7 +239,7 @@ public final class FilePlanner {
         }
         copies.copy(
             file, storage, places(storage).stream().map(HostingFacts.Listing::node).toList());
-      } else if (isNamed(file)) {
+      } else if (isNamed(file) && !compared.keeps(file.role().copy())) {
         copies.check(file, storage);
       }
     }
@@ -306,7 +337,7 @@ public final class FilePlanner {
                 ? step
                 : step.requiring(List.of(chain.steps().getLast().id())));
       }
-      notes.addAll(FileNotes.of(steps, inventory));
+      notes.addAll(FileNotes.of(steps, guest, inventory));
       return new GuestPlan(
           fields.isEmpty() && notes.isEmpty() ? plan.change() : change(), steps, List.of(), unread);
     }

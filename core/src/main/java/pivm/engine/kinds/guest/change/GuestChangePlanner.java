@@ -19,7 +19,6 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredGuest.Power;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.HighAvailability;
-import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.SetupTakeBack;
 import pivm.engine.model.plan.Change;
@@ -88,9 +87,9 @@ public final class GuestChangePlanner {
   }
 
   public GuestPlan plan() {
-    String conflict = conflict();
-    if (conflict != null) {
-      return GuestPlan.obstacle(desired.asSubject(), conflict);
+    String obstacle = obstacle();
+    if (obstacle != null) {
+      return GuestPlan.obstacle(desired.asSubject(), obstacle);
     }
     List<KeyDifference> differences = differences();
     if (isStoppedByHa() && !stops() && (updatesImage() || needsStop(differences))) {
@@ -210,23 +209,8 @@ public final class GuestChangePlanner {
     return running || restarts || desired.power() == Power.RUNNING;
   }
 
-  /** Returns why the existing guest with this VMID can't be the guest that the entry declares. */
-  private @Nullable String conflict() {
-    String name = GuestDiff.nameOf(observed);
-    String declared = desired.hostname();
-    if (declared != null
-        && !(desired.origin() instanceof Origin.Existing)
-        && !name.isEmpty()
-        && !declared.equalsIgnoreCase(name)
-        && !options.before().isNamed(desired.vmid(), name)) {
-      return "VMID "
-          + desired.vmid()
-          + " is taken by '"
-          + name
-          + "' on "
-          + observed.node()
-          + "; to manage and rename that guest, set \"template\" to \"EXISTING\"; otherwise, give the entry another vmid";
-    }
+  /** Returns why the entry can't be applied to its guest. */
+  private @Nullable String obstacle() {
     if (observed.template()
         && (desired.power() == Power.RUNNING || desired.power() == Power.STOPPED)) {
       return "it is a template, which can't be started or stopped; declare \"state\":"

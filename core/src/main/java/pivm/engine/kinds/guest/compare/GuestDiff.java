@@ -17,8 +17,8 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.SecretVariables;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.BootDevices;
+import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
@@ -48,11 +48,7 @@ public final class GuestDiff {
    * @param running true if the guest will be running when the changes are made
    */
   public GuestDiff(
-      DesiredGuest desired,
-      GuestConfig config,
-      Inventory inventory,
-      DeclaredBefore before,
-      boolean running) {
+      DesiredGuest desired, GuestConfig config, Inventory inventory, Base before, boolean running) {
     this.desired = desired;
     this.config = config;
     this.running = running;

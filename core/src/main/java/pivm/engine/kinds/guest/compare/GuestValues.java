@@ -202,6 +202,13 @@ public final class GuestValues {
     values.computeIfPresent(
         GuestConfig.RAW, (_, _) -> Objects.toString(RawLines.text(RawLines.own(config)), ""));
     put(values, NAME, config.next(GuestDiff.nameKey(guest.type())));
+    values.putAll(placement(guest));
+    return values;
+  }
+
+  /** Returns a guest's values that aren't in its configuration. */
+  static Map<String, String> placement(ObservedGuest guest) {
+    var values = new HashMap<String, String>();
     values.put("pool", Objects.requireNonNullElse(guest.pool(), ""));
     values.put("node", guest.node());
     values.put(POWER, guest.template() ? "template" : guest.running() ? "running" : "stopped");

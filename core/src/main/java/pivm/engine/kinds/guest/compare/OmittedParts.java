@@ -3,7 +3,7 @@ package pivm.engine.kinds.guest.compare;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
-import pivm.engine.model.plan.DeclaredBefore;
+import pivm.engine.model.plan.Base;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.ProxmoxWrittenParts;
@@ -24,10 +24,10 @@ public final class OmittedParts {
   }
 
   private final DesiredGuest desired;
-  private final DeclaredBefore before;
+  private final Base before;
   private final @Nullable String entrypoint;
 
-  OmittedParts(DesiredGuest desired, DeclaredBefore before, GuestConfig config) {
+  OmittedParts(DesiredGuest desired, Base before, GuestConfig config) {
     this.desired = desired;
     this.before = before;
     this.entrypoint = config.value("entrypoint");
@@ -40,7 +40,8 @@ public final class OmittedParts {
     if (ProxmoxWrittenParts.holds(key, part, entrypoint)) {
       return Handling.LEFT_ALONE;
     }
-    if (before.named(desired.vmid(), name + "." + part)) {
+    if (before.named(desired.vmid(), name + "." + part)
+        || before.named(desired.vmid(), name + "." + ValueComparer.normalName(part))) {
       return Handling.TAKEN_AWAY;
     }
     if (isShort(desired, name)) {

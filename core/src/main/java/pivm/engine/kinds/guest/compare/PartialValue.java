@@ -19,7 +19,7 @@ import pivm.proxmox.schema.ValueKind;
  *
  * @param parts the names of the requested parts
  */
-record PartialValue(GuestKey key, String name, Set<String> parts) {
+public record PartialValue(GuestKey key, String name, Set<String> parts) {
 
   /**
    * @param actual the guest's value; empty if it has none
@@ -56,6 +56,24 @@ record PartialValue(GuestKey key, String name, Set<String> parts) {
       names.addAll(List.of("host", "mapping"));
     }
     return new PropertyString(key.parts(), mixed(mine.values(), theirs.values(), names)).print();
+  }
+
+  /** Variant for the guest's value as an import writes it, where a disk is a storage and a size. */
+  public String inEntry(String declared, String imported) {
+    DiskSetting wanted = GuestValues.disk(key.guestType(), name, declared);
+    if (wanted != null
+        && !parts.contains(GuestValues.VOLUME)
+        && GuestValues.disk(key.guestType(), name, imported)
+            instanceof DiskSetting.Allocate(String storage, Long bytes, var options)) {
+      return new DiskSetting.Allocate(
+              parts.contains(GuestValues.STORAGE)
+                  ? Objects.requireNonNullElse(wanted.storage(), storage)
+                  : storage,
+              parts.contains(GuestValues.SIZE) ? wanted.bytes() : bytes,
+              mixed(wanted.options(), options, parts))
+          .text();
+    }
+    return of(declared, imported);
   }
 
   private DiskSetting disk(DiskSetting wanted, DiskSetting present) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Finding;
-import pivm.engine.model.plan.DeclaredBefore;
+import pivm.engine.model.plan.Base;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -39,7 +39,7 @@ public final class UnknownValueGuard {
       SortedMap<String, Finding> warnings,
       GuestConfig config,
       Inventory inventory) {
-    return new GuestDiff(guest, config, inventory, DeclaredBefore.UNKNOWN, true)
+    return new GuestDiff(guest, config, inventory, Base.NONE, true)
         .differences().stream()
             .filter(KeyDifference.Impossible.class::isInstance)
             .map(one -> warnings.get(((KeyDifference.Impossible) one).key()))

@@ -9,8 +9,7 @@
  * <p>Values are interpreted according to Proxmox's schema before they are compared, rather than
  * compared as text ({@code GuestKeys}, {@code ValueComparison}).
  *
- * <p>{@code DeclaredBefore} remembers earlier manifest entries, but only to avoid unnecessary
- * prompts.
+ * <p>{@code Base} remembers earlier manifest entries, but only to avoid unnecessary prompts.
  *
  * <p>{@code EffectRules} and {@code LiveChangeRules} decide when a change takes effect.
  */

@@ -29,8 +29,8 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.SecretVariables;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.model.plan.DueWork;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
@@ -342,7 +342,7 @@ final class ClonePlanner {
     var set = new TreeMap<String, Setting>();
     var delete = new TreeSet<String>();
     List<KeyDifference> rest = new ArrayList<>();
-    var fullyDeclared = DeclaredBefore.complete(guest.vmid());
+    var fullyDeclared = Base.complete(guest.vmid());
     for (KeyDifference difference :
         new GuestDiff(
                 guest.filtering(inherited.values()), inherited, inventory, fullyDeclared, false)

@@ -176,7 +176,7 @@ public final class CreationPlanner {
    * Handles an adopted guest that no longer exists. Its entry doesn't contain an image or template
    * to create it from.
    */
-  private static GuestPlan lostAdoptedGuest(DesiredGuest guest) {
+  private GuestPlan lostAdoptedGuest(DesiredGuest guest) {
     String choice =
         "restore it from a backup, if there is one (pivm guest restore "
             + guest.vmid()
@@ -192,7 +192,7 @@ public final class CreationPlanner {
             ChangeAction.GONE,
             "gone",
             List.of(),
-            List.of(choice));
+            List.of(choice + options.guests().hint(guest.vmid())));
     return new GuestPlan(change, List.of(), List.of(), null);
   }
 

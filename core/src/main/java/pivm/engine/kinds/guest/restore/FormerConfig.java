@@ -298,7 +298,7 @@ final class FormerConfig {
           new UndoRemainder(
               subject,
               name
-                  + " stays: it contains a secret, so the history can't tell whether it has been changed since that run",
+                  + " stays: it contains a secret, so the history can't tell whether it has been changed since",
               set(name, before == null ? "null" : before)));
     } else if (before == null && present != null && name.equals(GuestDiff.nameKey(type))) {
       remains.add(
@@ -495,7 +495,7 @@ final class FormerConfig {
             path
                 + " stays "
                 + (present == null ? "unset" : RedactedValue.of(path, present))
-                + ": it has been changed since that run",
+                + ": it has been changed since",
             remedy));
   }
 

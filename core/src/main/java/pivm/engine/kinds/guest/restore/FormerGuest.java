@@ -268,10 +268,7 @@ record FormerGuest(
         return !Objects.equals(is, field.from());
       }
       stays(
-          field.path()
-              + " stays "
-              + (is == null ? "unset" : is)
-              + ": it has been changed since that run",
+          field.path() + " stays " + (is == null ? "unset" : is) + ": it has been changed since",
           "");
       return false;
     }

@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.outage.StartCheck;
@@ -211,6 +212,25 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     }
     String problem = restore(node).check(inventory).problem();
     return problem != null ? problem : notRemovable(inventory.rights());
+  }
+
+  /** Returns a container's raw lines, except those that mount the node's folders or devices. */
+  public static List<String> withoutHostMounts(GuestConfig config) {
+    return RawLines.all(config.value(GuestConfig.RAW)).stream()
+        .filter(line ->
+            !RawLines.key(line).equals("lxc.mount.entry") || RAW_HARMLESS.matcher(line).matches())
+        .toList();
+  }
+
+  /** Returns a container's copy once a root shell has removed its devices, hook and raw mounts. */
+  public GuestCopy strippedByRoot() {
+    if (saved.type() != GuestType.LXC) {
+      return this;
+    }
+    var values = new TreeMap<>(saved.values());
+    values.keySet().removeAll(hostKeys(saved));
+    values.compute(GuestConfig.RAW, (_, _) -> RawLines.text(withoutHostMounts(saved)));
+    return new GuestCopy(GuestConfig.of(saved.type(), values), storage);
   }
 
   /** Returns this copy without its network cards, and so without the need for their bridges. */

@@ -16,6 +16,8 @@ import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.change.FileNotes;
 import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.identity.GuestMatch;
+import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ImageMark;
@@ -109,6 +111,10 @@ public final class RecreationPlanner {
           "it is not the "
               + entry.subject()
               + " that the manifest declares; use another vmid in its entry");
+    }
+    GuestMatch match = options.guests().of(vmid);
+    if (old != null && !old.isRemnant() && match != null && match.fate().mayBeAnother()) {
+      return refused(match.refusal(old));
     }
     String changing = old == null ? null : DataDisks.changing(old);
     if (changing != null) {
@@ -250,7 +256,7 @@ public final class RecreationPlanner {
                 foreign.notes(),
                 change.losses(entry, old, ties),
                 KeptRawLines.notes(entry, old, ties),
-                FileNotes.of(steps, inventory).stream().map(MarkedNote::text).toList(),
+                FileNotes.of(steps, null, inventory).stream().map(MarkedNote::text).toList(),
                 carryover.notes(),
                 leavesHa
                     ? List.of("it leaves HA and its HA rules, as its entry says")
@@ -270,7 +276,8 @@ public final class RecreationPlanner {
   private KindPlanner.Fragment creation(
       DesiredGuest entry, @Nullable ObservedGuest old, @Nullable UnfinishedRestore earlier) {
     KindPlanner.Fragment planned =
-        new GuestPlanner().plan(new DesiredState(List.of(entry)), without(vmid), options);
+        new GuestPlanner()
+            .plan(new DesiredState(List.of(entry)), without(vmid), options.with(GuestMatches.NONE));
     String home = old != null ? old.node() : earlier == null ? null : earlier.home();
     return planned.obstacles().isEmpty() || entry.node() != null || home == null
         ? planned

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.guest.restore;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +12,14 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.RollbackNotes;
 import pivm.engine.kinds.guest.change.GuestRemoval;
+import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.identity.Fate;
+import pivm.engine.model.identity.GuestIdentity;
+import pivm.engine.model.identity.GuestTasks;
+import pivm.engine.model.identity.Judgement;
+import pivm.engine.model.identity.SameGuest;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
@@ -22,6 +29,7 @@ import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.Change;
@@ -80,6 +88,11 @@ public record RestorePlanner(
      */
     default String refusal(String backup, GuestType type, String node) {
       return "";
+    }
+
+    /** Returns what the task logs say about a VMID since a backup was made. */
+    default GuestTasks tasks(int vmid, Instant since, Inventory inventory) {
+      return GuestTasks.NONE;
     }
 
     /** True if a root shell can send a restore that the connection itself may not. */
@@ -193,9 +206,28 @@ public record RestorePlanner(
     if (problem == null) {
       problem = RestoredContent.loss(restore);
     }
-    BackupOrigin origin = old == null ? null : new BackupOrigin(saved, old);
-    if (problem == null && origin != null && choices.backup() == null) {
-      problem = origin.doubt(found.volume().id());
+    Instant taken = found.at();
+    GuestIdentity inBackup = GuestIdentity.of(isolation.saved(), taken);
+    Judgement origin =
+        old == null || problem != null
+            ? Judgement.SAME
+            : SameGuest.ofBackup(inBackup, old, () -> reader.tasks(vmid, taken, inventory));
+    boolean renamed =
+        old != null && !old.isRemnant() && !inBackup.mayBeNamed(GuestDiff.nameOf(old));
+    // A guest that was re-created from its entry carries on where the earlier one ended.
+    boolean successor =
+        !renamed
+            && entry != null
+            && !(entry.origin() instanceof Origin.Existing)
+            && options.guests().isOwn(vmid);
+    if (origin.fate().mayBeAnother() && !successor && choices.backup() == null) {
+      problem =
+          "the latest backup with its VMID %s another guest, %s, perhaps an earlier one or one of another cluster (%s); to restore it beside this one: --as next; to restore it anyway: --backup %s"
+              .formatted(
+                  renamed || origin.fate() == Fate.REPLACED ? "holds" : "may hold",
+                  inBackup.name(),
+                  origin.reason(),
+                  found.volume().id());
     }
     if (problem == null && runs && saved.template()) {
       problem =
@@ -229,8 +261,10 @@ public record RestorePlanner(
     if (hasExcludedDisks(isolation.saved()) && description.isEmpty()) {
       notes.add("Proxmox adds the lines of the disks that the backup lacks to its description");
     }
-    if (origin != null && origin.otherName() != null) {
-      notes.add("in that backup, the guest is named " + origin.otherName());
+    if (renamed) {
+      notes.add("in that backup, the guest is named " + saved.name());
+    } else if (origin.fate() == Fate.REPLACED) {
+      notes.add("that backup is of an earlier guest with this VMID and name");
     }
     RestoredDisks.surviving(vmid, inventory).ifPresent(notes::add);
     if (old != null) {

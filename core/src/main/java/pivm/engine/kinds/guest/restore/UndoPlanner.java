@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.adopt.FullEntry;
+import pivm.engine.kinds.guest.compare.AdoptedFields;
+import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.GuestDisk;
 import pivm.engine.model.inventory.ImageMark;
@@ -64,6 +66,7 @@ public final class UndoPlanner {
   private final PlanOptions options;
   private final KnownKeys keys;
   private final RestorePlanner.BackupConfigReader reader;
+  private final boolean manual;
   private final List<DesiredGuest> wanted = new ArrayList<>();
   private final Map<Integer, ImageOffers.Offer> images = new TreeMap<>();
   private final Map<Integer, SortedMap<String, String>> furtherHa = new TreeMap<>();
@@ -95,7 +98,9 @@ public final class UndoPlanner {
       DesiredState declared,
       PlanOptions options,
       KnownKeys keys,
-      RestorePlanner.BackupConfigReader reader) {
+      RestorePlanner.BackupConfigReader reader,
+      boolean manual) {
+    this.manual = manual;
     this.inventory = inventory;
     this.declared = declared;
     this.options = options;
@@ -103,14 +108,18 @@ public final class UndoPlanner {
     this.reader = reader;
   }
 
+  /**
+   * @param manual true if the changes were made in Proxmox, so that entries may never have had them
+   */
   public static Result plan(
       Iterable<GuestRunChanges> done,
+      boolean manual,
       Inventory inventory,
       DesiredState declared,
       PlanOptions options,
       KnownKeys keys,
       RestorePlanner.BackupConfigReader reader) {
-    var undo = new UndoPlanner(inventory, declared, options, keys, reader);
+    var undo = new UndoPlanner(inventory, declared, options, keys, reader, manual);
     done.forEach(undo::add);
     return undo.back();
   }
@@ -125,6 +134,7 @@ public final class UndoPlanner {
                   inventory,
                   options
                       .with(new ImageOffers("", images))
+                      .with(GuestMatches.own(wanted))
                       .with(options.before().withParts(addedParts)))
               .asked());
     }
@@ -417,16 +427,23 @@ public final class UndoPlanner {
             null,
             volume -> isGone(volume, now),
             () -> restore(done));
+    GuestRunChanges followed = manual && entry != null ? AdoptedFields.of(done, entry) : done;
     // Otherwise, the next apply would replace a later manual change by the undone value.
     FormerGuest inEntry =
-        entry == null || was.remains().isEmpty()
+        entry == null || (was.remains().isEmpty() && followed.equals(done))
             ? was
             : FormerGuest.of(
-                now, config, done, true, entry, volume -> isGone(volume, now), () -> restore(done));
+                now,
+                config,
+                followed,
+                true,
+                entry,
+                volume -> isGone(volume, now),
+                () -> restore(done));
     ObservedGuest keeper = DiskKeeper.of(now.vmid(), inventory);
     remains.addAll(
         keeper == null || keeper.config() == null || DataDisks.all(keeper).isEmpty()
-            ? was.remainsBeside(inEntry)
+            ? was.remainsBeside(followed.equals(done) ? inEntry : was)
             : List.of(
                 new UndoRemainder(
                     now.subject(),
@@ -442,7 +459,7 @@ public final class UndoPlanner {
           FormerGuest.of(
                   inEntry.guest(),
                   inEntry.config(),
-                  done.reversed(),
+                  followed.reversed(),
                   true,
                   null,
                   _ -> false,

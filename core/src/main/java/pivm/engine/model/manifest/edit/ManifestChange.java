@@ -93,9 +93,14 @@ public sealed interface ManifestChange {
    *
    * @param minimal true to create new entries that contain only the guest's identity and sizes
    */
-  record AsItRuns(SortedSet<Integer> guests, boolean minimal) implements ManifestChange {
+  record AsItRuns(SortedSet<Integer> guests, boolean minimal, ImportedFields fields)
+      implements ManifestChange {
     public AsItRuns {
       guests = sorted(guests);
+    }
+
+    public AsItRuns(SortedSet<Integer> guests, boolean minimal) {
+      this(guests, minimal, ImportedFields.ALL);
     }
 
     public AsItRuns(SortedSet<Integer> guests) {
@@ -173,12 +178,30 @@ public sealed interface ManifestChange {
    * @param collection the collection's name: {@code storages}
    * @param update true to also change the entries that already exist
    */
-  record DeclareObjects(String collection, List<Json.Obj> entries, boolean update)
+  record DeclareObjects(
+      String collection, List<Json.Obj> entries, boolean update, ImportedFields fields)
       implements ManifestChange {
     public DeclareObjects {
       entries = List.copyOf(entries);
     }
+
+    public DeclareObjects(String collection, List<Json.Obj> entries, boolean update) {
+      this(collection, entries, update, ImportedFields.ALL);
+    }
   }
+
+  /**
+   * Removes the entry of an interface or an object in a collection that was deleted in Proxmox.
+   * Unlike {@code absent}, this doesn't destroy the next object with its id.
+   */
+  record ForgetObject(String kind, String id) implements ManifestChange {}
+
+  /**
+   * Does the same for a guest, and for its permissions.
+   *
+   * @param purged true if Proxmox has also taken it out of backup jobs and HA rules
+   */
+  record ForgetGuest(int vmid, boolean purged) implements ManifestChange {}
 
   /**
    * Sets fields of an object in a collection, adding an entry for the object if the manifest

@@ -49,6 +49,18 @@ public final class NetworkEditor {
     return text.equals(EMPTY) ? ManifestFormatter.format(edited) : edited;
   }
 
+  /** Takes an interface out of its node's own list, if it is there. */
+  public static String without(String text, String id) {
+    String[] parts = id.split("/", 2);
+    JsonTree all = interfaces(JsonTreeReader.parse(text), parts[0]);
+    JsonTree entry = ObjectFields.entry(all, NAME, parts[parts.length - 1]);
+    return entry != null && all instanceof JsonTree.Arr list
+        ? new TextEdit(text)
+            .remove(
+                list, list.elements().stream().map(JsonTree::start).toList().indexOf(entry.start()))
+        : text;
+  }
+
   private static String setInterface(String text, String node, String name, List<String> fields) {
     if (ObjectFields.entry(interfaces(JsonTreeReader.parse(text), node), NAME, name) != null) {
       return INTERFACE.set(

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.boot.SystemImage;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -93,5 +94,22 @@ public record NewGuestDefaults(Map<String, String> declared) {
         .filter(field -> !field.getValue().equals(declared.get(field.getKey())))
         .map(field -> field.getKey() + "=" + field.getValue())
         .toList();
+  }
+
+  /** Puts the root disk on the default storage if the fields only give its size. */
+  public List<String> withStorage(List<String> fields) {
+    String storage = declared.getOrDefault("storage", "").replaceFirst(":.*", "");
+    List<String> disk =
+        fields.stream()
+            .filter(one -> one.matches("(storage|options\\.scsi0|profiles?)[.=].*"))
+            .toList();
+    return storage.isEmpty() || disk.size() != 1
+        ? fields
+        : fields.stream()
+            .map(one ->
+                one.replaceFirst(
+                    "^(storage|options\\.scsi0)(\\.size)?=(?=\\d)",
+                    Matcher.quoteReplacement("storage=" + storage + ":")))
+            .toList();
   }
 }

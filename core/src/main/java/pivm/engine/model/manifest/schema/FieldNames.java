@@ -62,6 +62,12 @@ public final class FieldNames {
     if (name == null) {
       return typed;
     }
+    // Proxmox stores this alias as ide2 (qemu-server, src/PVE/API2/Qemu.pm resolve_cdrom_alias).
+    if (name.equals("options.cdrom") && !sides[1].isEmpty()) {
+      return "options.ide2="
+          + sides[1]
+          + (sides[1].matches("null|.*media=.*") ? "" : ",media=cdrom");
+    }
     boolean on = sides[1].matches("(?i)1|true|yes|on|started");
     if (on && name.equals("ha")) {
       return "ha.state=started";

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.PlanningWorld;
-import pivm.engine.kinds.guest.ReusedVmid;
 import pivm.engine.kinds.guest.adopt.GuestImport.Form;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Cluster;
@@ -25,7 +24,6 @@ import pivm.engine.model.manifest.edit.ManifestWriter;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.plan.ChangeEffect;
-import pivm.engine.model.plan.DeclaredBefore;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
@@ -131,7 +129,7 @@ final class GuestImportPropertyTest {
     String manifest =
         ManifestWriter.manifest(List.of(GuestImport.entry(guest, CLUSTER, Form.COMPLETE).json()));
     DesiredGuest entry = ManifestReader.read("imported.json", manifest).value().guests().getFirst();
-    assertThat(ReusedVmid.problem(entry, guest, DeclaredBefore.UNKNOWN)).isNull();
+    assertThat(PlanOptions.defaults().match(entry, guest).fate().mayBeAnother()).isFalse();
   }
 
   private static List<String> reported(Plan plan) {

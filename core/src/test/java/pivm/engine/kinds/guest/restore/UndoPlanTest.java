@@ -68,6 +68,7 @@ class UndoPlanTest {
             GuestType.LXC, 210, made, name, destroyed, false, fields, new TreeSet<>(), false);
     return UndoPlanner.plan(
         List.of(done),
+        false,
         world.inventory(),
         PlanningWorld.read(manifest),
         PlanOptions.defaults(),
@@ -161,7 +162,7 @@ class UndoPlanTest {
     assertThat(PlanningWorld.field(back.plan(), "rootfs.storage").to()).isEqualTo("ceph");
     fields.clear();
     assertThat(remains(changed("rootfs.storage", "ceph", "local").back()))
-        .containsExactly("rootfs.storage stays local-lvm: it has been changed since that run");
+        .containsExactly("rootfs.storage stays local-lvm: it has been changed since");
   }
 
   @Test
@@ -290,6 +291,7 @@ class UndoPlanTest {
     UndoPlanner.Result back =
         UndoPlanner.plan(
             new ArrayList<>(List.of(done)),
+            false,
             world.inventory(),
             PlanningWorld.read("[]"),
             PlanOptions.defaults(),

@@ -1,0 +1,276 @@
+package pivm.cli.guests;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.CommandCall;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.kinds.guest.adopt.EntryUpdate;
+import pivm.engine.kinds.guest.adopt.GuestAdoption;
+import pivm.engine.kinds.guest.adopt.GuestImport;
+import pivm.engine.kinds.keep.KeepRules;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.manager.edit.ManifestTexts;
+import pivm.engine.manager.keep.AdoptionEdits;
+import pivm.engine.manager.pipeline.EntryIdentities;
+import pivm.engine.manager.query.NamedGuest;
+import pivm.engine.model.identity.Fate;
+import pivm.engine.model.identity.GuestMatch;
+import pivm.engine.model.identity.SameGuest;
+import pivm.engine.model.inventory.DiskKeeper;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.edit.ImportedFields;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.report.SameReasons;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.ManifestEditLock;
+
+/** The part of {@code pivm import} for guests. */
+final class GuestsImport {
+  private final CommandCall call;
+  private final ClusterManager manager;
+  private final ImportReport report;
+  private boolean complete = true;
+
+  GuestsImport(CommandCall call, ClusterManager manager, ImportReport report) {
+    this.call = call;
+    this.manager = manager;
+    this.report = report;
+  }
+
+  ExitCode exit() {
+    return complete ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+  }
+
+  /**
+   * Finds the guests that the words name, and reports the words whose guests are gone.
+   *
+   * @throws PivmException if nothing else was named
+   */
+  SortedSet<Integer> named(List<String> words) {
+    var vmids = new TreeSet<Integer>();
+    List<PivmException> unknown = new ArrayList<>();
+    for (String word : words) {
+      try {
+        vmids.addAll(manager.guests(List.of(word)));
+      } catch (PivmException gone) {
+        unknown.add(gone);
+      }
+    }
+    if (!unknown.isEmpty() && unknown.size() == call.parsed().parameters().size()) {
+      throw unknown.getFirst();
+    }
+    unknown.forEach(one -> leaveOut(one.lines().getFirst().replace(" Nothing was changed.", "")));
+    return vmids;
+  }
+
+  /**
+   * Returns the guests that can be imported now, and reports the others.
+   *
+   * @param named null for all undeclared guests that the settings don't exclude
+   */
+  List<ObservedGuest> ready(Inventory inventory, @Nullable SortedSet<Integer> named) {
+    DesiredState declared = manager.declared().guests();
+    List<ObservedGuest> ready = new ArrayList<>();
+    for (int vmid : named == null ? inventory.guests().keySet() : named) {
+      DesiredGuest entry = declared.guest(vmid);
+      boolean alone = named != null && named.size() == 1 && call.parsed().parameters().size() <= 1;
+      ObservedGuest guest = alone ? NamedGuest.in(inventory, vmid) : inventory.guest(vmid);
+      if (named == null
+          && (guest == null
+              || entry != null
+              || guest.rehearsalCopy()
+              || KeepRules.isExcluded(guest, call.settings()))) {
+        continue;
+      }
+      String reason =
+          guest != null
+              ? notNow(guest)
+              : SameGuest.missing(vmid, inventory) != Fate.GONE
+                  ? "it doesn't exist, or can't be seen"
+                  : entry == null
+                      ? "it doesn't exist"
+                      : "it no longer exists; to remove its entry: pivm guest forget " + vmid;
+      if (reason != null) {
+        leaveOut(inventory.subject(vmid, entry) + ": " + reason);
+        report.left(vmid, reason);
+      } else if (guest != null) {
+        ready.add(guest);
+      }
+    }
+    return ready;
+  }
+
+  private void leaveOut(String line) {
+    complete = false;
+    call.shell().err().println("left out: " + line);
+  }
+
+  /**
+   * @param named false to leave out the guests that another import has declared in the meantime
+   */
+  void write(Inventory inventory, SortedSet<Integer> vmids, boolean named, ImportedFields fields)
+      throws IOException {
+    boolean prints = call.parsed().has("--print");
+    List<ManifestChange> removals = removals(vmids);
+    ManifestTexts texts =
+        ManifestEditLock.withLock(
+            call.workspace(),
+            () -> {
+              var taken = new TreeSet<>(vmids);
+              if (!named) {
+                taken.removeAll(GuestListCommand.declared(call.workspace()));
+              }
+              var edited = new ManifestTexts(call.workspace(), _ -> inventory);
+              List<ManifestChange> changes = new ArrayList<>(removals);
+              changes.add(
+                  new ManifestChange.AsItRuns(taken, call.parsed().has("--minimal"), fields));
+              edited.apply(changes);
+              if (prints) {
+                edited.warnings().forEach(call::printProgress);
+              } else {
+                edited.write();
+              }
+              return edited;
+            });
+    manager.declared().forget();
+    for (var updated : texts.updates().entrySet()) {
+      printUpdated(
+          texts,
+          Objects.requireNonNull(inventory.guest(updated.getKey())),
+          updated,
+          !fields.ofGuest(updated.getKey()).kept().isEmpty());
+    }
+    GuestAdoption adoption = texts.adoption();
+    if (adoption != null || !named) {
+      printAdopted(
+          adoption == null
+              ? new GuestAdoption(List.of(), inventory, GuestImport.Form.COMPLETE)
+              : adoption);
+    }
+  }
+
+  /** A guest that has got a deleted one's VMID must not inherit its template, setup or checks. */
+  private List<ManifestChange> removals(SortedSet<Integer> vmids) {
+    List<DesiredGuest> entries =
+        vmids.isEmpty() ? List.of() : manager.declared().guests().only(vmids).guests();
+    if (entries.isEmpty()) {
+      return List.of();
+    }
+    var identities = EntryIdentities.read(manager.context(), vmids);
+    var replaced = new TreeSet<Integer>();
+    for (DesiredGuest entry : entries) {
+      GuestMatch match = identities.of(entry);
+      if (match != null && match.fate() == Fate.REPLACED && KeepRules.hadGuest(entry, match)) {
+        replaced.add(entry.vmid());
+        call.printProgress(
+            "note: "
+                + entry.asSubject()
+                + " was deleted, so its entry makes way for the guest that has its VMID now.");
+      }
+    }
+    return new AdoptionEdits(manager, identities.seen()).removals(replaced);
+  }
+
+  private void printUpdated(
+      ManifestTexts texts,
+      ObservedGuest guest,
+      Map.Entry<Integer, EntryUpdate.Result> updated,
+      boolean edited)
+      throws IOException {
+    EntryUpdate.Result result = updated.getValue();
+    if (call.parsed().has("--print")) {
+      call.output().text(result.text());
+      return;
+    }
+    Path file = Objects.requireNonNull(texts.declaring(guest.vmid()));
+    result
+        .left()
+        .forEach(path ->
+            call.printProgress("warning: " + guest.subject() + ": " + path + " still differs"));
+    report.updated(file, guest.vmid(), result);
+    if (call.output().json()) {
+      return;
+    }
+    call.output()
+        .line(
+            result.changed().isEmpty()
+                ? guest.subject()
+                    + (result.left().isEmpty() && !edited
+                        ? " already matches its entry."
+                        : " keeps its entry as it is.")
+                : "Updated "
+                    + guest.subject()
+                    + " in "
+                    + call.shell().relative(file)
+                    + ": "
+                    + String.join(", ", result.changed()));
+  }
+
+  /** Returns the reason why a guest can't be imported now; null if it can. */
+  static @Nullable String notNow(ObservedGuest guest) {
+    if (guest.isBeingCreated()) {
+      return "it has the lock \""
+          + guest.lock()
+          + "\", so it is still being created; import it when its task has finished";
+    }
+    int ownerVmid = DiskKeeper.ownerVmid(guest);
+    if (ownerVmid != 0 && DiskKeeper.isInRestore(guest)) {
+      return "it is left over from an interrupted restore; to finish that: pivm resume";
+    }
+    if (ownerVmid != 0) {
+      return "it is left over from an interrupted re-creation; to finish re-creating it: pivm guest recreate "
+          + ownerVmid;
+    }
+    return guest.config() == null ? "its configuration could not be read" : null;
+  }
+
+  private void printAdopted(GuestAdoption adoption) throws IOException {
+    SameReasons.ofLines(adoption.notes()).forEach(note -> call.printProgress("note: " + note));
+    if (call.parsed().has("--print")) {
+      call.output().text(adoption.standaloneManifest());
+      return;
+    }
+    Path file = GuestManifests.of(call.workspace()).main();
+    String next =
+        "pivm plan, which shows no differences for "
+            + (adoption.guests().size() == 1 ? "this guest" : "these guests");
+    if (!adoption.guests().isEmpty()) {
+      manager.base().imported(adoption.guests());
+      GuestAdoption.Result result =
+          adoption.readBack(Files.readString(file), NewerKeys.of(call.workspace()));
+      SameReasons.ofLines(result.kept()).forEach(line -> call.printProgress("warning: " + line));
+      SameReasons.ofLines(result.differing())
+          .forEach(line -> call.printProgress("warning: " + line));
+      next = result.differing().isEmpty() ? next : "pivm plan, to see the differences";
+    }
+    report.imported(file, adoption.guests());
+    if (!call.output().json()) {
+      call.output()
+          .line(
+              adoption.guests().isEmpty()
+                  ? (report.hasObjects() ? "No guest" : "Nothing")
+                      + " to import: every visible guest is in a manifest. To update an existing entry, name its guest or kind."
+                  : "Imported "
+                      + CountedNouns.of(adoption.guests().size(), "guest")
+                      + " into "
+                      + call.shell().relative(file)
+                      + ". Next: "
+                      + next
+                      + ".");
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandEnvironment;
+import pivm.cli.terminal.Terminal;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.workspace.LoginFiles;
+import pivm.engine.workspace.LoginTrust;
+import pivm.engine.workspace.SavedLogin;
+
+class ServicesLoginTest {
+  @TempDir Path home;
+
+  @ParameterizedTest
+  @CsvSource({
+    "apply, personal-token",
+    "serve, token",
+    "mcp, token",
+    "gitops run, token",
+    "assistant run-scheduled, token"
+  })
+  void aServiceThatAPersonStartsGetsTheLimitedToken(String command, String file)
+      throws IOException {
+    var files = new LoginFiles(home.resolve(".config/pivm"));
+    files.write(
+        new SavedLogin(
+            "https://pve.invalid:8006",
+            new LoginTrust(null, null, List.of(), false),
+            "pivm@pve!login-a-123456",
+            "root@pam!pivm-login-a-123456",
+            null,
+            null,
+            List.of()));
+    var nowhere = CommandEnvironment.stream(OutputStream.nullOutputStream());
+    var shell =
+        new CommandEnvironment(
+            home,
+            home,
+            home,
+            Map.of("HOME", home.toString()),
+            InputStream.nullInputStream(),
+            nowhere,
+            nowhere,
+            Terminal.none());
+
+    var call =
+        new CommandCall(
+            shell, new CommandParser(new CommandCatalogue().entry(command)).parse(List.of()));
+
+    assertThat(call.settings().text(SettingKeys.TOKEN))
+        .isEqualTo("file:" + files.folder().resolve(file));
+  }
+}

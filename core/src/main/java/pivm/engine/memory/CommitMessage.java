@@ -1,0 +1,235 @@
+package pivm.engine.memory;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.memory.ManifestParts.Part;
+import pivm.engine.text.JsonParts;
+import pivm.engine.text.JsonTree;
+import pivm.proxmox.config.RedactedValue;
+
+/** Describes the difference between two versions of the manifests, with a line for each entry. */
+public final class CommitMessage {
+  private static final int LONGEST_SUBJECT = 72;
+  private static final int LONGEST_VALUE = 100;
+  private static final int MOST_LINES = 100;
+
+  private final ManifestParts parts = new ManifestParts();
+  private final Map<String, String> from;
+  private final Map<String, String> to;
+  private final FieldSet inCluster;
+
+  /** The texts before and after changes in Proxmox were written to them. */
+  public record Adoption(Map<String, String> before, Map<String, String> after) {}
+
+  private record Line(String verb, String name, String fields) {
+    String object() {
+      return fields.isEmpty() ? name : name + ": " + fields;
+    }
+  }
+
+  /**
+   * @param applied the fields that were changed in the cluster
+   */
+  public CommitMessage(Map<String, String> from, Map<String, String> to, FieldSet applied) {
+    this.inCluster = applied;
+    this.from = from;
+    this.to = to;
+  }
+
+  /**
+   * @param first true if no manifest has been committed before
+   * @param runs the short ids of the runs that have applied the edits
+   */
+  public String text(boolean first, List<Adoption> adoptions, List<String> runs) {
+    List<Part> changed =
+        parts.smallestChanged(from, to).stream()
+            .filter(part ->
+                from.containsKey(part.file())
+                    || (!part.path().contains("$schema")
+                        && !(first && entry(part).path().isEmpty())))
+            .toList();
+    Predicate<Part> adopted =
+        part -> adoptions.stream().anyMatch(one -> parts.differs(part, one.before(), one.after()));
+    List<Line> applied = lines(changed.stream().filter(adopted.negate()));
+    List<Line> kept = lines(changed.stream().filter(adopted));
+    return (first ? "Add the manifests" : subject(applied, kept))
+        + "\n"
+        + section("Applied", applied)
+        + section("From Proxmox", kept)
+        + (runs.isEmpty() ? "" : "\nPIVM-Run: " + String.join(", ", runs) + "\n");
+  }
+
+  private static String subject(List<Line> applied, List<Line> kept) {
+    if (applied.isEmpty() && kept.isEmpty()) {
+      return "Update the folder's settings and files";
+    }
+    String subject = "";
+    for (Function<List<Line>, String> detail :
+        List.<Function<List<Line>, String>>of(
+            lines -> byVerb(lines, Line::object),
+            lines -> byVerb(lines, Line::name),
+            lines ->
+                byVerb(lines.subList(0, 1), Line::name)
+                    + (lines.size() > 1 ? ", and " + (lines.size() - 1) + " more" : ""))) {
+      subject =
+          (applied.isEmpty() ? "" : detail.apply(applied))
+              + (kept.isEmpty()
+                  ? ""
+                  : (applied.isEmpty() ? "" : "; ") + "from Proxmox: " + detail.apply(kept));
+      if (subject.length() <= LONGEST_SUBJECT) {
+        break;
+      }
+    }
+    return Character.toUpperCase(subject.charAt(0)) + subject.substring(1);
+  }
+
+  private static String byVerb(List<Line> lines, Function<Line, String> words) {
+    return lines.stream()
+        .collect(
+            Collectors.groupingBy(
+                Line::verb,
+                LinkedHashMap::new,
+                Collectors.mapping(words, Collectors.joining(", "))))
+        .entrySet()
+        .stream()
+        .map(one -> one.getKey().toLowerCase(Locale.ROOT) + " " + one.getValue())
+        .collect(Collectors.joining("; "));
+  }
+
+  private static String section(String title, List<Line> lines) {
+    return lines.isEmpty()
+        ? ""
+        : "\n"
+            + title
+            + ":\n"
+            + lines.stream()
+                .limit(MOST_LINES)
+                .map(one -> "- " + one.verb() + " " + one.object() + "\n")
+                .collect(Collectors.joining())
+            + (lines.size() > MOST_LINES ? "- and " + (lines.size() - MOST_LINES) + " more\n" : "");
+  }
+
+  private Part entry(Part part) {
+    return parts.entry(part, parts.has(to, part) ? to : from);
+  }
+
+  private List<Line> lines(Stream<Part> changed) {
+    return changed
+        .collect(Collectors.groupingBy(this::entry, LinkedHashMap::new, Collectors.toList()))
+        .entrySet()
+        .stream()
+        .map(one -> line(one.getKey(), one.getValue()))
+        .toList();
+  }
+
+  private Line line(Part entry, List<Part> fields) {
+    if (!parts.has(to, entry) || value(to, entry.child("state")).equals("absent")) {
+      return new Line("Remove", name(entry), "");
+    }
+    if (!parts.has(from, entry) && !entry.path().isEmpty()) {
+      // The first edit of an existing object gives it its entry.
+      FieldSet own = inCluster.only(one -> one.id().equals(entry.path().getLast()));
+      return own.isEmpty() || own.any(FieldSet.Field::isWhole)
+          ? new Line("Add", name(entry), "")
+          : new Line(
+              "Change",
+              name(entry),
+              own.fields().stream()
+                  .map(one ->
+                      parts.has(to, entry.child(one.path()))
+                          ? field(entry, entry.child(one.path()))
+                          : one.path())
+                  .collect(Collectors.joining(", ")));
+    }
+    return new Line(
+        "Change",
+        name(entry),
+        fields.stream()
+            .filter(one -> !one.equals(entry))
+            .map(one -> field(entry, one))
+            .collect(Collectors.joining(", ")));
+  }
+
+  private String field(Part entry, Part field) {
+    String name =
+        oneLine(String.join(".", field.path().subList(entry.path().size(), field.path().size())))
+            .replaceFirst("^options\\.", "");
+    List<String> was = items(tree(from, field));
+    List<String> now = items(tree(to, field));
+    String gone = was.stream().filter(one -> !now.contains(one)).collect(Collectors.joining(","));
+    String added = now.stream().filter(one -> !was.contains(one)).collect(Collectors.joining(","));
+    String change =
+        added.isEmpty()
+            ? (now.isEmpty() ? "removed" : gone.isEmpty() ? "" : "-" + gone)
+            : gone.isEmpty() ? (was.isEmpty() ? "" : "+") + added : gone + " → " + added;
+    return change.length() > LONGEST_VALUE || name.equals("description")
+        ? name
+        : ((name.equals(name(entry)) ? "" : name) + " " + oneLine(change)).strip();
+  }
+
+  /** Splits a list or a value with options, so that only what differs is named. */
+  private static List<String> items(@Nullable JsonTree value) {
+    return switch (value) {
+      case null -> List.of();
+      case JsonTree.Null _ -> List.of();
+      case JsonTree.Arr list ->
+          list.elements().stream().map(one -> String.join(" ", items(one))).toList();
+      case JsonTree.Obj object ->
+          object.members().stream()
+              .map(one -> one.name() + "=" + String.join(",", items(one.value())))
+              .toList();
+      case JsonTree.Text text -> List.of(RedactedValue.ofText(text.value()).split(","));
+      default -> List.of(value.describe());
+    };
+  }
+
+  private String name(Part entry) {
+    if (entry.isGuestEntry()) {
+      return Stream.of(from, to)
+          .flatMap(
+              texts -> Stream.of("hostname", "name").map(key -> value(texts, entry.child(key))))
+          .filter(name -> !name.isEmpty())
+          .map(name -> name + " (" + entry.words() + ")")
+          .findFirst()
+          .orElse("guest " + entry.words());
+    }
+    String file =
+        ResourceKinds.ALL.stream()
+            .filter(kind -> kind.path().equals(entry.file()))
+            .map(ResourceKind::word)
+            .findFirst()
+            .orElse(entry.file());
+    return oneLine(
+        entry.path().isEmpty()
+            ? file
+            : entry.path().getLast()
+                + " in "
+                + (entry.path().size() > 1
+                    ? String.join(" ", entry.path().subList(0, entry.path().size() - 1))
+                        .replace('_', ' ')
+                    : file));
+  }
+
+  /** Returns an empty text for a value that is missing. */
+  private String value(Map<String, String> texts, Part part) {
+    return oneLine(String.join(",", items(tree(texts, part))));
+  }
+
+  private @Nullable JsonTree tree(Map<String, String> texts, Part part) {
+    JsonParts found = parts.at(texts, part);
+    return found == null ? null : found.value();
+  }
+
+  private static String oneLine(String text) {
+    return text.replaceAll("\\p{C}", " ");
+  }
+}

@@ -1,0 +1,63 @@
+package pivm.engine.memory.observed;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import pivm.engine.memory.JournalRecord;
+import pivm.engine.memory.Run;
+import pivm.engine.model.inventory.GuestDisk;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+
+/** The settings that a run's rollback changes. They have their own record, which no undo reads. */
+public final class RollbackValues {
+  private static final String RECORD = "#settings";
+
+  private RollbackValues() {}
+
+  /** Returns the record for a step. A rollback keeps the guest's notes and unused disks. */
+  public static JournalRecord before(
+      String step,
+      Operation.Rollback rollback,
+      Map<String, String> present,
+      Map<String, String> snapshot,
+      Instant now) {
+    ObjectKey guest = ObjectKey.guest(rollback.vmid());
+    Map<String, String> from = RecordedValues.of(guest, ObjectPart.CONFIG, present, "");
+    Map<String, String> to = RecordedValues.of(guest, ObjectPart.CONFIG, snapshot, "");
+    return new JournalRecord.Changing(
+        now,
+        step + RECORD,
+        Stream.concat(from.keySet().stream(), to.keySet().stream())
+            .distinct()
+            .sorted()
+            .filter(key -> !key.equals("description") && !GuestDisk.isUnused(key))
+            .filter(key ->
+                RecordedValues.differ(guest, rollback.type(), key, from.get(key), to.get(key)))
+            .map(key ->
+                new FieldChange(
+                    key,
+                    RecordedValues.withoutHash(from.get(key)),
+                    RecordedValues.withoutHash(to.get(key)),
+                    ChangeEffect.NONE,
+                    ""))
+            .toList());
+  }
+
+  /** Returns none if the run hasn't recorded them. */
+  public static List<FieldChange> of(Run run, int vmid) {
+    List<String> steps =
+        run.steps().stream()
+            .filter(step -> step.vmid() == vmid)
+            .map(step -> step.step() + RECORD)
+            .toList();
+    for (JournalRecord one : run.records()) {
+      if (one instanceof JournalRecord.Changing changing && steps.contains(changing.step())) {
+        return changing.fields();
+      }
+    }
+    return List.of();
+  }
+}

@@ -1,0 +1,138 @@
+package pivm.engine.report.plan;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Comparison;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Difference;
+import pivm.engine.model.plan.ManualChanges;
+import pivm.engine.model.plan.Side;
+import pivm.engine.report.PrintableText;
+
+/** Says which side has changed, in the same words for every front end. */
+public final class SideText {
+  private static final String REVERTED = "Changed in Proxmox, and to be reverted";
+
+  private SideText() {}
+
+  /** Returns the sentences on what a change overwrites. */
+  public static List<String> notes(Comparison comparison, Change change) {
+    List<String> notes = new ArrayList<>();
+    for (Side side : List.of(Side.PROXMOX, Side.BOTH)) {
+      List<String> fields =
+          overwritten(comparison, change)
+              .filter(one -> one.side() == side)
+              .map(SideText::name)
+              .distinct()
+              .toList();
+      if (!fields.isEmpty() && !ManualChanges.isNotedIn(change)) {
+        notes.add(
+            (side == Side.BOTH
+                    ? "Edited, but also changed in Proxmox, which this overwrites"
+                    : REVERTED)
+                + ": "
+                + PrintableText.line(String.join(", ", fields))
+                + ".");
+      }
+    }
+    return notes;
+  }
+
+  private static String name(Difference one) {
+    return !one.field().equals(Difference.EXISTENCE)
+        ? one.field()
+        : Difference.ABSENT.equals(one.actual()) ? "it was deleted" : "it was added";
+  }
+
+  private static Stream<Difference> overwritten(Comparison comparison, Change change) {
+    return comparison.differences(change.about().address()).stream()
+        .filter(one -> !one.spared())
+        .filter(one ->
+            one.field().equals(Difference.EXISTENCE)
+                || change.fields().stream()
+                    .anyMatch(field ->
+                        field.effect() != ChangeEffect.REPORTED && one.concerns(field.path())));
+  }
+
+  /**
+   * Divides a plan's lines by heading. Those that need no approval and only revert changes made in
+   * Proxmox get their own.
+   */
+  static SequencedMap<String, List<PlanLine>> sections(
+      PlanReport report, List<PlanLine> lines, Function<PlanGroup.Category, String> titles) {
+    Comparison comparison = report.coverage().comparison();
+    Set<PlanSubject> reverted =
+        report.changes().stream()
+            .filter(change ->
+                overwritten(comparison, change)
+                    .map(Difference::side)
+                    .distinct()
+                    .toList()
+                    .equals(List.of(Side.PROXMOX)))
+            .map(change -> PlanSubject.of(change.about(), change.node()))
+            .collect(Collectors.toSet());
+    SequencedMap<String, List<PlanLine>> sections = new LinkedHashMap<>();
+    for (PlanGroup.Category category : PlanGroup.Category.values()) {
+      Map<Boolean, List<PlanLine>> own =
+          lines.stream()
+              .filter(line -> line.category() == category)
+              .collect(
+                  Collectors.partitioningBy(line ->
+                      category == PlanGroup.Category.FREE
+                          && reverted.containsAll(line.subjects())));
+      List<PlanLine> reverts = own.getOrDefault(true, List.of());
+      String title = titles.apply(category);
+      boolean usual = title.equals(category.title());
+      boolean edits =
+          !reverts.isEmpty()
+              && usual
+              && comparison.differences().stream()
+                  .noneMatch(one -> !one.spared() && one.side() == Side.UNKNOWN);
+      sections.put(edits ? "Your edits" : title, own.getOrDefault(false, List.of()));
+      if (!reverts.isEmpty()) {
+        sections.put(
+            usual ? REVERTED : REVERTED + ". " + title,
+            reverts.stream()
+                .map(line ->
+                    line.withNotes(
+                        line.notes().stream().filter(note -> !note.startsWith(REVERTED)).toList()))
+                .toList());
+      }
+    }
+    sections.values().removeIf(List::isEmpty);
+    return sections;
+  }
+
+  static boolean isOfReverts(String heading) {
+    return heading.startsWith(REVERTED);
+  }
+
+  /** Counts what a folder keeps; empty if there is nothing. */
+  public static String kept(Comparison comparison) {
+    long manual = comparison.kept().stream().filter(one -> one.side() == Side.PROXMOX).count();
+    long open = comparison.kept().size() - manual;
+    return ((manual == 0
+                ? ""
+                : CountedNouns.of(manual, "change in Proxmox stays", "changes in Proxmox stay")
+                    + ". ")
+            + (open == 0
+                ? ""
+                : CountedNouns.of(open, "difference waits", "differences wait")
+                    + " for a person to choose a side."))
+        .strip();
+  }
+
+  /** {@code lxc 101 wiki: memory (changed in: both)}. */
+  public static String line(Difference one) {
+    return one.about() + ": " + name(one) + " (changed in: " + one.side().shown() + ")";
+  }
+}

@@ -1,0 +1,157 @@
+package pivm.engine.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AppliedTextsTest {
+  private static final String COMMITTED =
+      """
+      {
+        "profiles": {"small": {"swap": 64}},
+        "guests": [
+          {"vmid": 101, "type": "lxc", "hostname": "wiki", "template": "EXISTING", "profile": "small", "memory": 256, "cores": 1},
+          {"vmid": 102, "type": "lxc", "hostname": "vpn", "template": "EXISTING", "profile": "small", "memory": 128}
+        ]
+      }
+      """;
+  private static final Map<String, List<String>> EDITS =
+      Map.of(
+          "memory", List.of("\"memory\": 256", "\"memory\": 512"),
+          "cores", List.of("\"cores\": 1", "\"cores\": 2"),
+          "profile", List.of("\"swap\": 64", "\"swap\": 32"),
+          "comment", List.of("\"vmid\": 102,", "\"vmid\": 102, \"//\": \"soon\","),
+          "password",
+              List.of("\"vpn\",", "\"vpn\", \"options\": {\"env\": \"DB_PASSWORD=hunter2\"},"),
+          "passwordInNotes",
+              List.of("\"vpn\",", "\"vpn\", \"options\": {\"description\": \"root / hunter2\"},"),
+          "newProfile", List.of("\"profiles\": {", "\"profiles\": {\"big\": {\"cores\": 8},"),
+          "newGuest",
+              List.of(
+                  "128}",
+                  "128},\n    {\"vmid\": 103, \"type\": \"lxc\", \"hostname\": \"db\", \"template\": \"EXISTING\", \"profile\": \"big\"}"));
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          memory cores               | 101.cores | false | memory              | Change wiki (101): memory 256 → 512
+          memory cores               | none      | false | memory cores        | Change wiki (101): memory 256 → 512, cores 1 → 2
+          memory profile             | 102.swap  | true  | memory              | Change wiki (101): memory 256 → 512
+          profile                    | none      | false | profile             | Change small in profiles: swap 64 → 32
+          memory comment             | none      | false | memory              | Change wiki (101): memory 256 → 512
+          comment                    | none      | true  | comment             | Change vpn (102): // soon
+          memory password            | none      | true  | memory              | Change wiki (101): memory 256 → 512
+          memory passwordInNotes     | none      | true  | memory              | Change wiki (101): memory 256 → 512
+          memory newProfile newGuest | 103.*     | false | memory              | Change wiki (101): memory 256 → 512
+          cores newProfile newGuest  | 101.cores | false | newProfile newGuest | Add big in profiles, db (103)
+          """)
+  void onlyWhatIsInEffectIsCommitted(
+      String edits, String waiting, boolean all, String expected, String subject) {
+    var judge = new GuestTextJudge(_ -> null);
+    Map<String, String> now = with(edits);
+    FieldSet changed = Objects.requireNonNull(judge.between(with(""), now));
+    FieldSet unapplied = changed.only(one -> (one.id() + "." + one.path()).matches(waiting));
+    AppliedTexts.Result result =
+        Objects.requireNonNull(
+            new AppliedTexts(with(""), now, changed, unapplied, all ? null : now, judge)
+                .separate());
+    assertThat(result.texts()).isEqualTo(with(expected));
+    assertThat(result.withPasswords()).hasSize(edits.contains("password") ? 1 : 0);
+    assertThat(
+            new CommitMessage(with(""), result.texts(), FieldSet.NONE)
+                .text(false, List.of(), List.of()))
+        .startsWith(subject + "\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          echo         | echo;TOKEN=hunter2      | echo              | 1
+          echo $TOKEN  | echo $TOKEN;date        | echo $TOKEN;date  | 0
+          echo         | sudo: NOPASSWD          | sudo: NOPASSWD    | 0
+                       | no applied entry has it |                   | 0
+          """)
+  void aFileIsCommittedUnlessItGainsAPasswordOrIsUnused(
+      @Nullable String was, String is, @Nullable String expected, int warnings) {
+    AppliedTexts.Result result =
+        Objects.requireNonNull(
+            new AppliedTexts(
+                    withFile(was),
+                    withFile(is),
+                    FieldSet.NONE,
+                    FieldSet.NONE,
+                    null,
+                    new GuestTextJudge(_ -> null))
+                .separate());
+    assertThat(result.texts()).isEqualTo(withFile(expected));
+    assertThat(result.withPasswords()).hasSize(warnings);
+  }
+
+  private static Map<String, String> withFile(@Nullable String lines) {
+    var texts = new TreeMap<>(with(""));
+    if (lines != null) {
+      texts.put("hooks/start.sh", lines.replace(';', '\n'));
+    }
+    return texts;
+  }
+
+  @Test
+  void theMessageTellsEditsFromChangesInProxmox() {
+    var adoption = new CommitMessage.Adoption(with("cores"), with("cores memory"));
+    assertThat(
+            new CommitMessage(with(""), adoption.after(), FieldSet.NONE)
+                .text(false, List.of(adoption), List.of("1a2b")))
+        .isEqualTo(
+            """
+            Change wiki (101); from Proxmox: change wiki (101)
+
+            Applied:
+            - Change wiki (101): cores 1 → 2
+
+            From Proxmox:
+            - Change wiki (101): memory 256 → 512
+
+            PIVM-Run: 1a2b
+            """);
+  }
+
+  private static Map<String, String> with(String edits) {
+    String text = COMMITTED;
+    for (String name : edits.split(" ", -1)) {
+      List<String> edit = EDITS.getOrDefault(name, List.of("", ""));
+      text = text.replace(edit.getFirst(), edit.getLast());
+    }
+    return Map.of(GuestTextJudge.FILE, text);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          access      | {"users": [%s]}                                   | ''  | {"id": "sam@pve"} | Add sam@pve in users
+          backup-jobs | {"backup_jobs": [{"id": "nightly", "vmid": [%s]}]} | 100 | 100, 108          | Change nightly in backup jobs: vmid +108
+          permissions | {"permissions": [%s]}                             | ''  | {"path": "/", "user": "sam@pve"} | Change permissions: path=/ user=sam@pve
+          """)
+  void theMessageNamesOtherKinds(String name, String text, String was, String now, String subject) {
+    String file = "cluster/" + name + ".json";
+    assertThat(
+            new CommitMessage(
+                    Map.of(file, text.replace("%s", was)),
+                    Map.of(file, text.replace("%s", now)),
+                    FieldSet.NONE)
+                .text(false, List.of(), List.of()))
+        .startsWith(subject + "\n");
+  }
+}

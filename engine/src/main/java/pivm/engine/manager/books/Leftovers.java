@@ -1,0 +1,71 @@
+package pivm.engine.manager.books;
+
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import pivm.engine.PivmException;
+import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.manager.connection.SshNodes;
+import pivm.engine.model.inventory.Cluster;
+import pivm.engine.run.lock.AbandonedLock;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+
+/** Tidies PIVM's records in the cluster when a machine logs out. */
+public final class Leftovers {
+  private Leftovers() {}
+
+  /**
+   * Removes the empty files that released holds leave on the nodes, and returns sentences about the
+   * others.
+   */
+  public static List<String> removeFiles(Workspace workspace) {
+    try (ClusterConnection connection = ClusterConnection.open(workspace)) {
+      SshNodes ssh = connection.ssh();
+      return ssh == null
+          ? List.of()
+          : new NodeDocuments(ssh)
+              .removeEmpty().stream()
+                  .map(place -> place + " stays, since other machines read it.")
+                  .toList();
+    } catch (UncheckedIOException | PivmException away) {
+      return List.of("Copies of holds may be left in /etc/pve/priv/pivm: " + away.getMessage());
+    }
+  }
+
+  /**
+   * Removes the machine's abandoned lock, and expired holds.
+   *
+   * @return a sentence for each of PIVM's pools that stays
+   * @throws PivmException if a run is using one of the tokens
+   */
+  public static List<String> removePools(Proxmox proxmox, List<String> tokens, Instant now) {
+    AbandonedLock.remove(proxmox, tokens, now);
+    Supplier<Map<String, String>> comments =
+        () ->
+            proxmox.call(ApiCall.get("/pools")).objects().stream()
+                .collect(
+                    Collectors.toMap(
+                        pool -> pool.text("poolid", ""), pool -> pool.text("comment", "")));
+    try {
+      new HoldPools(new Pools(proxmox, comments, false)).removeExpired(now);
+    } catch (PivmException | ProxmoxException.Forbidden staying) {
+      // They are named below.
+    }
+    return comments.get().keySet().stream()
+        .filter(name -> name.startsWith(Cluster.LOCK_POOLS) && !name.contains("/"))
+        .sorted()
+        .map(name ->
+            "The pool "
+                + name
+                + (HoldPools.isOwn(name)
+                    ? " stays, since its hold or emergency stop binds every machine. Deleting the pool ends that."
+                    : " stays, since it is the lock of a run."))
+        .toList();
+  }
+}

@@ -1,0 +1,64 @@
+package pivm.server.manager;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import pivm.server.manager.cache.ClusterCache;
+
+/** Keeps the record of observed changes current, whether or not a page is open. */
+final class ChangeWatch implements AutoCloseable {
+  private static final Duration FIRST = Duration.ofSeconds(10);
+  private static final Duration EACH = Duration.ofMinutes(5);
+
+  /** A server may have hundreds of clusters, and each reading holds a whole one in memory. */
+  private static final Semaphore READERS = new Semaphore(2, true);
+
+  private final ClusterCache cache;
+  private volatile @Nullable Thread thread;
+
+  ChangeWatch(ClusterCache cache) {
+    this.cache = cache;
+  }
+
+  /**
+   * @param responsible false while another manager has the cluster
+   */
+  void begin(BooleanSupplier responsible) {
+    thread =
+        Thread.ofVirtual()
+            .name("observed changes")
+            .start(() -> {
+              try {
+                for (Duration pause = FIRST; ; pause = EACH) {
+                  Thread.sleep(pause);
+                  if (responsible.getAsBoolean()) {
+                    tick();
+                  }
+                }
+              } catch (InterruptedException closed) {
+                Thread.currentThread().interrupt();
+              }
+            });
+  }
+
+  void tick() throws InterruptedException {
+    READERS.acquire();
+    try {
+      cache.read(manager -> {
+        manager.changes().keepCurrent();
+        return true;
+      });
+    } catch (RuntimeException away) {
+      // The pages report a cluster or database that is away, and the next tick tries again.
+    } finally {
+      READERS.release();
+    }
+  }
+
+  @Override
+  public void close() {
+    Optional.ofNullable(thread).ifPresent(Thread::interrupt);
+  }
+}
