@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,30 @@ class ServicesLoginTest {
   })
   void aServiceThatAPersonStartsGetsTheLimitedToken(String command, String file)
       throws IOException {
+    assertThat(tokenFile(command, Map.of())).isEqualTo(file);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "TRIGGER_UNIT, nightly.timer, '', token",
+    "PIVM_UNDER_CRON, 1, '', token",
+    "TRIGGER_UNIT, nightly.timer, human, personal-token",
+    "TRIGGER_UNIT, watch.path, '', personal-token"
+  })
+  void aScheduledScriptGetsTheLimitedToken(String variable, String value, String actor, String file)
+      throws IOException {
+    assertThat(
+            tokenFile(
+                "apply",
+                actor.isEmpty()
+                    ? Map.of(variable, value)
+                    : Map.of(variable, value, "PIVM_ACTOR", actor)))
+        .isEqualTo(file);
+  }
+
+  private String tokenFile(String command, Map<String, String> variables) throws IOException {
+    var environment = new HashMap<>(variables);
+    environment.put("HOME", home.toString());
     var files = new LoginFiles(home.resolve(".config/pivm"));
     files.write(
         new SavedLogin(
@@ -48,7 +73,7 @@ class ServicesLoginTest {
             home,
             home,
             home,
-            Map.of("HOME", home.toString()),
+            environment,
             InputStream.nullInputStream(),
             nowhere,
             nowhere,
@@ -58,7 +83,7 @@ class ServicesLoginTest {
         new CommandCall(
             shell, new CommandParser(new CommandCatalogue().entry(command)).parse(List.of()));
 
-    assertThat(call.settings().text(SettingKeys.TOKEN))
-        .isEqualTo("file:" + files.folder().resolve(file));
+    return String.valueOf(call.settings().text(SettingKeys.TOKEN))
+        .replace("file:" + files.folder() + "/", "");
   }
 }

@@ -76,7 +76,9 @@ public final class CommandCall {
             shell.environment(),
             parsed.places(),
             this::printRemark);
-    if (Actors.of(shell) instanceof Actor.Human && !SERVICES.contains(parsed.command())) {
+    if (Actors.of(shell) instanceof Actor.Human
+        && !SERVICES.contains(parsed.command())
+        && !Schedulers.started(shell)) {
       local = local.personal();
     }
     this.workspace =

@@ -45,18 +45,20 @@ public record CommandEnvironment(
     Map<String, String> environment = System.getenv();
     Path directory = Path.of("").toAbsolutePath();
     Path home = property("pivm.home", directory);
+    Terminal terminal =
+        Terminal.of(
+            System.getProperty("pivm.terminals", ""),
+            System.getProperty("pivm.columns", ""),
+            environment);
     return new CommandEnvironment(
         directory,
         home,
         property("pivm.shipped", home),
-        environment,
+        Schedulers.marked(environment, terminal),
         new FileInputStream(FileDescriptor.in),
         stream(new PipedOutput(new FileOutputStream(FileDescriptor.out))),
         stream(new FileOutputStream(FileDescriptor.err)),
-        Terminal.of(
-            System.getProperty("pivm.terminals", ""),
-            System.getProperty("pivm.columns", ""),
-            environment));
+        terminal);
   }
 
   private static Path property(String name, Path otherwise) {
