@@ -119,8 +119,10 @@ public final class ObservedStore {
 
   /** Gives up after a while, so that a suspended command holds up no other. */
   private boolean inTurn(Writing writing) throws IOException {
-    synchronized (TURNS.computeIfAbsent(folder, _ -> new Object())) {
-      try (FileChannel turn = OwnerOnly.open(folder.resolve("lock"))) {
+    OwnerOnly.makeFolder(folder);
+    Path real = folder.toRealPath();
+    synchronized (TURNS.computeIfAbsent(real, _ -> new Object())) {
+      try (FileChannel turn = OwnerOnly.open(real.resolve("lock"))) {
         for (long left = PATIENCE.dividedBy(POLL_INTERVAL); turn.tryLock() == null; left--) {
           if (left == 0) {
             throw new IOException("another process keeps " + folder + " locked");
