@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import pivm.cli.CommandLineInterface;
 import pivm.cli.plan.ChangesCommand;
 import pivm.cli.terminal.Command;
@@ -15,6 +16,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.engine.model.settings.FolderKeys;
 import pivm.engine.model.settings.SettingKey;
+import pivm.engine.workspace.Checkout;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
@@ -66,6 +68,9 @@ public final class InitCommand implements Command {
               Files.readString(settings), key.section(), key.name(), key.json(FolderKeys.KEEP)));
       // Otherwise, no plan would see a setting that is added in Proxmox.
       SafeFile.write(folder.resolve(ManifestTree.GUESTS), ManifestTree.guests(storage, "report"));
+    }
+    if (isNew) {
+      new Checkout(call.workspace().at(folder, Map.of("--manifest", folder.toString()))).markNew();
     }
     if (created.size() > MOST_NAMED) {
       String files =
