@@ -30,9 +30,9 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Side;
-import pivm.engine.model.plan.Step;
 import pivm.engine.observe.IdentityReader;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -76,7 +76,13 @@ public final class EntryIdentities {
     var found = new TreeMap<Integer, GuestMatch>();
     List<ObservedGuest> undeclared = null;
     for (DesiredGuest entry : all.only(vmids).guests()) {
-      GuestMatch match = of(entry);
+      GuestMatch match =
+          isLeftForLater(entry)
+              ? new GuestMatch(
+                  entry.vmid(),
+                  Judgement.SAME,
+                  Objects.requireNonNull(before.identity(entry.vmid())))
+              : of(entry);
       if (match != null
           && entry.power() != DesiredGuest.Power.ABSENT
           && (match.fate() == Fate.GONE || match.fate() == Fate.REPLACED)) {
@@ -91,30 +97,47 @@ public final class EntryIdentities {
   }
 
   /**
+   * Only the task logs tell a container without a card from a successor with its name. A node's
+   * timer doesn't connect for them until it finds a difference.
+   */
+  private boolean isLeftForLater(DesiredGuest entry) {
+    if (!(context.actor() instanceof Actor.Timer) || context.observer().files() == null) {
+      return false;
+    }
+    GuestIdentity known = before.identity(entry.vmid());
+    ObservedGuest guest = seen.guest(entry.vmid());
+    return known != null
+        && !known.isMarked()
+        && !known.gone()
+        && known.seen() != null
+        && known.type() == entry.type()
+        && guest != null
+        && SameGuest.showsMarks(guest)
+        && known.sameMarks(GuestIdentity.of(guest, null));
+  }
+
+  /**
    * A new container may have been given both the old name and the old MAC address. So those don't
-   * settle it for one that a plan would destroy, or that has changed in Proxmox and would be
-   * changed.
+   * settle it for one that a plan would destroy, or that has changed in Proxmox.
    */
   GuestMatches checked(GuestMatches matches, DesiredState all, Plan draft) {
-    if (draft.steps().isEmpty()) {
+    if (draft.steps().isEmpty() && draft.differences().isEmpty()) {
       return matches;
     }
     Map<Integer, Boolean> onlyEdited =
         draft.differences().stream()
-            .filter(one -> !one.spared())
             .collect(
                 Collectors.toMap(
                     one -> one.about().address().vmid(),
                     one -> one.side() == Side.MANIFEST,
                     Boolean::logicalAnd));
     var found = new TreeMap<>(matches.entries());
-    for (int vmid :
-        draft.steps().stream()
-            .filter(step ->
-                !onlyEdited.getOrDefault(step.vmid(), false) || step.operation().destroysGuest())
-            .map(Step::vmid)
-            .distinct()
-            .toList()) {
+    var doubtful = new TreeSet<>(onlyEdited.keySet());
+    doubtful.removeIf(onlyEdited::get);
+    draft.steps().stream()
+        .filter(step -> !onlyEdited.containsKey(step.vmid()) || step.operation().destroysGuest())
+        .forEach(step -> doubtful.add(step.vmid()));
+    for (int vmid : doubtful) {
       GuestIdentity known = matches.isOwn(vmid) ? before.identity(vmid) : null;
       if (known != null && isDestroyedContainer(vmid, known)) {
         found.compute(vmid, (_, _) -> of(Objects.requireNonNull(all.guest(vmid)), known.asGone()));

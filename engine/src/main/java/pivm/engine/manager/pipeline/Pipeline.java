@@ -266,7 +266,7 @@ public final class Pipeline {
         draft.needs(),
         inventory -> {
           Plan plan =
-              draft.needs().isEmpty()
+              draft.needs().isEmpty() && checked.entries().equals(matches.entries())
                   ? draft.plan()
                   : planner.plan(desired, inventory, options.with(checked));
           return new RunOptionSteps(scope.runOptions(), all, inventory)
