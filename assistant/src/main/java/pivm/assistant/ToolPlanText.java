@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.datacenter.backup.BackupJobMembers;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.ApprovalNeed;
+import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanDraft;
@@ -122,6 +123,11 @@ final class ToolPlanText {
     why.addAll(remains(prepared, seen));
     if (why.isEmpty() && prepared.request() instanceof Request.UpdateVms) {
       return "Nothing to do: no running VM is selected (see vms and exclude in container_updates).";
+    }
+    if (why.isEmpty()
+        && draft.order().edits().stream().anyMatch(edit -> edit.verb() == Edit.Verb.UPDATE_GIT)) {
+      return "Nothing to do: the manifests lack no change from Proxmox. Edits that aren't applied"
+          + " yet stay as they are.";
     }
     return "Nothing to do: "
         + (why.isEmpty() ? "already in the desired state" : String.join("; ", why))

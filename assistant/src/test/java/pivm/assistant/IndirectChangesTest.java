@@ -19,6 +19,7 @@ import pivm.simulator.config.Kind;
 class IndirectChangesTest {
   private static final String RULE = "IN SSH(ACCEPT) -source 10.0.0.0/24";
   private static final String CLOSED = "[OPTIONS]\nenable: 1\n[RULES]\n" + RULE + "\n";
+  private static final String UPDATE = "'action': 'update_git', 'id': '300'";
   private static final String GUARDED = "'firewall': ['" + RULE + "']";
 
   @TempDir Path folder;
@@ -85,26 +86,40 @@ class IndirectChangesTest {
     assertThat(place.manifestText()).contains("301").containsOnlyOnce(RULE);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'firewall': []",
+        "'memory': 1024",
+        "'state': 'running'",
+        "'options': {'protection': true}",
+        "'net0': 'name=eth0,bridge=vmbr1'"
+      })
+  void acceptingAManualChangeNeedsThePersonThatMakingItWould(String fields) throws Exception {
+    declare(fields);
+    assertThat(plan(UPDATE).text()).contains("needs: person");
+  }
+
   @Test
-  void acceptingAManualChangeNeedsThePersonThatMakingItWould() throws Exception {
-    String update = "'action': 'update_git', 'id': '300'";
-    for (String fields :
-        List.of(
-            "'firewall': []",
-            "'memory': 1024",
-            "'state': 'running'",
-            "'options': {'protection': true}",
-            "'net0': 'name=eth0,bridge=vmbr1'")) {
-      declare(fields);
-      assertThat(plan(update).text()).as(fields).contains("needs: person");
-    }
+  void anUnappliedEditIsNotCalledTheDesiredState() throws Exception {
+    declare("'memory': 512");
+    plan(UPDATE);
+    declare("'memory': 1024");
+
+    assertThat(plan(UPDATE).text())
+        .contains("Edits that aren't applied yet stay")
+        .doesNotContain("desired state");
+  }
+
+  @Test
+  void acceptingADisabledFirewallNeedsAPerson() throws Exception {
     declare("'memory': 256, " + GUARDED);
-    assertThat(plan(update).text()).contains("needs: nothing");
+    assertThat(plan(UPDATE).text()).contains("needs: nothing");
     place
         .simulation
         .cluster()
         .loadFirewall("firewall/300.fw", CLOSED.replace("enable: 1", "enable: 0"));
-    assertThat(place.apply(Place.plan(plan(update))).text())
+    assertThat(place.apply(Place.plan(plan(UPDATE))).text())
         .contains("needs: person", "firewall of guest 300");
   }
 
