@@ -35,7 +35,7 @@ class AssistantGateTest extends AssistantScene {
   @CsvSource({"assistant allow observe, NOT_PERMITTED", "assistant stop, UNCONFIRMED"})
   void nothingChangesForAnAssistantThatMayOnlyLook(String rule, ExitCode refused) {
     person("assistant allow operate");
-    person("guest set 104 memory=768");
+    person("guest set 104 memory=768 --no-apply");
     person(rule);
     for (String line :
         List.of(
@@ -52,7 +52,7 @@ class AssistantGateTest extends AssistantScene {
   @Test
   void aProposedEditWaitsForAPersonWhoeverAppliesIt() {
     assertThat(shell("guest set 100 memory=768").exit()).isEqualTo(ExitCode.DONE);
-    person("guest set 104 memory=1024");
+    person("guest set 104 memory=1024 --no-apply");
     assertThat(timer().err()).contains("Guest 100 is left out");
     assertThat(List.of(config(100, "memory"), config(104, "memory")))
         .containsExactly("512", "1024");
@@ -117,10 +117,10 @@ class AssistantGateTest extends AssistantScene {
   @Test
   void anEditStaysWithheldWhenAnotherFieldOfItsEntryChanges() {
     shell("guest set 100 memory=768");
-    person("guest set 100 cores=2");
+    person("guest set 100 cores=2 --no-apply");
     timer();
     assertThat(config(100, "memory")).isEqualTo("512");
-    person("guest set 100 memory=1024");
+    person("guest set 100 memory=1024 --no-apply");
     timer();
     assertThat(config(100, "memory")).isEqualTo("1024");
   }
@@ -162,7 +162,7 @@ class AssistantGateTest extends AssistantScene {
 
   @Test
   void anEditThatCannotBeRecordedIsNotWritten() throws IOException {
-    person("guest set 104 memory=768");
+    person("guest set 104 memory=768 --no-apply");
     timer();
     Files.createDirectory(
         FileStores.all(folder.resolve("state"))
@@ -179,7 +179,7 @@ class AssistantGateTest extends AssistantScene {
   @Test
   void aTimerDoesNotFinishARunThatWasStopped() throws InterruptedException {
     person("assistant allow operate");
-    person("guest set 100 memory=768");
+    person("guest set 100 memory=768 --no-apply");
     var workspace =
         new Workspace(folder, folder, folder, as("human").environment(), Map.of(), _ -> {});
     var caller =

@@ -172,7 +172,7 @@ class PlanLifecycleTest extends AssistantScene {
                 "plan_change",
                 "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '100', 'set': ['memory=768']}]}"));
     approve(plan);
-    person("guest set 100 memory=2048");
+    person("guest set 100 memory=2048 --no-apply");
 
     assertThat(apply(plan)).contains("needs: retry");
     timer();
@@ -251,7 +251,7 @@ class PlanLifecycleTest extends AssistantScene {
 
   @Test
   void anEditLeavesManualChangesToOtherFields() throws InterruptedException {
-    person("guest set 100 cores=1");
+    person("guest set 100 cores=1 --no-apply");
     manually(100, config -> config.put("cores", "4"));
     String plan =
         plan(
@@ -265,11 +265,11 @@ class PlanLifecycleTest extends AssistantScene {
 
   @Test
   void resumeFinishesTheInterruptedRunAndNothingElse() {
-    person("guest set 100 memory=768");
-    person("guest set 104 memory=768");
+    person("guest set 100 memory=768 --no-apply");
+    person("guest set 104 memory=768 --no-apply");
     failOnce("/100/config");
     assertThat(person("apply 100 --yes").exit()).isNotEqualTo(ExitCode.DONE);
-    person("guest set 100 cores=2");
+    person("guest set 100 cores=2 --no-apply");
     assertThat(person("resume --yes").exit()).isEqualTo(ExitCode.DONE);
     assertThat(List.of(config(100, "memory"), config(100, "cores"), config(104, "memory")))
         .containsExactly("768", "1", "512");
@@ -296,8 +296,8 @@ class PlanLifecycleTest extends AssistantScene {
   @Test
   void resumeLeavesAFinishedGuestAndAPendingManualValue() {
     person("import 101");
-    person("guest set 100 memory=768");
-    person("guest set 101 cores=7");
+    person("guest set 100 memory=768 --no-apply");
+    person("guest set 101 cores=7 --no-apply");
     failOnce("/101/config");
     assertThat(person("apply --yes").exit()).isNotEqualTo(ExitCode.DONE);
     manually(100, config -> config.put("memory", "512"));
@@ -367,7 +367,7 @@ class PlanLifecycleTest extends AssistantScene {
 
   @Test
   void aSafetySnapshotsDescriptionIsNotOtherPeoplesText() {
-    person("guest set 100 memory=600");
+    person("guest set 100 memory=600 --no-apply");
     person("apply --yes");
 
     assertThat(shell("guest show 100").out())
@@ -406,7 +406,7 @@ class PlanLifecycleTest extends AssistantScene {
       approve(plan);
       apply(plan);
     } else {
-      person("guest set 100 options.tags=+prod;web");
+      person("guest set 100 options.tags=+prod;web --no-apply");
     }
     timer();
 
@@ -473,7 +473,7 @@ class PlanLifecycleTest extends AssistantScene {
   void anActionWithNothingToDoEndsNoHold() {
     approve(plan(as("human").run("guest", "shutdown", "100", "--yes").err()));
     person("guest shutdown 100 --yes");
-    person("guest set 100 state=running");
+    person("guest set 100 state=running --no-apply");
     person("guest hold 100");
     manually(100, config -> config.put("memory", "700"));
     shell("guest shutdown 100 --yes");

@@ -145,7 +145,7 @@ class FirewallRoutesTest extends DeclaredFirewallFixture {
     apply();
     call(ApiCall.delete(DB + "/rules/0"));
     assertThat(here().run("drift").out())
-        .contains("HTTPS", "unknown")
+        .containsPattern("HTTPS\\(ACCEPT\\) +Proxmox")
         .doesNotContain("aren't applied yet");
   }
 }

@@ -125,7 +125,7 @@ class GuestFilesTest extends GuestFilesScene {
     done("import", "210");
     assertThat(manifest()).content().contains("hook.sh");
     write("hook.sh", "#!/bin/sh\n");
-    done("import", "210");
+    done("import", "210", "--discard-edits");
     assertThat(manifest()).content().contains(volume(FileRole.HOOK));
     assertInSync();
   }

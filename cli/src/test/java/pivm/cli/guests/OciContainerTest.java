@@ -84,7 +84,7 @@ class OciContainerTest extends GuestsFixture {
   void anEntryTakesOverTheImageThatRuns() throws IOException {
     registry.push(simulation.cluster(), "2", "2", "/two", "");
     declare(Files.readString(manifest()).replace("web:1", "web:2").replace("CET", "EST"));
-    done("import", "210");
+    done("import", "210", "--discard-edits");
     assertThat(manifest()).content().contains("web:1", "TZ=CET").doesNotContain("PIVM_IMAGE");
     done("drift");
   }

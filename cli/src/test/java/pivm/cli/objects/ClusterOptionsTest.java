@@ -162,7 +162,7 @@ class ClusterOptionsTest extends CollectionsFixture {
     InProcess.Result imported = here().run("import", "notifications");
     applied(imported);
     notifications(CHAT, "");
-    applied(here().run("import", "notifications"));
+    applied(here().run("import", "notifications", "--discard-edits"));
     String manifest = Files.readString(folder.resolve(NotificationRows.FAMILY.manifest()));
     assertThat(manifest).doesNotContain("null");
     notifications(CHAT, "");

@@ -107,7 +107,7 @@ class OverlappingCommandsTest {
 
   @Test
   void aTimerDoesNotRevertAKilledActionAndResumeUpdatesTheEntry() throws IOException {
-    person("guest set 100 state=running");
+    person("guest set 100 state=running --no-apply");
     person("guest shutdown 100", Moment.AFTER_WRITE, YES);
 
     Ended timer = machine.command("timer", "apply guests --yes", Kill.NEVER);
@@ -116,17 +116,17 @@ class OverlappingCommandsTest {
     assertThat(person("resume").text())
         .containsIgnoringWhitespaces("now says \"state\": \"stopped\"");
 
-    person("guest set 100 state=running");
+    person("guest set 100 state=running --no-apply");
     assertThat(person("apply --yes").caller().wrote).containsExactly("start 100");
   }
 
   @Test
   void aHoldDoesNotReturnWithAnEntrysOldValues() {
-    person("guest set 100 state=running");
+    person("guest set 100 state=running --no-apply");
     person("guest shutdown 100", Moment.AFTER_WRITE, YES);
-    person("guest set 100 state=stopped");
+    person("guest set 100 state=stopped --no-apply");
     person("apply --yes");
-    person("guest set 100 state=running");
+    person("guest set 100 state=running --no-apply");
 
     assertThat(person("apply --yes").caller().wrote).containsExactly("start 100");
   }
@@ -134,7 +134,7 @@ class OverlappingCommandsTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
   void resumeFinishesADiskMoveWhereverItWasKilled(int writes) throws IOException {
-    person("guest set 100 storage=local-lvm:8 state=running");
+    person("guest set 100 storage=local-lvm:8 state=running --no-apply");
     assertThat(
             machine
                 .command(
@@ -194,7 +194,7 @@ class OverlappingCommandsTest {
 
   @Test
   void aGuestStaysOnHoldIfItsEntryCannotBeUpdated() throws IOException {
-    person("guest set 100 state=running");
+    person("guest set 100 state=running --no-apply");
     Path manifest = machine.manifests().resolve(MANIFEST);
     String valid = Files.readString(manifest);
     person(
@@ -222,7 +222,7 @@ class OverlappingCommandsTest {
   @Test
   void ownEditsOfVmsAreNotListedAsOtherPeoples() {
     person("import 101");
-    person("guest set 101 options.tags=web");
+    person("guest set 101 options.tags=web --no-apply");
     Ended applied = person("apply --yes");
     assertThat(applied.done()).as(applied.text()).isTrue();
 
@@ -325,7 +325,7 @@ class OverlappingCommandsTest {
 
   @Test
   void resumeKeepsAValueThatWasSetManuallyAfterTheKill() {
-    person("guest set 100 memory=600 cores=2");
+    person("guest set 100 memory=600 cores=2 --no-apply");
     person("apply --yes", Moment.BEFORE_WRITE);
     setManually(100, "memory", "700");
 
@@ -341,7 +341,7 @@ class OverlappingCommandsTest {
 
   @Test
   void resumeEndsARunWhoseOnlyFieldWasSetManually() {
-    person("guest set 100 memory=600");
+    person("guest set 100 memory=600 --no-apply");
     person("apply --yes", Moment.BEFORE_WRITE);
     setManually(100, "memory", "700");
 
@@ -354,10 +354,10 @@ class OverlappingCommandsTest {
 
   @Test
   void anApplyThatWasOvertakenDoesNotUndoALaterEdit() {
-    person("guest set 100 memory=600");
+    person("guest set 100 memory=600 --no-apply");
     Runnable later =
         () -> {
-          person("guest set 100 memory=700");
+          person("guest set 100 memory=700 --no-apply");
           person("apply --yes");
         };
 
@@ -476,7 +476,7 @@ class OverlappingCommandsTest {
         new Typist.Line(
             "",
             () -> {
-              person("guest set 100 memory=700");
+              person("guest set 100 memory=700 --no-apply");
               return "no";
             }));
 
@@ -518,7 +518,7 @@ class OverlappingCommandsTest {
 
   @Test
   void aContainerStartsAfterItsMoveDespiteABackupAndASecondKill() throws IOException {
-    person("guest set 100 storage=local-lvm:8 state=running");
+    person("guest set 100 storage=local-lvm:8 state=running --no-apply");
     person("guest move-disk 100 rootfs ceph", Moment.AFTER_WRITE, YES);
     assertThat(person("guest backup 100 --yes").done()).isTrue();
     assertThat(person("resume --yes", Moment.AFTER_WRITE, YES).caller().killed).isTrue();
