@@ -206,10 +206,19 @@ final class HelpText {
 
   /** Lists the commands of a noun. */
   String group(String noun) {
+    String related =
+        catalogue.entries().stream()
+            .map(entry -> entry.name().split(" ", 2)[0])
+            .filter(other -> other.startsWith(noun + "-"))
+            .distinct()
+            .collect(Collectors.joining(", "));
     return "Usage: pivm "
         + noun
         + " COMMAND [OPTIONS]\n\n"
         + rows(verbs(noun))
+        + (related.isEmpty()
+            ? ""
+            : "\n" + WrappedText.fit("Related nouns: " + related, terminal.width()))
         + "\nHelp and examples: pivm "
         + noun
         + " COMMAND --help\n";

@@ -142,17 +142,17 @@ public final class ChangesCommand implements Command {
                 + (people.contains("") ? "" : ", by " + String.join(", ", people))
                 + ".");
     call.output().line("");
-    TextTable.Builder table = TextTable.of("When", "Who", "What", "ID").noWrap("ID");
+    TextTable.Builder table = TextTable.of("ID", "When", "Who", "What").noWrap("ID");
     if (rows.stream().noneMatch(row -> row.when(dates).contains(" – "))) {
       table.noWrap("When");
     }
     for (TimelineRow row : rows) {
       table.row(
+          row.id(),
           row.when(dates),
-          PrintableText.line(row.who()),
+          row.run() == null ? PrintableText.line(row.who()) : "PIVM",
           PrintableText.line(
-              row.sentence() + (row.failed() ? " (failed)" : "") + undos.noteWithReason(row)),
-          row.id());
+              row.sentence() + (row.failed() ? " (failed)" : "") + undos.noteWithReason(row)));
     }
     call.output().table(table.build());
     if (rows.stream().anyMatch(undos::isOpen)) {

@@ -53,6 +53,7 @@ public final class KeepFlow {
   private boolean incomplete;
   private ChangeSurvey.@Nullable Result survey;
   private KeepScreen screen;
+  private NamedChanges named;
   private ChangeAdoption.@Nullable Result adopted;
 
   KeepFlow(CommandCall call, ClusterManager manager, Request.Reconcile request) {
@@ -61,6 +62,12 @@ public final class KeepFlow {
     this.request = request;
     this.asks = new Prompt(call).present() && !call.parsed().has("--yes");
     this.screen = new KeepScreen(call, List.of(), Set.of());
+    this.named = new NamedChanges(call, List.of());
+  }
+
+  private void use(KeepScreen next) {
+    screen = next;
+    named = new NamedChanges(call, asks ? next.text().byName() : List.of());
   }
 
   static CommandOptions declare(CommandOptions options) {
@@ -119,6 +126,8 @@ public final class KeepFlow {
         return end(ExitCode.UNCONFIRMED);
       }
       write(List.of());
+    } else if (flow.outcome().run() == null && exit != ExitCode.UNCONFIRMED) {
+      named.offer();
     }
     return end(exit);
   }
@@ -140,7 +149,7 @@ public final class KeepFlow {
     PlanningResult planned = manager.plan(request).planned();
     ChangeSurvey.Result found = ChangeSurvey.of(manager, request, planned, withNew);
     survey = found;
-    screen =
+    use(
         new KeepScreen(
             call,
             found.changes().stream()
@@ -154,7 +163,7 @@ public final class KeepFlow {
                         ? one.resolved()
                         : one)
                 .toList(),
-            asks ? KeepScreen.AFTER_QUESTION : Set.of(Treatment.KEEP));
+            asks ? KeepScreen.AFTER_QUESTION : Set.of(Treatment.KEEP)));
     ExitCode exit =
         call.printUnread(
             planned.plan().coverage().completeForApply()
@@ -174,6 +183,8 @@ public final class KeepFlow {
         return ExitCode.UNCONFIRMED;
       }
       write(List.of());
+    } else {
+      named.offer();
     }
     return end(exit);
   }
@@ -207,11 +218,11 @@ public final class KeepFlow {
         asks
             && (prepared.planned().reviewed().runnable().isEmpty()
                 || !prepared.planned().answered());
-    screen =
+    use(
         new KeepScreen(
             call,
             found.changes().stream().map(one -> isChosen(one) ? one.resolved() : one).toList(),
-            asked ? KeepScreen.AFTER_QUESTION : Set.of(Treatment.KEEP));
+            asked ? KeepScreen.AFTER_QUESTION : Set.of(Treatment.KEEP)));
     return call.output().json() ? prepared : prepared.with(screen.edits(prepared.planned()));
   }
 
@@ -280,7 +291,12 @@ public final class KeepFlow {
 
   private boolean confirm() {
     return screen.toWrite().stream().allMatch(this::isChosen)
-        || new Prompt(call).confirmBriefly("Write this to the manifests?");
+        || confirm("Write this to the manifests?");
+  }
+
+  /** Asks a question that a y answers, which may go on with the names of changes to keep. */
+  boolean confirm(String question) {
+    return named.confirm(question);
   }
 
   private PlanningResult write(List<Difference> applied) throws InterruptedException {
@@ -327,7 +343,9 @@ public final class KeepFlow {
               + REVERT
               + ".");
     }
-    return exit == ExitCode.DONE && (screen.hasConflicts() || incomplete)
+    ExitCode imported = declined ? ExitCode.DONE : named.importChosen();
+    return exit == ExitCode.DONE
+            && (screen.hasConflicts() || incomplete || imported != ExitCode.DONE)
         ? ExitCode.PARTLY_DONE
         : exit;
   }

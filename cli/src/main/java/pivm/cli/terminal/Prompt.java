@@ -76,7 +76,8 @@ public final class Prompt {
     return (brief ? "" : "\n") + question + " Type yes: ";
   }
 
-  private boolean confirmed(boolean agreed) {
+  /** Says so if the person has declined. */
+  public boolean confirmed(boolean agreed) {
     if (!agreed) {
       call.printReason("Declined. Nothing was changed.");
     }

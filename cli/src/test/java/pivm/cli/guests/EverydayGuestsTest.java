@@ -192,7 +192,8 @@ class EverydayGuestsTest {
     try (Simulation inRealTime = Simulation.start(Simulation.Options.standard())) {
       InProcess root = InProcess.in(folder).with(InProcess.onNode(inRealTime, folder));
       assertThat(root.run("snapshot", "100", "before", "--yes").exit()).isEqualTo(ExitCode.DONE);
-      assertThat(root.run("changes").out()).contains("snapshot taken", "PIVM, run");
+      assertThat(root.run("changes").out())
+          .containsPattern("(?m)^[0-9a-f]{4} .* PIVM .*snapshot taken");
     }
   }
 

@@ -230,6 +230,48 @@ class KeepFlowTest {
   }
 
   @Test
+  void theNamesInAnAnswerKeepWhatIsOnlyImportedByName() throws IOException {
+    String job = "backup-0a1b2c3d-4e5f";
+    proxmox("POST /cluster/backup id " + job + " vmid 101,102 storage local schedule 2099-01-01");
+    done("import backup-jobs");
+    done("guest set vpn cores=2");
+    proxmox("PUT /cluster/backup/" + job + " vmid 102");
+    proxmox("POST /nodes/pve-1/qemu vmid 130 name photos args -no-hpet");
+    simulation.cluster().addRawLine(101, "lxc.cgroup2.devices.allow: c 10:200 rwm");
+
+    assertThat(
+            typed(
+                ExitCode.DONE,
+                "apply",
+                new Typist.Line("", "y fotos"),
+                new Typist.Line("", "y photos backup-0a1b2c3d")))
+        .contains("(args: -no-hpet)", "\"y 101 130 backup-0a1b2c3d\"", "fotos is none of these");
+    assertThat(text(ResourceKinds.GUESTS)).contains("-no-hpet").doesNotContain("10:200");
+    assertThat(text(ResourceKinds.BACKUP_JOBS)).doesNotContain("101");
+
+    typed(ExitCode.DONE, "import", yes(), yes());
+    typed(ExitCode.DONE, "apply", new Typist.Line("", "no thanks"));
+    assertThat(text(ResourceKinds.GUESTS)).doesNotContain("10:200");
+
+    typed(ExitCode.DONE, "import", new Typist.Line("", "101"));
+    assertThat(text(ResourceKinds.GUESTS)).contains("10:200");
+    assertSettled();
+  }
+
+  @Test
+  void aJobThatHasLostAPurgedGuestIsNotWeakerWhenItsVmidIsReused() throws IOException {
+    proxmox("POST /cluster/backup id nightly vmid 101,102 storage local schedule 2099-01-01");
+    done("import backup-jobs");
+    proxmox("DELETE " + WIKI + " force 1 purge 1");
+    proxmox("POST /nodes/pve-1/qemu vmid 101 name photos");
+
+    assertThat(typed(ExitCode.DONE, "import", yes())).doesNotContain("weaken");
+
+    assertThat(text(ResourceKinds.BACKUP_JOBS)).doesNotContain("101");
+    assertSettled();
+  }
+
+  @Test
   void theFirstPermissionIsReportedUntilItIsImported() throws IOException {
     proxmox("POST /access/users userid eva@pve");
     done("import users");

@@ -1,9 +1,13 @@
 package pivm.engine.memory;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -12,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.memory.ManifestParts.Part;
+import pivm.engine.model.inventory.RandomId;
 import pivm.engine.text.JsonParts;
 import pivm.engine.text.JsonTree;
 import pivm.proxmox.config.RedactedValue;
@@ -21,18 +26,52 @@ public final class CommitMessage {
   private static final int LONGEST_SUBJECT = 72;
   private static final int LONGEST_VALUE = 100;
   private static final int MOST_LINES = 100;
+  private static final int MOST_IN_SUBJECT = 8;
+  private static final List<String> NAMES = List.of("hostname", "name");
 
   private final ManifestParts parts = new ManifestParts();
   private final Map<String, String> from;
   private final Map<String, String> to;
   private final FieldSet inCluster;
 
-  /** The texts before and after changes in Proxmox were written to them. */
-  public record Adoption(Map<String, String> before, Map<String, String> after) {}
+  /**
+   * The texts before and after changes in Proxmox were written to them.
+   *
+   * @param replaced the VMIDs whose entries now describe other guests
+   */
+  public record Adoption(
+      Map<String, String> before, Map<String, String> after, Set<Integer> replaced) {}
 
-  private record Line(String verb, String name, String fields) {
+  /** In the order in which a subject names them. */
+  private enum Verb {
+    REMOVE,
+    ADD,
+    RENAME,
+    CHANGE;
+
+    String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * @param fields each with its name as the first word
+   */
+  private record Line(Verb verb, String name, List<String> fields) {
     String object() {
-      return fields.isEmpty() ? name : name + ": " + fields;
+      return with(fields.stream());
+    }
+
+    String withoutValues() {
+      return with(fields.stream().map(one -> one.split(" ", 2)[0]));
+    }
+
+    private String with(Stream<String> details) {
+      return fields.isEmpty() ? name : name + ": " + details.collect(Collectors.joining(", "));
+    }
+
+    String withoutVmid() {
+      return name.replaceFirst(" \\([\\d-]+\\)$", "");
     }
   }
 
@@ -59,8 +98,10 @@ public final class CommitMessage {
             .toList();
     Predicate<Part> adopted =
         part -> adoptions.stream().anyMatch(one -> parts.differs(part, one.before(), one.after()));
-    List<Line> applied = lines(changed.stream().filter(adopted.negate()));
-    List<Line> kept = lines(changed.stream().filter(adopted));
+    Set<Integer> replaced =
+        adoptions.stream().flatMap(one -> one.replaced().stream()).collect(Collectors.toSet());
+    List<Line> applied = lines(changed.stream().filter(adopted.negate()), Set.of());
+    List<Line> kept = lines(changed.stream().filter(adopted), replaced);
     return (first ? "Add the manifests" : subject(applied, kept))
         + "\n"
         + section("Applied", applied)
@@ -72,14 +113,17 @@ public final class CommitMessage {
     if (applied.isEmpty() && kept.isEmpty()) {
       return "Update the folder's settings and files";
     }
+    List<Function<List<Line>, String>> details = new ArrayList<>();
+    Stream.<Function<Line, String>>of(Line::object, Line::withoutValues, Line::name)
+        .forEach(words -> details.add(lines -> byVerb(lines, words)));
+    for (int most = MOST_IN_SUBJECT; most > 0; most--) {
+      int named = most;
+      details.add(lines ->
+          byVerb(lines.subList(0, Math.min(named, lines.size())), Line::withoutVmid)
+              + (lines.size() > named ? ", and " + (lines.size() - named) + " more" : ""));
+    }
     String subject = "";
-    for (Function<List<Line>, String> detail :
-        List.<Function<List<Line>, String>>of(
-            lines -> byVerb(lines, Line::object),
-            lines -> byVerb(lines, Line::name),
-            lines ->
-                byVerb(lines.subList(0, 1), Line::name)
-                    + (lines.size() > 1 ? ", and " + (lines.size() - 1) + " more" : ""))) {
+    for (Function<List<Line>, String> detail : details) {
       subject =
           (applied.isEmpty() ? "" : detail.apply(applied))
               + (kept.isEmpty()
@@ -89,7 +133,11 @@ public final class CommitMessage {
         break;
       }
     }
-    return Character.toUpperCase(subject.charAt(0)) + subject.substring(1);
+    return capitalized(subject);
+  }
+
+  private static String capitalized(String text) {
+    return Character.toUpperCase(text.charAt(0)) + text.substring(1);
   }
 
   private static String byVerb(List<Line> lines, Function<Line, String> words) {
@@ -101,7 +149,7 @@ public final class CommitMessage {
                 Collectors.mapping(words, Collectors.joining(", "))))
         .entrySet()
         .stream()
-        .map(one -> one.getKey().toLowerCase(Locale.ROOT) + " " + one.getValue())
+        .map(one -> one.getKey().word() + " " + one.getValue())
         .collect(Collectors.joining("; "));
   }
 
@@ -113,7 +161,7 @@ public final class CommitMessage {
             + ":\n"
             + lines.stream()
                 .limit(MOST_LINES)
-                .map(one -> "- " + one.verb() + " " + one.object() + "\n")
+                .map(one -> "- " + capitalized(one.verb().word()) + " " + one.object() + "\n")
                 .collect(Collectors.joining())
             + (lines.size() > MOST_LINES ? "- and " + (lines.size() - MOST_LINES) + " more\n" : "");
   }
@@ -122,41 +170,53 @@ public final class CommitMessage {
     return parts.entry(part, parts.has(to, part) ? to : from);
   }
 
-  private List<Line> lines(Stream<Part> changed) {
+  private List<Line> lines(Stream<Part> changed, Set<Integer> replaced) {
     return changed
         .collect(Collectors.groupingBy(this::entry, LinkedHashMap::new, Collectors.toList()))
         .entrySet()
         .stream()
-        .map(one -> line(one.getKey(), one.getValue()))
+        .sorted(Comparator.comparing(one -> !one.getKey().isGuestEntry()))
+        .flatMap(one ->
+            one.getKey().isGuestEntry() && !Collections.disjoint(one.getKey().vmids(), replaced)
+                ? Stream.of(
+                    new Line(Verb.REMOVE, name(one.getKey()), List.of()),
+                    new Line(Verb.ADD, guest(one.getKey(), to, from), List.of()))
+                : Stream.of(line(one.getKey(), one.getValue())))
+        .sorted(Comparator.comparing(Line::verb))
         .toList();
   }
 
   private Line line(Part entry, List<Part> fields) {
     if (!parts.has(to, entry) || value(to, entry.child("state")).equals("absent")) {
-      return new Line("Remove", name(entry), "");
+      return new Line(Verb.REMOVE, name(entry), List.of());
     }
     if (!parts.has(from, entry) && !entry.path().isEmpty()) {
       // The first edit of an existing object gives it its entry.
       FieldSet own = inCluster.only(one -> one.id().equals(entry.path().getLast()));
       return own.isEmpty() || own.any(FieldSet.Field::isWhole)
-          ? new Line("Add", name(entry), "")
+          ? new Line(Verb.ADD, name(entry), List.of())
           : new Line(
-              "Change",
+              Verb.CHANGE,
               name(entry),
               own.fields().stream()
                   .map(one ->
                       parts.has(to, entry.child(one.path()))
                           ? field(entry, entry.child(one.path()))
                           : one.path())
-                  .collect(Collectors.joining(", ")));
+                  .toList());
     }
+    String was = entry.isGuestEntry() ? guestName(entry, from) : "";
+    boolean renamed =
+        !was.isEmpty()
+            && !guestName(entry, to).isEmpty()
+            && fields.stream().anyMatch(one -> NAMES.contains(one.path().getLast()));
     return new Line(
-        "Change",
-        name(entry),
+        renamed ? Verb.RENAME : Verb.CHANGE,
+        renamed ? was + " to " + guest(entry, to, from) : name(entry),
         fields.stream()
-            .filter(one -> !one.equals(entry))
+            .filter(one -> !one.equals(entry) && !(renamed && NAMES.contains(one.path().getLast())))
             .map(one -> field(entry, one))
-            .collect(Collectors.joining(", ")));
+            .toList());
   }
 
   private String field(Part entry, Part field) {
@@ -192,15 +252,22 @@ public final class CommitMessage {
     };
   }
 
+  private String guestName(Part entry, Map<String, String> texts) {
+    return NAMES.stream()
+        .map(key -> value(texts, entry.child(key)))
+        .filter(name -> !name.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  private String guest(Part entry, Map<String, String> texts, Map<String, String> otherwise) {
+    String name = guestName(entry, guestName(entry, texts).isEmpty() ? otherwise : texts);
+    return name.isEmpty() ? "guest " + entry.words() : name + " (" + entry.words() + ")";
+  }
+
   private String name(Part entry) {
     if (entry.isGuestEntry()) {
-      return Stream.of(from, to)
-          .flatMap(
-              texts -> Stream.of("hostname", "name").map(key -> value(texts, entry.child(key))))
-          .filter(name -> !name.isEmpty())
-          .map(name -> name + " (" + entry.words() + ")")
-          .findFirst()
-          .orElse("guest " + entry.words());
+      return guest(entry, from, to);
     }
     String file =
         ResourceKinds.ALL.stream()
@@ -211,7 +278,7 @@ public final class CommitMessage {
     return oneLine(
         entry.path().isEmpty()
             ? file
-            : entry.path().getLast()
+            : RandomId.shortened(entry.path().getLast())
                 + " in "
                 + (entry.path().size() > 1
                     ? String.join(" ", entry.path().subList(0, entry.path().size() - 1))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class AppliedTextsTest {
           memory password            | none      | true  | memory              | Change wiki (101): memory 256 → 512
           memory passwordInNotes     | none      | true  | memory              | Change wiki (101): memory 256 → 512
           memory newProfile newGuest | 103.*     | false | memory              | Change wiki (101): memory 256 → 512
-          cores newProfile newGuest  | 101.cores | false | newProfile newGuest | Add big in profiles, db (103)
+          cores newProfile newGuest  | 101.cores | false | newProfile newGuest | Add db (103), big in profiles
           """)
   void onlyWhatIsInEffectIsCommitted(
       String edits, String waiting, boolean all, String expected, String subject) {
@@ -108,13 +109,13 @@ class AppliedTextsTest {
 
   @Test
   void theMessageTellsEditsFromChangesInProxmox() {
-    var adoption = new CommitMessage.Adoption(with("cores"), with("cores memory"));
+    var adoption = new CommitMessage.Adoption(with("cores"), with("cores memory"), Set.of());
     assertThat(
             new CommitMessage(with(""), adoption.after(), FieldSet.NONE)
                 .text(false, List.of(adoption), List.of("1a2b")))
         .isEqualTo(
             """
-            Change wiki (101); from Proxmox: change wiki (101)
+            Change wiki (101): cores; from Proxmox: change wiki (101): memory
 
             Applied:
             - Change wiki (101): cores 1 → 2
@@ -124,6 +125,27 @@ class AppliedTextsTest {
 
             PIVM-Run: 1a2b
             """);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true  | From Proxmox: remove wiki (101); add blog (101)
+          false | From Proxmox: rename wiki to blog (101): cores 1 → 2
+          """)
+  void theMessageTellsASuccessorFromARename(boolean replaced, String subject) {
+    Map<String, String> after =
+        Map.of(
+            GuestTextJudge.FILE,
+            String.valueOf(with("cores").get(GuestTextJudge.FILE)).replace("wiki", "blog"));
+    var adoption = new CommitMessage.Adoption(with(""), after, replaced ? Set.of(101) : Set.of());
+
+    assertThat(
+            new CommitMessage(with(""), after, FieldSet.NONE)
+                .text(false, List.of(adoption), List.of()))
+        .startsWith(subject + "\n");
   }
 
   private static Map<String, String> with(String edits) {
@@ -142,6 +164,7 @@ class AppliedTextsTest {
           """
           access      | {"users": [%s]}                                   | ''  | {"id": "sam@pve"} | Add sam@pve in users
           backup-jobs | {"backup_jobs": [{"id": "nightly", "vmid": [%s]}]} | 100 | 100, 108          | Change nightly in backup jobs: vmid +108
+          backup-jobs | {"backup_jobs": [%s]}                             | ''  | {"id": "1e47703e-aa25-498f-9187-1dc3459b3df0"} | Add 1e47703e in backup jobs
           permissions | {"permissions": [%s]}                             | ''  | {"path": "/", "user": "sam@pve"} | Change permissions: path=/ user=sam@pve
           """)
   void theMessageNamesOtherKinds(String name, String text, String was, String now, String subject) {

@@ -176,7 +176,14 @@ public record KeepRules(
     }
     return unless(
         change.isDeleted() ? change.with(Treatment.OFFER, "") : change,
-        SensitiveChanges.ofObject(change, values, seen, now));
+        SensitiveChanges.ofObject(change, values, vmid -> mayNeedBackups(change, vmid), now));
+  }
+
+  /** A purge takes a guest out of its jobs, which were never meant for the next with its VMID. */
+  private boolean mayNeedBackups(ProxmoxChange change, int vmid) {
+    GuestMatch match = guests.of(vmid);
+    boolean left = change.key().equals("vmid") && match != null && match.fate() == Fate.REPLACED;
+    return !left && (seen.guest(vmid) != null || !seen.wouldShow(vmid));
   }
 
   /** Proxmox deletes a guest's permissions with it. */

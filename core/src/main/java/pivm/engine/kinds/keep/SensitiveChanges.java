@@ -3,13 +3,17 @@ package pivm.engine.kinds.keep;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -22,7 +26,6 @@ import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.model.backup.Retention;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.GuestDisk;
-import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DeclaredFirewall;
@@ -36,6 +39,7 @@ import pivm.engine.text.calendar.ProxmoxSchedule;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.config.WordList;
 
 /**
@@ -130,7 +134,9 @@ public final class SensitiveChanges {
     }
     GuestConfig config = guest.config();
     String value = config == null ? null : config.next(key);
-    if (value == null) {
+    if (value == null
+        || difference.field().matches("mp\\d+\\.mp")
+        || (difference.field().matches("mp\\d+\\.ro") && value.matches(".*,ro=1(,.*)?"))) {
       return null;
     }
     return difference.field().endsWith(".backup")
@@ -141,10 +147,28 @@ public final class SensitiveChanges {
 
   /** Judges a guest without an entry. Its notes don't count, since its entry goes without them. */
   public static @Nullable String ofNewGuest(GuestType type, GuestConfig config) {
-    return config.nextValues().entrySet().stream()
-        .flatMap(one -> Stream.ofNullable(ofSetting(type, one.getKey(), one.getValue())))
-        .findFirst()
-        .orElse(null);
+    // Its row shows no settings, and a person is to judge these.
+    Map<String, List<String>> found = new LinkedHashMap<>();
+    config
+        .nextValues()
+        .forEach((key, value) -> {
+          String concern = ofSetting(type, key, value);
+          if (concern != null) {
+            found.computeIfAbsent(concern, _ -> new ArrayList<>()).add(shown(key, value));
+          }
+        });
+    return found.isEmpty()
+        ? null
+        : found.entrySet().stream()
+            .map(one -> one.getKey() + " (" + String.join("; ", one.getValue()) + ")")
+            .collect(Collectors.joining(", and "));
+  }
+
+  private static String shown(String key, String value) {
+    String redacted = RedactedValue.of(key, value);
+    return key.equals(GuestConfig.RAW)
+        ? String.join("; ", RawLines.own(redacted))
+        : key + ": " + redacted;
   }
 
   private static @Nullable String ofSetting(GuestType type, String key, String value) {
@@ -164,9 +188,10 @@ public final class SensitiveChanges {
    * Judges any other object.
    *
    * @param values the object's values in Proxmox, or the declared ones if it was deleted
+   * @param mayExist true for a VMID whose guest may still need its backups
    */
   public static @Nullable String ofObject(
-      ProxmoxChange change, Map<String, String> values, Inventory seen, Instant now) {
+      ProxmoxChange change, Map<String, String> values, IntPredicate mayExist, Instant now) {
     ClusterCollection row = ClusterCollections.find(change.address().kind());
     String key = change.key();
     if (row == null) {
@@ -192,13 +217,13 @@ public final class SensitiveChanges {
     if (row.equals(BackupRows.BACKUP_JOBS)) {
       return key.equals("script") || (change.isNew() && values.containsKey("script"))
           ? HOOK
-          : !change.isNew() && weakensJob(change, values, seen, now) ? BACKUPS : null;
+          : !change.isNew() && weakensJob(change, values, mayExist, now) ? BACKUPS : null;
     }
     return row.equals(StorageRows.STORAGES) && weakensStorage(change, values) ? BACKUPS : null;
   }
 
   private static boolean weakensJob(
-      ProxmoxChange change, Map<String, String> values, Inventory seen, Instant now) {
+      ProxmoxChange change, Map<String, String> values, IntPredicate mayExist, Instant now) {
     String declared = change.difference().declared();
     String actual = values.get(change.key());
     return switch (change.key()) {
@@ -208,9 +233,10 @@ public final class SensitiveChanges {
       case "all", "repeat-missed", "protected" -> !BooleanText.isOn(actual);
       case "vmid" ->
           !takesAll(values)
-              && namesGuest(change, seen, word -> !CollectionField.words(actual).contains(word));
+              && namesGuest(
+                  change, mayExist, word -> !CollectionField.words(actual).contains(word));
       case "exclude" ->
-          namesGuest(change, seen, word -> CollectionField.words(actual).contains(word));
+          namesGuest(change, mayExist, word -> CollectionField.words(actual).contains(word));
       case "pool" -> !takesAll(values);
       case "node", "exclude-path" -> actual != null;
       case "schedule" -> isRarer(declared, actual, now);
@@ -223,7 +249,8 @@ public final class SensitiveChanges {
   }
 
   /** True if one of the changed members passes a test, and may still exist. */
-  private static boolean namesGuest(ProxmoxChange change, Inventory seen, Predicate<String> test) {
+  private static boolean namesGuest(
+      ProxmoxChange change, IntPredicate mayExist, Predicate<String> test) {
     Difference difference = change.difference();
     return difference.paths().stream()
         .flatMap(path ->
@@ -232,8 +259,8 @@ public final class SensitiveChanges {
                 : Stream.of(difference.declared(), difference.actual())
                     .flatMap(list -> CollectionField.words(list).stream()))
         .filter(test.and(word -> word.matches("\\d{1,9}")))
-        .map(Integer::valueOf)
-        .anyMatch(vmid -> seen.guest(vmid) != null || !seen.wouldShow(vmid));
+        .mapToInt(Integer::parseInt)
+        .anyMatch(mayExist);
   }
 
   private static boolean weakensStorage(ProxmoxChange change, Map<String, String> values) {

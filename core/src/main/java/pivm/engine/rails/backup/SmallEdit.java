@@ -147,6 +147,6 @@ public final class SmallEdit {
     }
     return isAccepted()
         ? ". Its manifest says snapshot: disks-only" + Question.ONLY_BY_PERSON
-        : ". With \"snapshot\": \"disks-only\" in its entry, this change doesn't need a backup";
+        : ". To skip it for such changes: pivm guest set " + entry.vmid() + " snapshot=disks-only";
   }
 }

@@ -173,10 +173,14 @@ public record KeptText(
     return change.isDeleted() && change.address().isGuest();
   }
 
+  /** Returns the changes that an import by name would keep. */
+  public List<ProxmoxChange> byName() {
+    return changes.stream().filter(one -> isLeft(one) && !isDeletedGuest(one)).toList();
+  }
+
   private String advice() {
     String names =
-        changes.stream()
-            .filter(one -> isLeft(one) && !isDeletedGuest(one))
+        byName().stream()
             .map(one -> NodeCommand.quoted(one.name()))
             .distinct()
             .collect(Collectors.joining(" "));

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kinds.guest.PlanningWorld;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Notes;
 import pivm.engine.model.plan.Difference;
 import pivm.engine.model.plan.FieldSelection;
@@ -51,8 +53,6 @@ final class SensitiveChangesTest {
       @Nullable String declared,
       @Nullable String actual,
       boolean byName) {
-    PlanningWorld world = PlanningWorld.standard();
-    world.runningContainer(210, "hostname: wiki");
     String key = FieldSelection.key(path);
     var change =
         ProxmoxChange.of(
@@ -70,10 +70,32 @@ final class SensitiveChangesTest {
         SensitiveChanges.ofObject(
             change,
             actual == null ? Map.of() : Map.of(key, actual),
-            world.inventory(),
+            vmid -> vmid == 210,
             Instant.parse("2027-01-03T12:00:00Z"));
 
     assertThat(reason != null).isEqualTo(byName);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          mp0.ro     | /srv/media,mp=/media,ro=1 | false
+          mp0.ro     | /srv/media,mp=/media      | true
+          mp0.mp     | /srv/media,mp=/films      | false
+          mp0.volume | /etc,mp=/media            | true
+          mp0        | /srv/media,mp=/media,ro=1 | true
+          """)
+  void aBindMountIsOnlyKeptByNameIfItGivesMoreAccess(String field, String value, boolean byName) {
+    PlanningWorld world = PlanningWorld.standard();
+    world.runningContainer(210, "hostname: wiki\nmp0: " + value);
+    ObservedGuest guest = Objects.requireNonNull(world.inventory().guest(210));
+    var difference =
+        new Difference(guest.asSubject(), field, "new", "old", Side.PROXMOX, true, List.of(field));
+
+    assertThat(SensitiveChanges.ofGuest(ProxmoxChange.of(difference, "210"), guest) != null)
+        .isEqualTo(byName);
   }
 
   @ParameterizedTest

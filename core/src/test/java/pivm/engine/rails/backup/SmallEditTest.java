@@ -59,7 +59,7 @@ class SmallEditTest {
   void whoHasABackupMadeReadsHowToDoWithout() {
     world.entry(210, DesiredGuest.Restart.NEVER, false);
     assertThat(said(world.configure(210, "memory=1024").review(), Rail.SNAPSHOT, "210/configure"))
-        .contains("210 is backed up to local first", "\"snapshot\": \"disks-only\"");
+        .contains("210 is backed up to local first", "pivm guest set 210 snapshot=disks-only");
   }
 
   @Test

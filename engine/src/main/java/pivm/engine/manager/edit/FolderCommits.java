@@ -111,13 +111,21 @@ public final class FolderCommits {
   /** Runs an edit that writes changes in Proxmox to the manifests. */
   public <T extends @Nullable Object> T adopting(ManifestEditLock.Edit<T> write)
       throws IOException {
+    return adopting(Set.of(), write);
+  }
+
+  /**
+   * @param replaced the VMIDs whose entries go to other guests
+   */
+  public <T extends @Nullable Object> T adopting(
+      Set<Integer> replaced, ManifestEditLock.Edit<T> write) throws IOException {
     base.watch();
     Map<String, String> before = texts();
     T result = write.run();
     Map<String, String> after = texts();
     if (before != null && after != null) {
       untouched = untouched == null ? before : untouched;
-      adoptions.add(new CommitMessage.Adoption(before, after));
+      adoptions.add(new CommitMessage.Adoption(before, after, replaced));
     }
     return result;
   }

@@ -125,6 +125,11 @@ public record ChangeAdoption(ClusterManager manager, Request.Reconcile request) 
   private @Nullable String tryToWrite(List<ProxmoxChange> changes, ChangeSurvey.Result survey) {
     Workspace workspace = manager.workspace();
     DesiredState entries = manager.declared().guests();
+    Set<Integer> replaced =
+        changes.stream()
+            .filter(one -> one.isNew() && entries.guest(one.address().vmid()) != null)
+            .map(one -> one.address().vmid())
+            .collect(Collectors.toSet());
     ManifestTexts written;
     try {
       List<ManifestChange> edits =
@@ -132,20 +137,22 @@ public record ChangeAdoption(ClusterManager manager, Request.Reconcile request) 
       written =
           manager
               .commits()
-              .adopting(() ->
-                  ManifestEditLock.withLock(
-                      workspace,
-                      () -> {
-                        ManifestTexts texts =
-                            new ManifestTexts(workspace, _ -> survey.inventory())
-                                .apply(edits)
-                                .requireNoNewErrors();
-                        if (!new DeclaredResources(workspace).isSameAs(manager.declared())) {
-                          throw new IOException("a manifest has just been edited");
-                        }
-                        texts.write();
-                        return texts;
-                      }));
+              .adopting(
+                  replaced,
+                  () ->
+                      ManifestEditLock.withLock(
+                          workspace,
+                          () -> {
+                            ManifestTexts texts =
+                                new ManifestTexts(workspace, _ -> survey.inventory())
+                                    .apply(edits)
+                                    .requireNoNewErrors();
+                            if (!new DeclaredResources(workspace).isSameAs(manager.declared())) {
+                              throw new IOException("a manifest has just been edited");
+                            }
+                            texts.write();
+                            return texts;
+                          }));
     } catch (IOException | UncheckedIOException | PivmException | ProxmoxException failed) {
       return PrintableText.ended(
           String.valueOf(failed.getMessage())

@@ -121,6 +121,11 @@ public record TimelineRow(
   public String what(boolean freeText) {
     if (observed == null) {
       ActivityEntry entry = Objects.requireNonNull(logged);
+      if (run != null
+          && entry.isTask("imgdel")
+          && run.steps().stream().anyMatch(step -> step.id().is(Operation.RemoveBackup.class))) {
+        return "PIVM's earlier safety backup deleted";
+      }
       return ofRun.isEmpty()
           ? entry.description()
           : (entry.type() == ActivityType.ROLLED_BACK ? entry.description() + ": " : "")
