@@ -15,6 +15,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.ChangeSummary;
 import pivm.engine.model.plan.Coverage;
@@ -148,7 +149,7 @@ record GuestTools(ToolContext context) {
     for (Change change : context.report().changes()) {
       if (Objects.equals(change.vmid(), guest.vmid())) {
         for (FieldChange field : change.fields()) {
-          if (field.effect() != ChangeEffect.PENDING) {
+          if (field.effect() != ChangeEffect.PENDING || change.action() != ChangeAction.PENDING) {
             Side side = context.report().coverage().comparison().side(change, field);
             lines.add(
                 ToolPlanText.field(field, " now, git says ")

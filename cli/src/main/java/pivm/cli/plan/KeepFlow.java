@@ -33,6 +33,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
+import pivm.engine.workspace.Checkout;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -67,7 +68,7 @@ public final class KeepFlow {
 
   private void use(KeepScreen next) {
     screen = next;
-    named = new NamedChanges(call, asks ? next.text().byName() : List.of());
+    named = new NamedChanges(call, asks ? next.byName() : List.of());
   }
 
   static CommandOptions declare(CommandOptions options) {
@@ -148,6 +149,10 @@ public final class KeepFlow {
   private @Nullable ExitCode catchUp(boolean withNew) throws InterruptedException {
     PlanningResult planned = manager.plan(request).planned();
     ChangeSurvey.Result found = ChangeSurvey.of(manager, request, planned, withNew);
+    boolean takesUnknown =
+        asks
+            && found.changes().stream().anyMatch(one -> one.difference().side() == Side.UNKNOWN)
+            && !new Checkout(manager.workspace()).hasUncommittedEdits();
     survey = found;
     use(
         new KeepScreen(
@@ -157,9 +162,9 @@ public final class KeepFlow {
                     withNew
                         || !one.address().isGuest()
                         || planned.desired().guest(one.address().vmid()) != null)
-                // Whoever imports takes Proxmox's side, unless that would lose a known edit.
+                // Whoever imports takes Proxmox's side, unless that may lose an edit.
                 .map(one ->
-                    asks && one.difference().side() == Side.UNKNOWN && !one.isDeleted()
+                    takesUnknown && one.difference().side() == Side.UNKNOWN && !one.isDeleted()
                         ? one.resolved()
                         : one)
                 .toList(),

@@ -55,6 +55,16 @@ record KeepScreen(CommandCall call, List<ProxmoxChange> changes, Set<Treatment> 
     return changes.stream().filter(this::writes).toList();
   }
 
+  /** Returns what an import by name would keep, unless that would also decide a conflict. */
+  List<ProxmoxChange> byName() {
+    Set<Address> undecided =
+        changes.stream()
+            .filter(ProxmoxChange::isConflict)
+            .map(ProxmoxChange::address)
+            .collect(Collectors.toSet());
+    return text().byName().stream().filter(one -> !undecided.contains(one.address())).toList();
+  }
+
   boolean hasConflicts() {
     return changes.stream().anyMatch(ProxmoxChange::isConflict);
   }

@@ -36,10 +36,11 @@ final class NamedChanges {
     if (waiting.isEmpty()) {
       return prompt.confirmBriefly(question);
     }
-    return prompt.confirmed(
-        agrees(
-            "\nAnswer \"y " + suggestion() + "\" to keep " + those() + " too.\n",
-            question + " [y/N] "));
+    String hint = "Answer \"y " + suggestion() + "\" to keep " + those() + " too.\n";
+    String line = question + " [y/N] ";
+    boolean yes = agrees("\n" + hint, line);
+    // A name alone doesn't approve the rest.
+    return prompt.confirmed(yes || (!chosen.isEmpty() && agrees("", line)));
   }
 
   /** Asks for the names alone, if there was no other question. */
@@ -65,6 +66,7 @@ final class NamedChanges {
     return PrintableText.line(named(word).size() == 1 ? word : change.name());
   }
 
+  /** Notes the names in the answer, and returns whether it begins with a yes. */
   private boolean agrees(String introduction, String question) {
     asked = true;
     String typed = new Prompt(call).answer(introduction + question);
@@ -74,7 +76,7 @@ final class NamedChanges {
     String unknown = names.stream().filter(one -> named(one).size() != 1).findFirst().orElse(null);
     if (unknown == null) {
       names.forEach(one -> chosen.addAll(named(one)));
-      return !words.isEmpty();
+      return yes;
     }
     // Without a y or a known name, it is some way to say no.
     return (yes || !unknown.equals(names.getFirst()))

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
@@ -52,6 +53,10 @@ public final class CommandCall {
   private final ParsedArguments parsed;
   private final Format format;
   private final Workspace workspace;
+
+  /** A command may read the manifests several times, and says each of their warnings once. */
+  private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+
   private @Nullable BufferedReader input;
   private final @Nullable Consumer<TextTable> tables;
 
@@ -93,7 +98,9 @@ public final class CommandCall {
   private void printRemark(String remark) {
     if (remark.startsWith(Workspace.ERROR)) {
       printReason(remark);
-    } else {
+    } else if (!remark.startsWith("warning: ")
+        || SERVICES.contains(parsed.command())
+        || warnings.add(remark)) {
       printProgress(remark);
     }
   }

@@ -267,6 +267,40 @@ class ChangesTest {
   }
 
   @Test
+  void aTroubleNamesTheChangeThatItPointsTo() {
+    scene.prepare("qm stop 100", "qm set 100 --net0 virtio,bridge=vmbr9");
+    observed("");
+    scene.prepare("qm set 100 --cores 2");
+    observed("");
+    scene.prepare("qm set 100 --tags games");
+
+    assertThat(pivm("health")).containsPattern("(?s)no bridge vmbr9.*Changed before: [^(]*vmbr9");
+  }
+
+  @Test
+  void aTroubleNamesTheRemovalOfItsBridge() {
+    scene.prepare(
+        "pvesh create /nodes/pve-1/network --iface vmbr7 --type bridge --autostart 1",
+        "pvesh set /nodes/pve-1/network",
+        "qm stop 100",
+        "qm set 100 --net0 virtio,bridge=vmbr7");
+    observed("");
+    scene.prepare("pvesh delete /nodes/pve-1/network/vmbr7", "pvesh set /nodes/pve-1/network");
+
+    assertThat(pivm("health")).containsPattern("(?s)Changed before: [^(]*vmbr7[^(]*removed");
+  }
+
+  @Test
+  void theNotesInProxmoxsLogAreNotShown() {
+    scene.prepare(
+        "qm set 100 --description 'login is hunter2'", "qm set 100 --description hunter5");
+
+    assertThat(pivm("changes") + pivm("changes --json"))
+        .contains("description")
+        .doesNotContain("hunter");
+  }
+
+  @Test
   void aNodesFilesAndItsApiAgreeAndAnIdleTimerReadsNoMore() {
     scene.prepare(
         "pct set 101 --description 'one two' --tags b,a",

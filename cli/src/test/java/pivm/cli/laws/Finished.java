@@ -70,7 +70,7 @@ final class Finished {
   static boolean saysWhatItLeft(ExitCode exit, String text) {
     return exit == ExitCode.PARTLY_DONE
         && (Words.says(text, "Left out: the (nodes' )?network")
-            || text.matches("(?s).*after a reboot.*for a restart\\. Nothing else.*")
+            || text.matches("(?s).*(after|waits for) a reboot.*for a restart\\. Nothing else.*")
             || text.matches("(?s).*for a restart\\.\\s+waits [^\\n]*It waits for a reboot.*"));
   }
 

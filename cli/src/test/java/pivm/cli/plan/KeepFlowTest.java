@@ -249,6 +249,10 @@ class KeepFlowTest {
     assertThat(text(ResourceKinds.GUESTS)).contains("-no-hpet").doesNotContain("10:200");
     assertThat(text(ResourceKinds.BACKUP_JOBS)).doesNotContain("101");
 
+    done("guest set vpn cores=3");
+    typed(ExitCode.UNCONFIRMED, "apply", new Typist.Line("", "wiki"), new Typist.Line("", "n"));
+    assertThat(done("plan")).contains("cores 2 → 3");
+    done("guest set vpn cores=2");
     typed(ExitCode.DONE, "import", yes(), yes());
     typed(ExitCode.DONE, "apply", new Typist.Line("", "no thanks"));
     assertThat(text(ResourceKinds.GUESTS)).doesNotContain("10:200");

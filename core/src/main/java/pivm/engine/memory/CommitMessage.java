@@ -95,6 +95,7 @@ public final class CommitMessage {
                 from.containsKey(part.file())
                     || (!part.path().contains("$schema")
                         && !(first && entry(part).path().isEmpty())))
+            .filter(part -> !isOnlyReformatted(part))
             .toList();
     Predicate<Part> adopted =
         part -> adoptions.stream().anyMatch(one -> parts.differs(part, one.before(), one.after()));
@@ -107,6 +108,14 @@ public final class CommitMessage {
         + section("Applied", applied)
         + section("From Proxmox", kept)
         + (runs.isEmpty() ? "" : "\nPIVM-Run: " + String.join(", ", runs) + "\n");
+  }
+
+  private boolean isOnlyReformatted(Part part) {
+    JsonTree was = tree(from, part);
+    JsonTree now = tree(to, part);
+    return (was instanceof JsonTree.Obj || was instanceof JsonTree.Arr)
+        && now != null
+        && items(was).equals(items(now));
   }
 
   private static String subject(List<Line> applied, List<Line> kept) {

@@ -108,6 +108,20 @@ class AppliedTextsTest {
   }
 
   @Test
+  void theMessageLeavesOutWhatWasOnlyReformatted() {
+    String file = "cluster/backup-jobs.json";
+    String text = "{\"backup_jobs\": [{\"id\": \"a\", \"vmid\": [1,%s2], \"mode\": \"%s\"}]}";
+    assertThat(
+            new CommitMessage(
+                    Map.of(file, text.formatted("", "stop")),
+                    Map.of(file, text.formatted("\n", "suspend")),
+                    FieldSet.NONE)
+                .text(false, List.of(), List.of()))
+        .contains("mode stop → suspend")
+        .doesNotContain("vmid");
+  }
+
+  @Test
   void theMessageTellsEditsFromChangesInProxmox() {
     var adoption = new CommitMessage.Adoption(with("cores"), with("cores memory"), Set.of());
     assertThat(

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import pivm.engine.PivmException;
+import pivm.engine.memory.ManifestParts;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.store.OwnerOnly;
 
@@ -128,7 +129,8 @@ public final class Checkout {
   }
 
   /**
-   * True if a commit is known to be another one, its descendant, or the same under a new message.
+   * True if a commit is known to be another one or its descendant, also after a rebase, or to have
+   * the same manifests.
    */
   public boolean descends(String commit, String earlier) {
     return earlier.isEmpty()
@@ -137,13 +139,28 @@ public final class Checkout {
             commit + earlier,
             both ->
                 both.matches("[0-9a-f]{80,}")
-                    && (git("merge-base", earlier, commit).equals(earlier)
-                        || hasSameFiles(commit, earlier)));
+                    && (lacking(commit, earlier).equals("0") || hasSameManifests(commit, earlier)));
   }
 
-  private boolean hasSameFiles(String commit, String other) {
-    List<String> trees = git("rev-parse", commit + ":./", other + ":./").lines().toList();
-    return trees.size() == 2 && trees.getFirst().equals(trees.getLast());
+  /** Counts the commits of an earlier history whose changes a later one doesn't have. */
+  private String lacking(String commit, String earlier) {
+    return git("rev-list", "--count", "--cherry-pick", "--right-only", commit + "..." + earlier);
+  }
+
+  private boolean hasSameManifests(String commit, String other) {
+    List<String> files = manifests(commit);
+    return !files.isEmpty() && files.equals(manifests(other));
+  }
+
+  private List<String> manifests(String commit) {
+    return git("ls-tree", "-r", commit).lines().filter(one -> one.contains(".json")).toList();
+  }
+
+  /** True if a committed manifest has edits that git couldn't bring back. */
+  public boolean hasUncommittedEdits() {
+    return git("diff", "--name-only", "--relative", "HEAD", "--")
+        .lines()
+        .anyMatch(ManifestParts::isManifest);
   }
 
   /** Returns an empty text if git fails. */

@@ -10,6 +10,8 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.datacenter.backup.BackupRows;
 import pivm.engine.kinds.guest.compare.GuestValues;
 import pivm.engine.kinds.keep.ProxmoxChange.Treatment;
 import pivm.engine.model.identity.Fate;
@@ -76,7 +78,9 @@ public record KeepRules(
     if (entry.settings().get(change.key()) instanceof Setting.Secret
         || (change.key().equals(ImageMark.ENV) && SecretVariables.areIn(entry.settings()))
         || (value != null && RedactedValue.hasPassword(change.key(), value))) {
-      return change.with(Treatment.LEAVE, "it holds a secret, so edit its entry yourself");
+      return change.with(
+          Treatment.LEAVE,
+          "it holds a secret, so edit its entry yourself, or: " + ignoring(change, entry));
     }
     return unless(
         change,
@@ -171,8 +175,9 @@ public record KeepRules(
     if (change.isDeleted() && Boolean.FALSE.equals(seen.cluster().quorate())) {
       return change.with(Treatment.LEAVE, "the cluster has no quorum");
     }
-    if (change.isDeleted() && wentWithGuest(change)) {
-      return change.with(Treatment.OFFER, "");
+    if (change.isDeleted() && wentWithGuest(change, values)) {
+      // The guest's end also changes what a job's entry selects, which is no edit.
+      return change.resolved().with(Treatment.OFFER, "");
     }
     return unless(
         change.isDeleted() ? change.with(Treatment.OFFER, "") : change,
@@ -186,10 +191,19 @@ public record KeepRules(
     return !left && (seen.guest(vmid) != null || !seen.wouldShow(vmid));
   }
 
-  /** Proxmox deletes a guest's permissions with it. */
-  private boolean wentWithGuest(ProxmoxChange change) {
-    return deletedGuests().stream()
-        .anyMatch(guest -> change.address().id().endsWith(":/vms/" + guest.name()));
+  /** Proxmox deletes a guest's permissions with it, and a purge the jobs that it leaves empty. */
+  private boolean wentWithGuest(ProxmoxChange change, Map<String, String> declared) {
+    List<String> gone = deletedGuests().stream().map(ProxmoxChange::name).toList();
+    if (!change.address().kind().equals(BackupRows.BACKUP_JOBS.word())) {
+      return gone.stream().anyMatch(vmid -> change.address().id().endsWith(":/vms/" + vmid));
+    }
+    var members = new TreeSet<>(CollectionField.words(declared.get("vmid")));
+    entries.guests().stream()
+        .filter(entry -> entry.backupJob().id().equals(change.id()))
+        .forEach(entry -> members.add(Integer.toString(entry.vmid())));
+    return !members.isEmpty()
+        && gone.containsAll(members)
+        && Stream.of("all", "exclude", "pool").noneMatch(declared::containsKey);
   }
 
   private static ProxmoxChange unless(ProxmoxChange change, @Nullable String sensitive) {
@@ -229,13 +243,12 @@ public record KeepRules(
     if (entry == null || change.treatment() != Treatment.KEEP || (times < 2 && !addresses)) {
       return change;
     }
+    return change.with(Treatment.KEEP, "if a tool keeps changing this: " + ignoring(change, entry));
+  }
+
+  private static String ignoring(ProxmoxChange change, DesiredGuest entry) {
     var ignored = new TreeSet<>(entry.ignored());
     ignored.add(change.key());
-    return change.with(
-        Treatment.KEEP,
-        "if a tool keeps changing this: pivm guest set "
-            + change.name()
-            + " ignore="
-            + String.join(",", ignored));
+    return "pivm guest set " + change.name() + " ignore=" + String.join(",", ignored);
   }
 }

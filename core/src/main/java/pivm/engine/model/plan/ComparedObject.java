@@ -59,7 +59,7 @@ public final class ComparedObject {
     if (found.handling() == Handling.WAITING
         && requested.isAll()
         && Boolean.TRUE.equals(choice.keeps())
-        && before.pending().contains(key)) {
+        && (before.pending().contains(key) || before.isUnknown(key))) {
       postponed.add(key);
       return;
     }
@@ -234,6 +234,7 @@ public final class ComparedObject {
     }
     fields.values().removeIf(one -> one.declared().isEmpty() && one.actual().isEmpty());
     var pending = new TreeSet<>(before.pending());
+    pending.addAll(postponed);
     for (Difference one : differences) {
       String key = FieldSelection.key(one.paths().getFirst());
       if (applied && !one.spared()) {

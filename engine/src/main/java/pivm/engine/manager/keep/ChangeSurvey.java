@@ -414,7 +414,13 @@ public final class ChangeSurvey {
               : rules.ofNewGuest(guest);
       if (guest != null && change != null) {
         guests.put(vmid, guest);
-        changes.add(dated(change));
+        boolean asks = change.treatment() == Treatment.KEEP && log.mayKnow(guest.asSubject());
+        changes.add(dated(asks ? change.with(Treatment.OFFER, "") : change));
+        if (!log.hasBegun()) {
+          familiar
+              .computeIfAbsent(OfferLog.OLDER_GUESTS, _ -> new ArrayList<>())
+              .add(guest.asSubject().text());
+        }
       }
     }
     inventory = inventory.withGuests(guests);

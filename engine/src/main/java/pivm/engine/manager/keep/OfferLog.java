@@ -33,6 +33,9 @@ import pivm.proxmox.json.Json;
  * which fields it has adopted lately. Without it, they are only offered again.
  */
 public final class OfferLog {
+  /** Stands beside the kinds, for the guests that were there before the log began. */
+  static final String OLDER_GUESTS = "older-guests";
+
   private static final Duration LATELY = Duration.ofDays(7);
 
   /**
@@ -44,6 +47,20 @@ public final class OfferLog {
       List<String> ids = known.getOrDefault(Address.GUESTS, List.of());
       // An entry needn't have a name.
       return ids.contains(guest.text()) || ids.contains(guest.type() + " " + guest.address().id());
+    }
+
+    /** False until a first import or apply has noted what exists. */
+    boolean hasBegun() {
+      return known.keySet().stream().anyMatch(kind -> !kind.equals(Address.GUESTS));
+    }
+
+    /** True if a person may have turned the guest down: in another clone, or by an earlier name. */
+    boolean mayKnow(Subject guest) {
+      String start = guest.type() + " " + guest.address().id() + " ";
+      return !hasBegun()
+          || Stream.of(Address.GUESTS, OLDER_GUESTS)
+              .flatMap(kind -> known.getOrDefault(kind, List.of()).stream())
+              .anyMatch(one -> one.startsWith(start));
     }
 
     int times(ProxmoxChange change, Instant now) {
@@ -158,8 +175,10 @@ public final class OfferLog {
                     kind.startsWith(AddedFields.PREFIX)
                         ? more
                         : Stream.concat(old.stream(), more.stream()).distinct().toList()));
-        known.computeIfPresent(
-            Address.GUESTS, (_, all) -> all.stream().filter(goneGuest.negate()).toList());
+        for (String kind : List.of(Address.GUESTS, OLDER_GUESTS)) {
+          known.computeIfPresent(
+              kind, (_, all) -> all.stream().filter(goneGuest.negate()).toList());
+        }
         return RecordCodec.COMMON.write(
             new Content(
                 known,

@@ -4,11 +4,14 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +22,14 @@ import pivm.engine.memory.observed.ObjectKey;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.memory.observed.OwnWrite;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeTask;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.FieldSelection;
 import pivm.engine.report.ObservedText;
 import pivm.engine.run.history.History;
 import pivm.engine.store.Store;
@@ -38,8 +44,19 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
   private static final Duration SHORTLY = Duration.ofDays(7);
   private static final int MOST_FIELDS = 4;
 
+  /** These fields break nothing. */
+  private static final String LABELS = "tags(\\..*)?|description|comments?|pool";
+
+  /**
+   * @param change null for the object's creation, or a guest's end
+   * @param marks the words by which a trouble may point to it
+   */
   private record Candidate(
-      ObjectKey object, Instant after, Instant seen, ClusterHealth.@Nullable Preceding change) {}
+      ObjectKey object,
+      Instant after,
+      Instant seen,
+      ClusterHealth.@Nullable Preceding change,
+      Set<String> marks) {}
 
   public List<ClusterHealth.Risk> addedTo(List<ClusterHealth.Risk> risks) {
     Set<ObjectKey> objects =
@@ -65,20 +82,47 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
     return risks.stream().anyMatch(risk -> !objects(risk).isEmpty());
   }
 
+  /** Prefers a change that the trouble's own words point to over a later one. */
   private ClusterHealth.Risk explained(ClusterHealth.Risk risk, List<Candidate> all) {
     var objects = new HashSet<>(objects(risk));
+    List<Candidate> possible = new ArrayList<>();
     for (Candidate one : all) {
-      ClusterHealth.Preceding change = one.change();
-      if (change == null) {
-        // Whatever came before was done to another object with this name.
-        objects.remove(one.object());
-      } else if (objects.contains(one.object())
+      if (one.change() != null
+          && objects.contains(one.object())
           && !one.after().isAfter(start(risk))
           && one.seen().isAfter(start(risk).minus(SHORTLY))) {
-        return risk.after(change);
+        possible.add(one);
+      } else if (one.change() == null) {
+        // Whatever came before was done to another object with this name.
+        objects.remove(one.object());
       }
     }
-    return risk;
+    Set<String> said = words(risk.message());
+    return Stream.concat(
+            possible.stream().filter(one -> !Collections.disjoint(one.marks(), said)),
+            possible.stream())
+        .findFirst()
+        .map(one -> risk.after(Objects.requireNonNull(one.change())))
+        .orElse(risk);
+  }
+
+  private static Set<String> words(String text) {
+    return Stream.of(text.split("[^\\w/.-]+"))
+        .map(word -> word.replaceFirst("\\.$", ""))
+        .filter(word -> word.length() > 2)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the fields' names, and the words that only their new values have. */
+  private static Set<String> marks(List<FieldChange> fields) {
+    Set<String> marks = new HashSet<>();
+    for (FieldChange field : fields) {
+      Set<String> added = new HashSet<>(words(String.valueOf(field.to())));
+      added.removeAll(words(String.valueOf(field.from())));
+      marks.addAll(added);
+      marks.add(FieldSelection.key(field.path()));
+    }
+    return marks;
   }
 
   /** Tasks have whole seconds. */
@@ -105,6 +149,7 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
       case ACCOUNT_EXPIRING ->
           objects.add(
               new ObjectKey(words.getLast().contains("!") ? "tokens" : "users", words.getLast()));
+      case WOULD_NOT_START, CANNOT_START -> missing(risk).forEach(objects::add);
       default -> {}
     }
     if (risk.cause() != ClusterHealth.Cause.STORAGE_INACTIVE && risk.guests().size() <= 2) {
@@ -116,30 +161,53 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
     return objects;
   }
 
+  /** Returns the bridges and storages that a guest's trouble names. */
+  private static Stream<ObjectKey> missing(ClusterHealth.Risk risk) {
+    return Pattern.compile("\\b(bridge|storage) ([\\w.-]*\\w)")
+        .matcher(risk.message())
+        .results()
+        .map(one ->
+            one.group(1).equals("bridge")
+                ? ObjectKey.of(Address.network(String.valueOf(risk.node()), one.group(2)))
+                : new ObjectKey(StorageRows.STORAGES.word(), one.group(2)));
+  }
+
   private Stream<Candidate> observed(Set<ObjectKey> objects, Instant since) {
     return new ChangeLog(store)
         .of(objects, since).stream()
             .flatMap(change -> Stream.ofNullable(Timeline.visible(change, rights)))
             .filter(change ->
-                change.action() != ObservedChange.Action.CHANGED || change.field("power") == null)
-            .map(change ->
-                new Candidate(
-                    change.object(),
-                    change.author() != null && change.at().isBefore(change.seen())
-                        ? change.at()
-                        : change.after(),
-                    change.seen(),
-                    change.action() != ObservedChange.Action.CHANGED
-                        ? null
-                        : new ClusterHealth.Preceding(
-                            change.id(),
-                            change.name(),
-                            ObservedText.what(
-                                change.with(
-                                    change.fields().stream().limit(MOST_FIELDS).toList(), null),
-                                false),
-                            change.earliest(),
-                            change.latest())));
+                change.action() != ObservedChange.Action.CHANGED
+                    || (change.field("power") == null
+                        && !change.fields().stream().allMatch(one -> one.name().matches(LABELS))))
+            .map(PrecedingChanges::candidate);
+  }
+
+  private static Candidate candidate(ObservedChange change) {
+    boolean removed =
+        change.action() == ObservedChange.Action.REMOVED && !change.object().isGuest();
+    return new Candidate(
+        change.object(),
+        change.author() != null && change.at().isBefore(change.seen())
+            ? change.at()
+            : change.after(),
+        change.seen(),
+        change.action() != ObservedChange.Action.CHANGED && !removed
+            ? null
+            : new ClusterHealth.Preceding(
+                change.id(),
+                change.name(),
+                ObservedText.what(
+                    change.with(change.fields().stream().limit(MOST_FIELDS).toList(), null), false),
+                change.earliest(),
+                change.latest()),
+        removed
+            ? words(change.object().id().replaceFirst(".*/", ""))
+            : marks(
+                change.fields().stream()
+                    .map(one ->
+                        new FieldChange(one.name(), one.from(), one.to(), ChangeEffect.NONE, ""))
+                    .toList()));
   }
 
   private Stream<Candidate> ofRuns(Set<ObjectKey> objects, Instant since) {
@@ -148,13 +216,13 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
       for (Run.StepRecord step : run.steps()) {
         if (step.isDone() && step.operation() instanceof Operation.Call call && call.makesGuest()) {
           Instant at = step.intents().getLast().at();
-          found.add(new Candidate(ObjectKey.guest(call.vmid()), at, at, null));
+          found.add(new Candidate(ObjectKey.guest(call.vmid()), at, at, null, Set.of()));
         }
       }
       for (OwnWrite write : OwnWrite.of(run, false).reversed()) {
         List<FieldChange> fields =
             write.sent().stream()
-                .filter(one -> !one.path().matches("power|pool|id|ha\\..*"))
+                .filter(one -> !one.path().matches("power|id|ha\\..*|" + LABELS))
                 .limit(MOST_FIELDS)
                 .toList();
         if (objects.contains(write.object()) && !fields.isEmpty()) {
@@ -173,7 +241,8 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
                       name,
                       ObservedText.what(fields, false),
                       write.until(),
-                      write.until())));
+                      write.until()),
+                  marks(fields)));
         }
       }
     }

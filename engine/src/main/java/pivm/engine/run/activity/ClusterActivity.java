@@ -174,7 +174,7 @@ public record ClusterActivity(List<ActivityEntry> entries, List<Gap> unread) {
                     + (unlogged.size() == inventory.nodes().size()
                         ? ""
                         : " on " + String.join(", ", unlogged))
-                    + ": only the nodes' own logs contain them, and "
+                    + ": only the nodes' own logs have all of them and their authors, and "
                     + (unlogged.stream().allMatch(shell::reaches)
                         ? "these can't be read"
                         : "reading these requires root on a node"),

@@ -24,6 +24,7 @@ import pivm.engine.memory.observed.ObservedChange.Field;
 import pivm.engine.memory.observed.RecordedValues;
 import pivm.engine.model.operation.BootDevices;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.RedactedValue;
 
 /** Finds the entries in Proxmox's logs that made observed changes. Each entry makes at most one. */
 public final class LoggedAuthors {
@@ -180,7 +181,7 @@ public final class LoggedAuthors {
       if (!used.contains(entry) && sets(entry, change, field)) {
         // HA carries out a user's request as root.
         boolean repeated =
-            !entry.edits().isEmpty()
+            (!entry.edits().isEmpty() && !RedactedValue.isMasked(String.valueOf(field.to())))
                 || entry.isAny(Set.of(ActivityType.HA_START, ActivityType.HA_STOP));
         first = first == null || repeated ? entry : first;
       } else if (change.action() == ObservedChange.Action.CHANGED

@@ -100,7 +100,7 @@ final class DnsRules implements CollectionRules {
   @Override
   public List<UndoRemainder> lasting(ObjectRunChanges done) {
     return done.lost(
-        "any further search domains or name servers that the run dropped stay lost",
+        "any further search domains or name servers that were dropped stay lost",
         "if there were any, add them to /etc/resolv.conf on the node");
   }
 

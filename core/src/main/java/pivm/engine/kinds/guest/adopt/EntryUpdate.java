@@ -237,7 +237,9 @@ public final class EntryUpdate {
           new FieldChange(Origin.Image.FIELD, runs.brief(), named.brief(), ChangeEffect.NONE, ""));
     }
     fields.addAll(placement(entry));
-    fields.removeIf(field -> !adopted.takes(GuestValues.field(field.path())));
+    fields.removeIf(field ->
+        !adopted.takes(
+            field.path().equals("state") ? GuestValues.POWER : GuestValues.field(field.path())));
     return fields;
   }
 
