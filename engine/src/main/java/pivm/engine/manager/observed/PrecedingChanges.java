@@ -26,6 +26,7 @@ import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeTask;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
@@ -162,13 +163,17 @@ public record PrecedingChanges(Store store, Inventory seen, AccessRights rights,
   }
 
   /** Returns the bridges and storages that a guest's trouble names. */
-  private static Stream<ObjectKey> missing(ClusterHealth.Risk risk) {
+  private Stream<ObjectKey> missing(ClusterHealth.Risk risk) {
+    ObservedGuest guest = risk.guests().isEmpty() ? null : seen.guest(risk.guests().getFirst());
+    if (guest == null) {
+      return Stream.empty();
+    }
     return Pattern.compile("\\b(bridge|storage) ([\\w.-]*\\w)")
         .matcher(risk.message())
         .results()
         .map(one ->
             one.group(1).equals("bridge")
-                ? ObjectKey.of(Address.network(String.valueOf(risk.node()), one.group(2)))
+                ? ObjectKey.of(Address.network(guest.node(), one.group(2)))
                 : new ObjectKey(StorageRows.STORAGES.word(), one.group(2)));
   }
 
