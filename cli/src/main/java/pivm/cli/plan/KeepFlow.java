@@ -348,7 +348,7 @@ public final class KeepFlow {
               + REVERT
               + ".");
     }
-    ExitCode imported = declined ? ExitCode.DONE : named.importChosen();
+    ExitCode imported = declined ? ExitCode.DONE : named.importChosen(manager);
     return exit == ExitCode.DONE
             && (screen.hasConflicts() || incomplete || imported != ExitCode.DONE)
         ? ExitCode.PARTLY_DONE

@@ -6,12 +6,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandLineInterface;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.keep.ProxmoxChange;
+import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.RandomId;
 import pivm.engine.report.PrintableText;
 
@@ -63,7 +65,7 @@ final class NamedChanges {
 
   private String shortest(ProxmoxChange change) {
     String word = RandomId.shortened(change.id());
-    return PrintableText.line(named(word).size() == 1 ? word : change.name());
+    return PrintableText.line(!word.isEmpty() && named(word).size() == 1 ? word : change.name());
   }
 
   /** Notes the names in the answer, and returns whether it begins with a yes. */
@@ -87,7 +89,7 @@ final class NamedChanges {
   private static List<String> words(@Nullable String typed) {
     return typed == null
         ? List.of()
-        : List.of(typed.split("[\\s,\"]+", -1)).stream().filter(one -> !one.isEmpty()).toList();
+        : Stream.of(typed.split("[\\s,\"]+", -1)).filter(one -> !one.isEmpty()).toList();
   }
 
   private Collection<String> named(String word) {
@@ -103,10 +105,12 @@ final class NamedChanges {
   }
 
   /** Imports what was named, as {@code pivm import NAME} does. */
-  ExitCode importChosen() {
+  ExitCode importChosen(ClusterManager manager) {
     if (chosen.isEmpty()) {
       return ExitCode.DONE;
     }
+    // Otherwise, the import's commit would take the rest for applied edits.
+    manager.commit();
     var line = new ArrayList<>(List.of("import"));
     call.parsed().places().entrySet().stream()
         .filter(one -> !one.getKey().equals("--parallel"))

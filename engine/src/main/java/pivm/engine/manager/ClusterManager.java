@@ -640,9 +640,14 @@ public final class ClusterManager implements AutoCloseable {
       if (parts != null && !forPower) {
         changes.record();
       }
-      base.settle();
-      Optional.ofNullable(commits.commit())
-          .ifPresent(id -> workspace.remark("Committed as " + id + "."));
+      commit();
     }
+  }
+
+  /** Commits what has been applied or adopted so far, if the folder asks for that. */
+  public void commit() {
+    base.settle();
+    Optional.ofNullable(commits.commit())
+        .ifPresent(id -> workspace.remark("Committed as " + id + "."));
   }
 }
