@@ -15,7 +15,7 @@ import pivm.engine.model.plan.CountedNouns;
 /** Gives each kind of resource the usual verbs. */
 public final class ObjectCommands {
   static final String EDITS =
-      "Without --apply, this only edits the manifest, or proposes the edit if the cluster follows git.";
+      "This edits the manifest, and a terminal offers to apply the edit. If the cluster follows git, it proposes the edit.";
 
   private ObjectCommands() {}
 

@@ -48,7 +48,10 @@ public record ObjectEditCommand(ResourceKind<?> kind, Edit.Verb verb, FollowedCl
               (kind.equals(ResourceKinds.IMAGES) && verb == Edit.Verb.CREATE
                       ? "its name or URL"
                       : "its id")
-                  + ", and fields as in the manifest; FIELD= removes a value")
+                  + ", and fields as in the manifest; FIELD= removes a value"
+                  + (kind.equals(ResourceKinds.BACKUP_JOBS) && verb == Edit.Verb.CHANGE
+                      ? ", vmid=+108 adds a guest, and vmid=-108 takes it out"
+                      : ""))
           .fields(name ->
               SecretEdits.isSecret(kind.entry(), name)
                   || kind.format().fields().find(name) != null);

@@ -291,6 +291,16 @@ class ChangesTest {
   }
 
   @Test
+  void aPersonsSnapshotJustBeforeARunIsTheirs() {
+    scene.prepare(
+        "qm set 100 --cpuunits 70",
+        "qm snapshot 100 mine",
+        "pivm guest set 100 tags=a --direct --yes");
+
+    assertThat(pivm("changes --others")).contains("snapshot taken");
+  }
+
+  @Test
   void theNotesInProxmoxsLogAreNotShown() {
     scene.prepare(
         "qm set 100 --description 'login is hunter2'", "qm set 100 --description hunter5");

@@ -263,6 +263,24 @@ class KeepFlowTest {
   }
 
   @Test
+  void aNewNameAndTheStartOfARandomIdWorkAtOnce() throws IOException {
+    proxmox("POST /cluster/backup id backup-0a1b2c3d-4e5f vmid 102 storage local schedule sat");
+    simulation
+        .cluster()
+        .handle(SimRequest.of("PUT", WIKI + "/config").with("hostname", "docs").root());
+    simulation.cluster().change(cluster -> cluster.statistics().update());
+    simulation
+        .cluster()
+        .handle(SimRequest.of("PUT", WIKI + "/config").with("hostname", "media").root());
+
+    done("guest set media cores=2 --apply --yes");
+    done("backup-job set backup-0a1b2c3d vmid=+101 --apply --yes");
+
+    assertThat(text(ResourceKinds.GUESTS)).contains("cores:2");
+    assertThat(text(ResourceKinds.BACKUP_JOBS)).contains("101,102");
+  }
+
+  @Test
   void aJobThatHasLostAPurgedGuestIsNotWeakerWhenItsVmidIsReused() throws IOException {
     proxmox("POST /cluster/backup id nightly vmid 101,102 storage local schedule 2099-01-01");
     done("import backup-jobs");

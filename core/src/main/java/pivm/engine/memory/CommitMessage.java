@@ -17,6 +17,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.memory.ManifestParts.Part;
 import pivm.engine.model.inventory.RandomId;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.text.JsonParts;
 import pivm.engine.text.JsonTree;
 import pivm.proxmox.config.RedactedValue;
@@ -129,7 +130,9 @@ public final class CommitMessage {
       int named = most;
       details.add(lines ->
           byVerb(lines.subList(0, Math.min(named, lines.size())), Line::withoutVmid)
-              + (lines.size() > named ? ", and " + (lines.size() - named) + " more" : ""));
+              + (lines.size() > named
+                  ? "; " + CountedNouns.of(lines.size() - named, "other change")
+                  : ""));
     }
     String subject = "";
     for (Function<List<Line>, String> detail : details) {

@@ -2,6 +2,7 @@ package pivm.engine.manager;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -14,6 +15,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.FirewallOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Step;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.request.Request;
 import pivm.proxmox.config.GuestConfig;
@@ -45,6 +47,10 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
               "The change to %s of %s takes effect when it restarts."
                   .formatted(String.join(", ", keys), guest.subject()));
         }
+      } else if (operation instanceof Operation.Resize grown && hasKeptItsSize(outcome, grown)) {
+        sentences.add(
+            "The file system on %s of %s wasn't enlarged."
+                .formatted(grown.disk(), guest.subject()));
       } else if (operation instanceof Operation.SetHa set
           && (guest.running() ? set.stops() : set.starts())) {
         sentences.add(
@@ -58,6 +64,19 @@ public record DelayedEffects(List<String> sentences, SortedSet<Integer> restarts
       }
     }
     return new DelayedEffects(List.copyOf(sentences), restarts);
+  }
+
+  /** The task only warns of that (pve-container, src/PVE/API2/LXC.pm). */
+  private static boolean hasKeptItsSize(ApplyOutcome outcome, Operation.Resize resize) {
+    List<String> ids =
+        outcome.prepared().planned().plan().steps().stream()
+            .filter(step -> step.operation().equals(resize))
+            .map(Step::id)
+            .toList();
+    return Objects.requireNonNull(outcome.run()).steps().stream()
+        .filter(step -> ids.contains(step.step()))
+        .flatMap(step -> step.warnings().stream())
+        .anyMatch(warning -> warning.contains("Failed to update the container's filesystem"));
   }
 
   private static List<String> pending(Operation.Configure change, ObservedGuest guest) {

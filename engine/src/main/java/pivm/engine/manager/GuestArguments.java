@@ -1,5 +1,6 @@
 package pivm.engine.manager;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Supplier;
@@ -17,6 +18,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.NetworkQuery;
 import pivm.engine.observe.GuestFinder;
+import pivm.engine.observe.ObservationRequest;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -27,6 +29,8 @@ record GuestArguments(
     Workspace workspace,
     Supplier<PipelineContext> context,
     Supplier<DesiredState> entries) {
+  /** On a larger cluster, a mistyped name is refused without reading every guest. */
+  private static final int MOST_READ = 100;
 
   SortedSet<Integer> select(List<String> all) {
     List<String> words =
@@ -43,7 +47,7 @@ record GuestArguments(
     }
     DesiredState desired = entries.get();
     try {
-      var listed = connection.observer().listed();
+      var listed = withCurrentNames(words, desired);
       SortedSet<Integer> vmids = GuestChoice.of(words, desired, listed);
       List<GuestSelector> selectors = words.stream().map(GuestSelector::of).toList();
       List<DesiredGuest> byEntry =
@@ -62,6 +66,19 @@ record GuestArguments(
               unclear.getMessage() + ". Nothing was changed.",
               "To list all guests: pivm guest list"),
           unclear);
+    }
+  }
+
+  /** Proxmox's list lags behind a rename, so the configurations decide before a name is refused. */
+  private Collection<ObservedGuest> withCurrentNames(List<String> words, DesiredState desired) {
+    Collection<ObservedGuest> listed = connection.observer().listed();
+    try {
+      GuestChoice.of(words, desired, listed);
+      return listed;
+    } catch (GuestChoice.NoSuchGuest unknown) {
+      return listed.size() > MOST_READ
+          ? listed
+          : connection.observer().observe(ObservationRequest.everything()).guests().values();
     }
   }
 

@@ -1,10 +1,13 @@
 package pivm.engine.manager.observed;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import pivm.engine.kinds.datacenter.access.AccessRows;
 import pivm.engine.memory.observed.ObjectKey;
@@ -49,12 +52,7 @@ final class OtherMachines {
     for (ActivityEntry task : snapshots) {
       ObservedGuest guest = detailed.guest(task.vmid());
       List<Snapshot> all = guest == null ? null : guest.snapshots();
-      if (all != null
-          && all.stream()
-              .anyMatch(one ->
-                  OwnSnapshot.is(one)
-                      && one.taken() != null
-                      && Duration.between(one.taken(), task.at()).abs().compareTo(CLOSE) <= 0)) {
+      if (all != null && tookOwn(task, all)) {
         marked.add(task);
         entries.reversed().stream()
             .filter(one ->
@@ -67,6 +65,17 @@ final class OtherMachines {
             .ifPresent(marked::add);
       }
     }
+  }
+
+  /** A person may take a snapshot just before a run does, so only the nearest one counts. */
+  private static boolean tookOwn(ActivityEntry task, List<Snapshot> all) {
+    Function<Snapshot, Duration> apart =
+        one -> Duration.between(Objects.requireNonNull(one.taken()), task.at()).abs();
+    return all.stream()
+        .filter(one -> one.taken() != null && apart.apply(one).compareTo(CLOSE) <= 0)
+        .min(Comparator.comparing(apart).thenComparing(one -> OwnSnapshot.is(one)))
+        .filter(one -> OwnSnapshot.is(one))
+        .isPresent();
   }
 
   boolean made(ActivityEntry entry) {

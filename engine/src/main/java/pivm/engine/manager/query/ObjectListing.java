@@ -15,6 +15,7 @@ import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.kind.KindContract;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.RandomId;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.observe.ObservationRequest;
@@ -69,7 +70,9 @@ public record ObjectListing(
   public String listed(ClusterManager manager, ResourceKind<?> kind, String typed) {
     ClusterCollection row = ClusterCollections.find(kind.word());
     if (row == null || row.compositeId() == null) {
-      return typed;
+      List<String> meant =
+          ids().stream().filter(id -> RandomId.shortened(id).equals(typed)).toList();
+      return meant.size() == 1 ? meant.getFirst() : typed;
     }
     var known = ids();
     known.addAll(declared.keySet());
