@@ -616,7 +616,9 @@ public final class ApplyFlow implements ApplyClient {
             ? prompt.yes(PlanPrinter.applyTheRest(planned))
             : PlanWeight.of(request, planned, speltOut) == PlanWeight.SERIOUS
                 ? prompt.confirmPlan(QUESTION)
-                : keep == null || brief ? prompt.confirmBriefly(QUESTION) : keep.confirm(QUESTION);
+                : (keep == null || brief)
+                    ? prompt.confirmBriefly(QUESTION)
+                    : keep.confirm(QUESTION);
     return confirmed ? new PlanDecision.Run() : leave(ExitCode.UNCONFIRMED);
   }
 
