@@ -82,7 +82,7 @@ final class BackupGapsTest extends CollectionsFixture {
     here().confirmed("apply", "--yes");
     assertThat(pivm("backups"))
         .contains("nightly can't run: nas is disabled")
-        .doesNotContain("no backup yet");
+        .doesNotContain("backup yet");
 
     job("nightly", "schedule", "02:00", "storage", "nas", "all", "1", "script", "/root/hook.sh");
 

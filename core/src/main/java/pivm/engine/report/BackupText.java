@@ -67,7 +67,8 @@ public record BackupText(DateText dates) {
               + " a backup job that prunes the backups of another";
       case OVERDUE ->
           CountedNouns.of(guests, "backup is", "backups are") + " older than the job allows";
-      case NO_BACKUP_YET -> CountedNouns.of(guests, "guest has", "guests have") + " no backup yet";
+      case NO_BACKUP_YET ->
+          CountedNouns.of(guests, "guest has", "guests have") + " no scheduled backup yet";
       case UNPROVEN -> CountedNouns.of(guests, "backup was", "backups were") + " never proven";
     };
   }
