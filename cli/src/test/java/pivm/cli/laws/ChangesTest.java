@@ -301,9 +301,9 @@ class ChangesTest {
   }
 
   @Test
-  void theNotesInProxmoxsLogAreNotShown() {
+  void notesWithAPasswordInProxmoxsLogAreNotShown() {
     scene.prepare(
-        "qm set 100 --description 'login is hunter2'", "qm set 100 --description hunter5");
+        "qm set 100 --description 'password: hunter2'", "qm set 100 --description 'pw hunter5'");
 
     assertThat(pivm("changes") + pivm("changes --json"))
         .contains("description")

@@ -7,9 +7,9 @@ import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.memory.observed.ObjectKey;
-import pivm.engine.memory.observed.RecordedValues;
+import pivm.engine.model.manifest.Notes;
 import pivm.engine.run.activity.ActivityEntry.Edit;
+import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
 /**
@@ -46,7 +46,7 @@ final class LoggedEdits {
       Matcher edit = EDIT.matcher(entry.text("msg", ""));
       if (!at.isBefore(since) && edit.matches()) {
         int vmid = Integer.parseInt(edit.group(1));
-        List<Edit> edits = edits(vmid, edit.group(2).replace(LINE_BREAK, "\n"));
+        List<Edit> edits = edits(edit.group(2).replace(LINE_BREAK, "\n"));
         entries.add(ActivityEntry.of(at, entry.text("user", ""), vmid, name.apply(vmid), edits));
       }
     }
@@ -61,7 +61,7 @@ final class LoggedEdits {
         .orElse(null);
   }
 
-  private static List<Edit> edits(int vmid, String parameters) {
+  private static List<Edit> edits(String parameters) {
     List<Edit> edits = new ArrayList<>();
     Matcher one = PARAMETER.matcher(parameters);
     while (one.find()) {
@@ -71,8 +71,13 @@ final class LoggedEdits {
           edits.add(new Edit(deleted, null));
         }
       } else if (!NO_SETTING.matcher(key).matches()) {
+        String value = one.group(2).strip();
         edits.add(
-            new Edit(key, RecordedValues.masked(ObjectKey.guest(vmid), key, one.group(2).strip())));
+            new Edit(
+                key,
+                Notes.seemToHoldPassword(key, value)
+                    ? RedactedValue.HIDDEN
+                    : RedactedValue.of(key, value)));
       }
     }
     return edits;

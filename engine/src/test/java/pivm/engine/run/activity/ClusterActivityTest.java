@@ -92,7 +92,7 @@ class ClusterActivityTest {
             .with("delete", "onboot,tags")
             .with("description", "two\nlines"));
     ActivityEntry edit = activity(shell("")).entries().getFirst();
-    assertThat(edit.description()).isEqualTo("no onboot; no tags; description (hidden)");
+    assertThat(edit.description()).isEqualTo("no onboot; no tags; description two\nlines");
     assertThat(edit.keys()).containsExactly("onboot", "tags", "description");
   }
 
