@@ -104,14 +104,16 @@ public final class EntryIdentities {
     if (!(context.actor() instanceof Actor.Timer) || context.observer().files() == null) {
       return false;
     }
-    GuestIdentity known = before.identity(entry.vmid());
     ObservedGuest guest = seen.guest(entry.vmid());
+    if (guest == null || guest.type() != GuestType.LXC || guest.value("net0") != null) {
+      return false;
+    }
+    GuestIdentity known = before.identity(entry.vmid());
     return known != null
         && !known.isMarked()
         && !known.gone()
         && known.seen() != null
         && known.type() == entry.type()
-        && guest != null
         && SameGuest.showsMarks(guest)
         && known.sameMarks(GuestIdentity.of(guest, null));
   }
