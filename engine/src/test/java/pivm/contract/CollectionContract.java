@@ -91,6 +91,11 @@ abstract class CollectionContract {
    */
   abstract String setting(String name);
 
+  /** A sample with {@code "only_simulated": true} names a server that a real cluster lacks. */
+  boolean isSimulated() {
+    return false;
+  }
+
   /** The variables that connect as root on a node, for a sample with {@code "root": true}. */
   Map<String, String> asRoot() throws IOException {
     return abort("only root@pam may use this collection");
@@ -227,6 +232,7 @@ abstract class CollectionContract {
   }
 
   private void create(ClusterCollection row) throws IOException, InterruptedException {
+    assumeTrue(!sample(row).flag("only_simulated") || isSimulated(), "the sample needs a server");
     String lack = sample(row).text("skipped_if");
     if (lack != null) {
       declare(row, sample(row).get("first"));

@@ -35,6 +35,11 @@ class SimulatedCollectionTest extends CollectionContract {
   }
 
   @Override
+  boolean isSimulated() {
+    return true;
+  }
+
+  @Override
   Map<String, String> connection() {
     return Map.of(
         "PIVM_ENDPOINT",

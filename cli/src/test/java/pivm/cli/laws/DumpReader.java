@@ -200,9 +200,33 @@ final class DumpReader {
             word -> fields("kernel-args", node + "/" + word.split("=", 2)[0]).put("value", word));
     host.lines(HostSystem.KEYS)
         .forEach(line -> fields("root-keys", line.replaceFirst(".* ", "")).put("key", line));
+    host.mounts()
+        .datasets()
+        .forEach((name, own) ->
+            own.forEach((property, value) -> {
+              if (!value.equals("none")) {
+                fields("node-datasets", node + "/" + name).put(property, value);
+              }
+            }));
+    host.mounts()
+        .atBoot()
+        .forEach((path, unit) ->
+            host.lines("/etc/systemd/system/" + unit)
+                .forEach(line -> {
+                  if (line.startsWith("What=")) {
+                    fields("node-mounts", node + path).put("share", line);
+                  } else if (line.startsWith("Options=") && !line.equals("Options=nofail")) {
+                    fields("node-mounts", node + path).put("options", line);
+                  }
+                }));
+    host.mounts()
+        .owners()
+        .forEach((path, both) ->
+            fields("node-folders", node + path)
+                .putAll(Map.of("mode", both.split(" ", 2)[0], "owner", both.split(" ", 2)[1])));
     host.files()
         .forEach((path, file) -> {
-          if (!path.matches(".*/zz-pivm.conf|/var/lib/pivm/.*|/etc/(pve|kernel)/.*")) {
+          if (!path.matches(".*/zz-pivm\\..*|.*\\.mount|/var/lib/pivm/.*|/etc/(pve|kernel)/.*")) {
             fields("node-files", node + path)
                 .putAll(Map.of("version", file.text(), "mode", file.mode(), "owner", file.owner()));
           }

@@ -256,7 +256,11 @@ class OneContractTest {
     HostSystem host = testbed.host("pve-1").orElseThrow();
     var files = new TreeMap<>(host.files());
     var packages = new TreeMap<>(host.packages());
+    var datasets = new TreeMap<>(host.mounts().datasets());
+    var owners = new TreeMap<>(host.mounts().owners());
     return () -> {
+      host.mounts().datasets().putAll(datasets);
+      host.mounts().owners().putAll(owners);
       host.files().putAll(files);
       host.packages().putAll(packages);
       host.boot();

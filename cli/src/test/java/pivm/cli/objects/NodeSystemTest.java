@@ -3,17 +3,14 @@ package pivm.cli.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess;
-import pivm.cli.fixture.CollectionsFixture;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
@@ -34,48 +31,11 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.HostSystem;
 
 /** The nodes' packages, kernel settings, keys, files and scripts. */
-class NodeSystemTest extends CollectionsFixture {
+class NodeSystemTest extends NodeSystemFixture {
   private static final String KEY =
       "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
   private static final String SWAPPINESS = "/proc/sys/vm/swappiness";
   private static final String SYSCTL = "'sysctls': [{'id': '*/vm.swappiness', 'value': 10}], ";
-
-  private String root;
-
-  @BeforeEach
-  void offerRoot() throws IOException {
-    root = String.valueOf(simulation.offerRoot(folder.resolve("bin")));
-  }
-
-  @Override
-  public InProcess here() {
-    return with(super.here(), "PIVM_SIMULATOR", root);
-  }
-
-  private static InProcess with(InProcess usual, String name, String value) {
-    var all = new HashMap<>(usual.environment());
-    all.put(name, value);
-    return usual.with(all);
-  }
-
-  private HostSystem host(int node) {
-    return simulation.cluster().with(cluster -> cluster.node("pve-" + node).host());
-  }
-
-  private Map<String, HostSystem.File> etc(int node) {
-    return Map.copyOf(host(node).files().headMap("/var"));
-  }
-
-  private String run(String command) {
-    InProcess.Result result = here().confirmed(command, "--yes");
-    return (result.out() + result.err()).replaceAll("\\s+", " ");
-  }
-
-  private void reboot() {
-    simulation
-        .cluster()
-        .change(cluster -> cluster.nodes().forEach(node -> node.booted(cluster.time().millis())));
-  }
 
   @Test
   void everyKindIsAppliedOnceAndUndoneAsFarAsItCanBe() throws IOException {

@@ -15,7 +15,7 @@ import pivm.simulator.state.Node;
 /** Answers as the script does that reads a node's system. */
 record HostState(Cluster cluster, Node node, Terminal terminal) {
   private static final String SETTINGS =
-      "/etc/(sysctl\\.d/|modprobe\\.d/|modules|kernel/|pve/).*|/var/lib/pivm/.*";
+      "/etc/(sysctl\\.d/|modprobe\\.d/|modules|kernel/|pve/).*|/var/lib/pivm/.*|/etc/lxc/.*";
 
   int run(List<String> words) {
     switch (words.getFirst()) {
@@ -62,10 +62,13 @@ record HostState(Cluster cluster, Node node, Terminal terminal) {
     host.files()
         .forEach((path, file) -> {
           boolean changed = questions.contains("files") && !path.matches(SETTINGS);
-          if (path.matches(SETTINGS)) {
+          if (path.matches(SETTINGS) || path.endsWith(".mount")) {
             file.text().lines().forEach(line -> lines.add("line " + path + ":" + line));
           }
-          if (changed || path.matches(SETTINGS) || questions.contains("file " + path)) {
+          if (changed
+              || path.matches(SETTINGS)
+              || questions.contains("file " + path)
+              || questions.contains("path " + path)) {
             lines.addAll(
                 List.of(
                     "file " + path + " f " + file.mode() + " " + file.owner(),
@@ -94,6 +97,7 @@ record HostState(Cluster cluster, Node node, Terminal terminal) {
         lines.add("graphics " + device.address());
       }
     }
+    lines.addAll(new HostPaths(cluster, node).state(questions));
     lines.add("node end");
     return lines;
   }

@@ -60,7 +60,7 @@ record HostWork(Cluster cluster, Node node, Terminal terminal) {
     HostSystem.File file = host.files().get(name);
     switch (words.getFirst()) {
       case "arm" -> changes.arm(cluster.time(), Long.parseLong(name), id);
-      case "expect" ->
+      case "expect", "unclaimed" ->
           require(
               rest.equals(file == null ? "none" : HostState.sum(file.text())),
               "somebody else has just changed " + name);
@@ -109,7 +109,11 @@ record HostWork(Cluster cluster, Node node, Terminal terminal) {
             "the script " + name + " ended with 1");
       }
       case "room", "refresh" -> {}
-      default -> throw ApiError.die("no such action: " + words.getFirst());
+      default ->
+          require(
+              new HostPaths(cluster, node)
+                  .act(words.getFirst(), name, words.subList(2, words.size())),
+              "no such action: " + words.getFirst());
     }
   }
 
@@ -143,7 +147,7 @@ record HostWork(Cluster cluster, Node node, Terminal terminal) {
     return name;
   }
 
-  private static void require(boolean holds, String otherwise) {
+  static void require(boolean holds, String otherwise) {
     if (!holds) {
       throw ApiError.die(otherwise);
     }

@@ -39,6 +39,7 @@ public final class HostSystem {
               "ssh", "cron", "chrony", "postfix", "pveproxy", "systemd-journald", "smartmontools"));
   private final List<String> scripts = new ArrayList<>();
   private final HostChanges changes = new HostChanges();
+  private final HostMounts mounts = new HostMounts(this);
   private final Set<String> folders = new TreeSet<>();
   private final Set<String> hidden = new TreeSet<>();
   private final Set<String> installed;
@@ -60,6 +61,10 @@ public final class HostSystem {
   /** The folders that were made after the installation; see {@link NodeFiles}. */
   public Set<String> folders() {
     return folders;
+  }
+
+  public HostMounts mounts() {
+    return mounts;
   }
 
   /** The paths that were taken away. */
@@ -136,6 +141,7 @@ public final class HostSystem {
 
   public void boot() {
     changes.revert();
+    mounts.boot();
     running = lines(CMDLINE).findFirst().orElse("");
     sysctls.clear();
     lines("/etc/sysctl.d/")

@@ -38,6 +38,16 @@ public record NodeFiles(Cluster cluster, Node node) {
             || Stream.concat(devices(), files()).anyMatch(one -> one.startsWith(name + "/")));
   }
 
+  /** Returns the names in a folder. */
+  public List<String> names(String folder) {
+    return Stream.concat(folders(), files())
+        .filter(path -> path.startsWith(folder + "/") && !isHidden(path))
+        .map(path -> path.substring(folder.length() + 1).split("/", 2)[0])
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   /** Returns the node's own disk that a path names; null for any other path. */
   public Disks.@Nullable Disk disk(String path) {
     return node.disks().all().stream()
@@ -139,6 +149,7 @@ public record NodeFiles(Cluster cluster, Node node) {
   private Stream<String> folders() {
     return Stream.of(
             node.host().folders().stream(),
+            node.host().mounts().mounted().keySet().stream(),
             node.disks().pools().keySet().stream().map("/"::concat),
             storages().filter(Storage::hasFiles).map(Storage::path),
             storages().filter(Storage::isShared).flatMap(this::foldersOn))

@@ -34,6 +34,13 @@ public record NodeSystem(
   /** Stands for the fields of an object that must not exist. */
   public static final Map<String, String> ABSENT = Map.of("state", "absent");
 
+  /** Is among the fields of an object that an undo is going to remove, if it can. */
+  public static final String UNDONE = "undone";
+
+  public static boolean isRemoved(Map<String, String> wanted) {
+    return wanted.equals(ABSENT) || wanted.containsKey(UNDONE);
+  }
+
   public static NodeSystem parse(
       String node, String output, Map<String, Map<String, Map<String, String>>> asked) {
     var system = new NodeSystem(node, new TreeMap<>(), new HashMap<>(), asked);
@@ -71,6 +78,18 @@ public record NodeSystem(
 
   public SortedMap<String, String> all(String topic) {
     return facts.getOrDefault(topic, Collections.emptySortedMap());
+  }
+
+  /** Returns the values of the {@link #RECORD} whose names have a prefix, without it. */
+  public SortedMap<String, String> recorded(String prefix) {
+    var found = new TreeMap<String, String>();
+    all("record")
+        .forEach((name, value) -> {
+          if (name.startsWith(prefix)) {
+            found.put(name.substring(prefix.length()), value);
+          }
+        });
+    return found;
   }
 
   public boolean has(String topic, String name) {

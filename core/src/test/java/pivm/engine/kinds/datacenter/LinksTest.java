@@ -27,7 +27,7 @@ class LinksTest {
           "storages (thinpool|target|fs-name)", "LVM, iSCSI and CephFS aren't in manifests",
           "sdn-\\w+ (route_filter|(redistribute.)?route.map.*)",
               "route maps and prefix lists aren't in manifests",
-          ".* (ballooning-target|location|timezone|dnszone|peer-group-name)",
+          ".* (ballooning-target|location|timezone|dnszone|dnodesize|peer-group-name)",
               "it only looks like one");
 
   static List<ClusterCollection> rows() {

@@ -74,6 +74,9 @@ public final class SystemReading implements NodeSystems {
     for (ObjectRunChanges one : done) {
       var values = new HashMap<String, String>();
       one.fields().forEach(field -> values.compute(field.path(), (_, _) -> field.to()));
+      if (one.isCreated()) {
+        values.put(NodeSystem.UNDONE, "");
+      }
       with(one.row(), one.id(), values);
     }
     return this;

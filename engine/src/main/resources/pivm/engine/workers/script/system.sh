@@ -287,6 +287,7 @@ revert() {
         timeout 30 systemctl "$rest" "$first" || [ "$rest" = stop ]
         ;;
       refresh) refresh "$first" ;;
+      ?*) "back_$action" "$first" "$rest" ;;
     esac 3<&- || echo "$first" >>"$back/failed"
   done 3<<END
 $(tac "$back/undo")

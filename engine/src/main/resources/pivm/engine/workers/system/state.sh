@@ -3,7 +3,9 @@
 #
 #   state                answers the questions on standard input, one on each line:
 #                          sysctl PATH, module NAME, file PATH, text PATH, service UNIT,
-#                          install PACKAGE, remove PACKAGE, boot, packages, files
+#                          install PACKAGE, remove PACKAGE, boot, packages, files,
+#                          paths, path PATH, holds FOLDER, covers FOLDER, folders,
+#                          dataset NAME, empty NAME, datasets
 #   failed               the units that have failed
 #   login NODE ADDRESS   says "login" and "tunnel" if these work from here to another node
 #
@@ -23,8 +25,8 @@ wants() { printf '%s\n' "$questions" | grep -qx "$1"; }
 lines() { grep -asH -D skip -d skip '' /dev/null "$@" | sed 's/^/line /'; }
 
 files() {
-  find "$@" -maxdepth 0 -printf 'file %p %y %m %u:%g\n' 2>/dev/null
-  find "$@" -maxdepth 0 -type f -size -17M -exec sha256sum {} + 2>/dev/null | awk '{print "sum", $2, $1}'
+  find "$@" -maxdepth 0 -printf 'file %p %y %m %u:%g\n' -type d -printf 'ids %p %U:%G\n' 2>/dev/null
+  find "$@" -maxdepth 0 -type f -size -17M -exec sha256sum -z {} + 2>/dev/null | tr '\0' '\n' | awk '{print "sum", $2, $1}'
   { printf '%s\n' "$@" && realpath -m "$@"; } |
     awk -v count=$# 'NR <= count {path[NR] = $0; next} path[NR - count] != $0 {print "real", path[NR - count], $0}'
   printf '%s\n' "$@" | awk 'NR == FNR {path[$0]; next}
@@ -190,14 +192,85 @@ texts() {
   done
 }
 
+# SECONDS COMMAND...: fails if the command takes longer, even if it hangs where no signal ends it.
+within() {
+  seconds=$1
+  shift
+  { timeout -s KILL $((seconds + 1)) "$@" 2>/dev/null </dev/null & } 2>/dev/null | timeout "$seconds" cat
+}
+
+# What is mounted, and which shares don't answer. Questions about their paths are dropped.
+mounts() {
+  awk '$1 !~ /^#/ && $2 ~ /^\/./ {sub(/\/$/, "", $2); print "fstab", $2, $4 ~ /noauto|automount/ ? "on demand" : ""}' \
+    /etc/fstab 2>/dev/null
+  silent=$(
+    for share in $(printf '%s\n' "$questions" | awk 'NR == FNR {if ($3 ~ /^(nfs4?|cifs|smb3|ceph|autofs)$/) share[$2]; next}
+      {for (one in share) if (index($2 "/", one "/") == 1 && !seen[one]++) print one}' /proc/self/mounts -); do
+      [ -n "$(within 5 stat -f -c ok "$share")" ] || echo "$share" &
+    done
+  )
+  awk '$3 != "autofs" {print "mounted", $2, $1}' /proc/self/mounts
+  for share in $silent; do
+    echo "silent $share"
+    questions=$(printf '%s\n' "$questions" | awk -v share="$share/" 'index($2 "/", share) != 1')
+  done
+}
+
+holds() {
+  for folder in "$@"; do
+    echo "holds $folder $(find "$folder" -mindepth 1 -maxdepth 1 -printf '%f\0' 2>/dev/null | head -z -n 50 |
+      tr -c 'A-Za-z0-9_@%+=,.\0-' '?' | sort -z | tr '\0' ' ')"
+  done
+}
+
+datasets() {
+  command -v zfs >/dev/null || return 0
+  if ! list=$(within 20 zfs list -H -t filesystem,volume -o name,type,canmount,mountpoint); then
+    echo 'node zfs silent'
+    return 0
+  fi
+  printf '%s\n' "$list" | awk -F '\t' 'NF && $1 !~ / / {print "dataset", $1, $2, $3, $4}'
+  # The folder of a new dataset follows from its nearest parent's.
+  questions=$questions$(printf '%s\n' "$list" "$questions" | awk -F '[\t ]' '
+    /\t/ {folder[$1] = $4; if ($2 == "filesystem" && $1 !~ /\/(subvol|basevol)-[0-9]+-/) own[$1]; next}
+    $1 == "datasets" {for (name in own) printf "\nknown %s", name}
+    $1 == "empty" && folder[$2] ~ /^\// {printf "\nholds %s", folder[$2]}
+    $1 == "dataset" && $2 in own {printf "\nknown %s", $2}
+    $1 == "dataset" && !($2 in own) {
+      for (parent = $2; sub(/\/[^\/]*$/, "", parent) && !(parent in own);) {}
+      path = folder[parent] substr($2, length(parent) + 1)
+      if (sub(/^\/+/, "/", path) && parent in own) printf "\npath %s\ncovers %s", path, path
+    }')
+  set -- $(asked known)
+  [ $# -gt 0 ] || return 0
+  list=$(within 20 zfs get -Hp -o name,property,source,value all "$@") || echo 'node zfs silent'
+  printf '%s\n' "$list" | awk -F '\t' 'NF {sub(/ .*/, "", $3); print "property", $1 "@" $2, $3, $4}'
+  for name in $(asked empty); do
+    list=$(within 20 zfs list -H -t snapshot,bookmark -d 1 -o name "$name") && [ -z "$list" ] || echo "snapshots $name"
+  done
+}
+
+paths() {
+  lines /etc/lxc/zz-pivm.mounts /etc/systemd/system/*.mount
+  find /etc/systemd/system/remote-fs.target.wants -name '*.mount' -printf 'at-boot %f\n' 2>/dev/null
+  for type in nfs cifs; do ! command -v mount.$type >/dev/null || echo "helper $type"; done
+  # What a mount would hide; a mounted share's own files don't matter.
+  holds $(asked holds) $(asked covers | awk 'NR == FNR {mounted[$2]; next} !($0 in mounted)' /proc/self/mounts -)
+}
+
 state() {
   questions=$(cat)
+  ! wants folders || questions="$questions
+$(sed -n 's/^folder:\([^ ]*\).*/path \1/p' $home/record 2>/dev/null)"
+  ! wants 'dataset .*\|datasets' || datasets
+  mounts
+  ! wants paths || paths
   set -- /etc/sysctl.d/*.conf /etc/modprobe.d/*.conf /etc/modules /etc/modules-load.d/*.conf \
     /etc/kernel/cmdline /etc/default/grub.d/zz-pivm.cfg $keys $home/record
   lines "$@" /proc/cmdline /proc/sys/kernel/random/boot_id /etc/kernel/proxmox-boot-pin $(asked sysctl)
   changed=$(! wants files || changed_files | grep -E '^[A-Za-z0-9_@%+=,./-]+$' | grep -vE '\.(dpkg-.*|ucf-.*|bak|orig)$')
   for file in $changed; do echo "changed $file"; done
-  files "$@" $changed $(asked file)
+  files "$@" $changed $(asked file) $(asked path | sort -u)
   texts $changed $(asked text) $(! wants files || asked file)
   find $home/kept -type f -printf 'kept %f\n' 2>/dev/null
   echo "node salt $(cat /etc/pve/priv/pve-root-ca.key /etc/machine-id 2>/dev/null | sha256sum)"

@@ -28,6 +28,18 @@ record ProcessStart(Guest guest, NodeFiles files, Consumer<String> log) {
   }
 
   private void container() {
+    Optional<String> share =
+        Stream.concat(paths(), LxcLines.mounts(guest.config()).stream().map(LxcLines.Mount::source))
+            .flatMap(path -> files.node().host().mounts().lacking(path).stream())
+            .findFirst();
+    if (share.isPresent()) {
+      log.accept(
+          "WARN: the share at "
+              + share.get()
+              + " isn't mounted, so the container would get an empty folder");
+      throw ApiError.die(
+          "command 'systemctl start pve-container@" + guest.vmid() + "' failed: exit code 1");
+    }
     if (guest.failsToStart() || missing().findAny().isPresent()) {
       log.accept("run_buffer: 571 Script exited with status 2");
       log.accept(
@@ -56,12 +68,16 @@ record ProcessStart(Guest guest, NodeFiles files, Consumer<String> log) {
   }
 
   private Stream<String> missing() {
+    return paths().filter(path -> !files.has(path));
+  }
+
+  private Stream<String> paths() {
     return guest.config().values().entrySet().stream()
         .filter(one ->
             Keys.isDrive(guest.kind(), one.getKey())
                 || one.getKey().matches("(serial|parallel)\\d"))
         .map(one -> Drive.parse(one.getValue()).volume())
-        .filter(volume -> volume.startsWith("/") && !files.has(volume));
+        .filter(volume -> volume.startsWith("/"));
   }
 
   private ApiError failure() {

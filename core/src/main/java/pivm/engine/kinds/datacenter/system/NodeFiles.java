@@ -21,7 +21,9 @@ import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.Shown;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.json.Json;
@@ -113,11 +115,17 @@ final class NodeFiles extends SystemShape {
     for (String path : system.all("file").keySet()) {
       String key = path.substring(1);
       if (asked(system).containsKey(key)
-          || (system.has("changed", path) && forbidden(key) == null)) {
+          || (system.has("changed", path) && forbidden(key) == null && !isOwn(path, system))) {
         all.put(key, object(key, system));
       }
     }
     return all;
+  }
+
+  /** True for the unit of one of the list mounts. */
+  private static boolean isOwn(String path, NodeSystem system) {
+    return path.endsWith(".mount")
+        && String.valueOf(system.content(path)).startsWith(SystemDraft.HEADER);
   }
 
   private Json.Obj object(String key, NodeSystem system) {
@@ -170,9 +178,15 @@ final class NodeFiles extends SystemShape {
     SystemDraft.Stage stage =
         path.matches("/(etc/(apt|ssh)|usr/share/keyrings)/.*")
             ? SystemDraft.Stage.FIRST_FILES
-            : SystemDraft.Stage.FILES;
+            : !change.removes() && draft.isInner(path) && !path.startsWith("/etc/")
+                ? SystemDraft.Stage.INNER_FILES
+                : SystemDraft.Stage.FILES;
     Map<String, String> written = Setting.values(change.written());
     draft.run(SystemDraft.Stage.CHECK, draft.expectation(path));
+    if (stage == SystemDraft.Stage.INNER_FILES) {
+      draft.run(
+          stage, "unclaimed " + path + " " + draft.before().all("sum").getOrDefault(path, "none"));
+    }
     draft.run(
         stage,
         change.removes()
@@ -194,6 +208,7 @@ final class NodeFiles extends SystemShape {
 
   private static void check(String path, ObjectDifference change, SystemDraft draft) {
     NodeSystem system = draft.before();
+    NodeTree.checkReachable(path, draft);
     String real = system.fact("real", path);
     String reserved = ReservedPaths.ofFile(real);
     if (reserved != null) {
@@ -343,7 +358,7 @@ final class NodeFiles extends SystemShape {
     String path = "/" + key;
     return SystemDraft.isChangedSinceBoot(system, path, system.fact("sum", path))
         ? untilReboot(system, "as booted", "as declared")
-        : null;
+        : PathShape.silence(path, system);
   }
 
   @Override

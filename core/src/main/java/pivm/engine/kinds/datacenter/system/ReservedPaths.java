@@ -56,6 +56,20 @@ final class ReservedPaths {
     return null;
   }
 
+  static @Nullable String ofFolder(String path) {
+    return path.matches(
+            "/(etc(/(ssh|systemd.*))?|usr(/local)?|var(/(lib(/vz)?|log|tmp|cache|spool))?|root(/\\.ssh)?|mnt/pve)")
+        ? "the node's own system needs it as it is"
+        : ofFile(path);
+  }
+
+  /** Returns why nothing may be mounted on a folder; null if something may. */
+  static @Nullable String ofMount(String path) {
+    return path.matches("/mnt(/pve(/.*)?)?")
+        ? "Proxmox mounts its storages in /mnt/pve; use a folder such as /mnt/photos"
+        : path.matches("/(etc/.*)?") ? "the node's own system needs it as it is" : ofFolder(path);
+  }
+
   static @Nullable String ofService(String name) {
     return !name.matches("\\w[\\w@.:-]*")
         ? "must be the name of one unit, such as chrony or backup.timer"

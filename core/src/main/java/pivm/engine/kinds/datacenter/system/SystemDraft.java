@@ -1,6 +1,7 @@
 package pivm.engine.kinds.datacenter.system;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,13 +48,18 @@ public final class SystemDraft {
     UNITS,
     MODULES,
     SYSCTLS,
+    OLD_PATHS,
+    DATASETS,
+    MOUNTS,
+    FOLDERS,
+    INNER_FILES,
     INITRAMFS,
     LOADER,
     SERVICES
   }
 
   static final String SAME = "same";
-  private static final String HEADER = "# Written by PIVM from cluster/nodes.json.";
+  static final String HEADER = "# Written by PIVM from cluster/nodes.json.";
   private static final long SPARE_KIB = 8 * 1024;
 
   private final NodeSystem before;
@@ -61,6 +67,7 @@ public final class SystemDraft {
   private final Function<String, @Nullable String> contents;
   private final List<ObjectOperation> beside;
   private final Map<Stage, Set<String>> actions = new EnumMap<>(Stage.class);
+  private final Map<Stage, SortedMap<String, List<String>>> byPath = new EnumMap<>(Stage.class);
   private final SortedSet<String> edited = new TreeSet<>();
   private final SortedMap<String, String> scripts = new TreeMap<>();
   private final Set<String> refusals = new LinkedHashSet<>();
@@ -157,6 +164,47 @@ public final class SystemDraft {
 
   void run(Stage stage, String action) {
     actions.computeIfAbsent(stage, _ -> new LinkedHashSet<>()).add(action);
+  }
+
+  /** Parents come before their children, except when they are removed. */
+  void run(Stage stage, String path, String action) {
+    List<String> own =
+        byPath
+            .computeIfAbsent(
+                stage,
+                _ ->
+                    new TreeMap<>(
+                        stage == Stage.OLD_PATHS
+                            ? Comparator.<String>reverseOrder()
+                            : Comparator.<String>naturalOrder()))
+            .computeIfAbsent(path, _ -> new ArrayList<>());
+    if (!own.contains(action)) {
+      own.add(action);
+    }
+  }
+
+  private Stream<String> provided() {
+    return beside.stream().flatMap(one -> Stream.ofNullable(SystemRows.providedPath(one)));
+  }
+
+  /** True if the same run mounts something on a folder. */
+  boolean provides(String folder) {
+    return beside.stream()
+        .filter(one -> !one.kind().equals(SystemRows.FOLDERS.kind()))
+        .anyMatch(one -> folder.equals(SystemRows.providedPath(one)));
+  }
+
+  /** True if a path is in a folder that the same run makes or mounts. */
+  boolean isInner(String path) {
+    return provided().anyMatch(folder -> NodeTree.isWithin(path, folder));
+  }
+
+  boolean mounts() {
+    return byPath.containsKey(Stage.MOUNTS) || byPath.containsKey(Stage.DATASETS);
+  }
+
+  boolean edits(String path) {
+    return edited.contains(path) && !after.lines(path).equals(before.lines(path));
   }
 
   void script(String name, String text) {
@@ -286,9 +334,11 @@ public final class SystemDraft {
           stage == Stage.PACKAGES && !own.isEmpty()
               ? List.of("packages " + String.join(" ", own))
               : own);
+      byPath.getOrDefault(stage, new TreeMap<>()).values().forEach(all::addAll);
       if (stage == Stage.FILES) {
+        all.addAll(MountGuard.actions(this));
         edited.stream()
-            .filter(path -> !after.lines(path).equals(before.lines(path)))
+            .filter(this::edits)
             .forEach(path ->
                 all.addAll(List.of(expectation(path), written(path, SAME, after.lines(path)))));
         if (!after.all("record").equals(before.all("record"))) {

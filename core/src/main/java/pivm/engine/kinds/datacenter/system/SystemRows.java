@@ -2,9 +2,14 @@ package pivm.engine.kinds.datacenter.system;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.model.inventory.NodeSystem;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.schema.ValueKind;
 
 /**
@@ -12,6 +17,16 @@ import pivm.proxmox.schema.ValueKind;
  * configuration file would take for code.
  */
 public final class SystemRows {
+  /** A folder's path without its first slash. */
+  static final String PATH = "(?!.{256})(?!(.*/)?\\.{0,2}(/|$))[\\w@+./-]+";
+
+  /** The same, as people write it. */
+  private static final String FOLDER = "(?!.{256})(?!(.*/)?\\.\\.?(/|$))/?[\\w@+.-][\\w@+./-]*";
+
+  private static final FieldFormat MODE =
+      FieldFormat.matching("[0-7]{4}", "octal digits, such as 0644")
+          .normalized(mode -> mode.replaceFirst("^(?:0o)?([0-7]{3})$", "0$1"));
+
   public static final ClusterCollection PACKAGES =
       onEachNode("node package", new NodePackages())
           .listedAs("packages")
@@ -19,6 +34,76 @@ public final class SystemRows {
               "[a-z0-9][a-z0-9+.-]*[a-z0-9+]", "a package's name in lower case, without a version")
           .example("pve-1/fail2ban hold=false")
           .ownField("hold", ValueKind.BOOLEAN, "true: upgrades leave it as it is");
+
+  public static final ClusterCollection DATASETS =
+      ZfsProperties.addTo(
+          onEachNode("node dataset", new NodeDatasets())
+              .listedAs("datasets")
+              .keys(
+                  "(?!.{200})(?!(.*/)?\\.{0,2}(/|$))[A-Za-z][\\w.:/-]*",
+                  "the dataset's name with its pool: pve-1/tank/media")
+              .example("pve-1/rpool/media compression=zstd quota=500G")
+              .computed(PathShape.KEPT));
+
+  public static final ClusterCollection MOUNTS =
+      onEachNode("node mount", new NodeMounts())
+          .listedAs("mounts")
+          .keys(FOLDER, "the rest of its folder's path, without spaces: pve-1/mnt/photos")
+          .example("pve-1/mnt/photos share=nas:/export/photos")
+          .ownField(
+              NodeMounts.SHARE,
+              ValueKind.TEXT,
+              "What is mounted: SERVER:/EXPORT for NFS, or //SERVER/SHARE for CIFS")
+          .format(
+              NodeMounts.SHARE,
+              FieldFormat.matching(
+                      "((\\w[\\w.-]*|\\[[\\p{XDigit}:]+]):/|//\\w[\\w.:-]*/(?=.))[\\p{L}\\w@+=.&()$/ -]*",
+                      "nas:/export/photos for NFS, or //nas/photos for CIFS")
+                  .normalized(NodeMounts::normalShare))
+          .needed(NodeMounts.SHARE)
+          .alwaysSet(NodeMounts.SHARE)
+          .ownField(
+              NodeMounts.OPTIONS,
+              ValueKind.TEXT,
+              "Mount options, such as vers=4.2,ro; for CIFS, uid=100000,gid=100000 gives the files to a container's root")
+          .format(
+              NodeMounts.OPTIONS,
+              new FieldFormat("mount options with commas between them", NodeMounts::optionsProblem))
+          .ownField("username", ValueKind.TEXT, "For CIFS, the user; without one, it is a guest")
+          .format(
+              "username",
+              FieldFormat.matching(
+                  "[\\p{L}\\w][\\p{L}\\w@.$ -]*",
+                  "a user's name; its domain has a field of its own"))
+          .ownField("domain", ValueKind.TEXT, "For CIFS, the user's domain or workgroup")
+          .format("domain", FieldFormat.matching("\\w[\\w.-]*", "the name of a domain"))
+          .ownField(NodeMounts.PASSWORD, ValueKind.TEXT, "")
+          .secret(NodeMounts.PASSWORD, "For CIFS, the user's password", new NodeMounts.Password())
+          .ownField(
+              NodeMounts.MOUNTED,
+              ValueKind.BOOLEAN,
+              "false: it stays unmounted, and the containers that use it can't start")
+          .unsetMeans(NodeMounts.MOUNTED, "1");
+
+  public static final ClusterCollection FOLDERS =
+      onEachNode("node folder", new NodeFolders())
+          .listedAs("folders")
+          .keys(FOLDER, "the rest of its path, without spaces: pve-1/srv/media")
+          .example("pve-1/srv/media owner=101000:101000 mode=0775")
+          .ownField(
+              "owner",
+              ValueKind.TEXT,
+              "Its user and group; a new folder gets root:root. An unprivileged container's ids are 100000 higher on the node")
+          .format(
+              "owner",
+              FieldFormat.matching(
+                      "([A-Za-z_][\\w-]*|0|[1-9]\\d{0,8}):([A-Za-z_][\\w-]*|0|[1-9]\\d{0,8})",
+                      "USER:GROUP by names or numbers, such as 101000:101000")
+                  .normalized(owner -> owner.replaceFirst("^\\d+$", "$0:$0")))
+          .ownField("mode", ValueKind.TEXT, "Its permissions; a new folder gets 0755")
+          .format("mode", MODE)
+          .alwaysSet("mode", "owner")
+          .computed(PathShape.KEPT);
 
   public static final ClusterCollection FILES =
       onEachNode("node file", new NodeFiles())
@@ -34,10 +119,7 @@ public final class SystemRows {
               "A secret as its text, instead of source; its mode is then 0600 by default",
               new NodeFiles.Content())
           .ownField("mode", ValueKind.TEXT, "Its permissions; a new file gets 0644")
-          .format(
-              "mode",
-              FieldFormat.matching("[0-7]{4}", "octal digits, such as 0644")
-                  .normalized(mode -> mode.replaceFirst("^(?:0o)?([0-7]{3})$", "0$1")))
+          .format("mode", MODE)
           .ownField("owner", ValueKind.TEXT, "Its user and group; a new file gets root:root")
           .format(
               "owner",
@@ -129,9 +211,37 @@ public final class SystemRows {
           .withContent();
 
   public static final List<ClusterCollection> ALL =
-      List.of(PACKAGES, FILES, MODULES, SYSCTLS, KERNEL_ARGS, ROOT_KEYS, SCRIPTS);
+      List.of(
+          PACKAGES,
+          DATASETS,
+          MOUNTS,
+          FOLDERS,
+          FILES,
+          MODULES,
+          SYSCTLS,
+          KERNEL_ARGS,
+          ROOT_KEYS,
+          SCRIPTS);
 
   private SystemRows() {}
+
+  /**
+   * Returns the folder that a change to a folder, mount or dataset provides on its node; null for a
+   * removal, or any other change. A dataset that exists and doesn't move provides nothing new.
+   */
+  public static @Nullable String providedPath(ObjectOperation write) {
+    Map<String, String> values = Setting.values(write.values());
+    for (ClusterCollection row : List.of(DATASETS, MOUNTS, FOLDERS)) {
+      boolean stays =
+          row.equals(DATASETS)
+              && write.action() == ChangeAction.CHANGE
+              && !write.values().containsKey(ZfsProperties.MOUNTPOINT);
+      if (row.kind().equals(write.kind()) && write.action() != ChangeAction.DESTROY && !stays) {
+        return ((PathShape) row.shape()).folder(row.key(write.id()), values);
+      }
+    }
+    return null;
+  }
 
   private static ClusterCollection onEachNode(String noun, SystemShape shape) {
     return row(noun, "{node}", shape).onEachNode();

@@ -1,0 +1,319 @@
+package pivm.engine.kinds.datacenter.system;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.model.inventory.NodeSystem;
+import pivm.engine.model.inventory.Reading;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.json.Json;
+
+/**
+ * ZFS file systems. A field is a property that is set on the dataset itself. An inherited one also
+ * counts if it is as wanted.
+ */
+final class NodeDatasets extends PathShape {
+  private static final String MOUNTPOINT = ZfsProperties.MOUNTPOINT;
+
+  /** What the installer makes (pve-installer, Proxmox/Install.pm). */
+  private static final String INSTALLED = "rpool(/data|/var-lib-vz|/ROOT(/.*)?)?";
+
+  @Override
+  ClusterCollection row() {
+    return SystemRows.DATASETS;
+  }
+
+  @Override
+  public List<String> questions(String key, Map<String, String> wanted) {
+    var all = new ArrayList<>(MountGuard.questions());
+    all.add("dataset " + key);
+    String path = wanted.getOrDefault(MOUNTPOINT, "");
+    if (path.startsWith("/")) {
+      all.addAll(List.of("path " + path, "covers " + path));
+    }
+    if (NodeSystem.isRemoved(wanted)) {
+      all.add("empty " + key);
+    }
+    return all;
+  }
+
+  @Override
+  public List<String> survey() {
+    return List.of("paths", "datasets");
+  }
+
+  @Override
+  @Nullable String forbidden(String key) {
+    return key.matches(DatasetTree.OF_GUESTS)
+        ? "this is a guest's disk, which Proxmox owns; remove the entry"
+        : null;
+  }
+
+  @Override
+  @Nullable String folder(String key, Map<String, String> values) {
+    String path = values.getOrDefault(MOUNTPOINT, "/" + key);
+    return path.startsWith("/") ? path : null;
+  }
+
+  /** The plan says where a new dataset will be, so that guests can wait for that folder. */
+  @Override
+  public SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    var all = new TreeMap<>(declared);
+    all.replaceAll((id, entry) ->
+        entry.absent() || entry.settings().containsKey(MOUNTPOINT)
+            ? entry
+            : Reading.attempt(() -> located(entry, system(row().owner(id), facts.reader())))
+                .orElse(entry));
+    return all;
+  }
+
+  private DesiredObject located(DesiredObject entry, NodeSystem system) {
+    var datasets = new DatasetTree(system);
+    String name = row().key(entry.id());
+    String path = datasets.mountpoint(name);
+    return datasets.exists(name)
+            || !datasets.answers()
+            || row().field(MOUNTPOINT).problem(path) != null
+        ? entry
+        : entry.with(MOUNTPOINT, Setting.of(path));
+  }
+
+  @Override
+  public SortedMap<String, Json.Obj> objects(NodeSystem system) {
+    var datasets = new DatasetTree(system);
+    var all = new TreeMap<String, Json.Obj>();
+    if (!datasets.answers()) {
+      asked(system)
+          .keySet()
+          .forEach(name -> all.put(name, Json.object().put(KEPT, "ZFS doesn't answer").build()));
+    }
+    for (String name : system.all("dataset").keySet()) {
+      Map<String, String> properties = properties(name, system);
+      if (!properties.isEmpty() && !datasets.isVolume(name)) {
+        Json.Builder object = fields(name, properties, system);
+        boolean plain = DatasetTree.parent(name) == null && object.build().members().isEmpty();
+        all.put(
+            name,
+            object
+                .put(
+                    BUILT_IN,
+                    !asked(system).containsKey(name)
+                        && (plain
+                            || name.matches(INSTALLED)
+                            || datasets.presentMountpoint(name).equals("legacy")))
+                .putIfPresent(KEPT, datasets.whyKept(name))
+                .build());
+      }
+    }
+    return all;
+  }
+
+  /** Returns {@code SOURCE VALUE} by property. */
+  private static Map<String, String> properties(String name, NodeSystem system) {
+    var all = new TreeMap<String, String>();
+    system
+        .all("property")
+        .subMap(name + "@", name + "A")
+        .forEach((key, value) -> all.put(key.substring(name.length() + 1), value));
+    return all;
+  }
+
+  private Json.Builder fields(String name, Map<String, String> properties, NodeSystem system) {
+    Json.Builder object = Json.object();
+    List<String> user = new ArrayList<>();
+    properties.forEach((property, line) -> {
+      String[] words = line.split(" ", 2);
+      boolean own = words[0].equals("local") || words[0].equals("received");
+      String value = words.length > 1 ? words[1] : "";
+      // A timer reads in a sandbox, where all is mounted read-only and nosuid.
+      if (words[0].equals("temporary") && ZfsProperties.MOUNT_OPTIONS.contains(property)) {
+        value = value.equals("on") ? "off" : "on";
+      }
+      CollectionField field = row().fields().get(property);
+      if (field == null) {
+        if (own && property.contains(":")) {
+          user.add(property + "=" + value);
+        }
+        return;
+      }
+      String normal = field.normal(Json.of(value));
+      boolean isSet = own || property.equals("casesensitivity");
+      if (!normal.equals(field.unset())
+          && (isSet || normal.equals(wanted(system, name, property)))) {
+        object.put(property, normal);
+      }
+    });
+    return object.putIfPresent(ZfsProperties.USER, user.isEmpty() ? null : String.join(" ", user));
+  }
+
+  /** Which inherited values show depends on what is wanted. */
+  @Override
+  public boolean isSame(Map<String, String> planned, Map<String, String> now) {
+    return now.entrySet().stream()
+        .allMatch(one -> planned.getOrDefault(one.getKey(), one.getValue()).equals(one.getValue()));
+  }
+
+  @Override
+  void write(String key, ObjectDifference change, SystemDraft draft) {
+    var datasets = new DatasetTree(draft.before());
+    String pool = key.split("/", 2)[0];
+    if (!datasets.answers()) {
+      draft.refuse("ZFS doesn't answer; see zpool status on the node");
+    } else if (!datasets.exists(pool)) {
+      List<String> pools =
+          draft.before().all("dataset").keySet().stream()
+              .filter(one -> !one.contains("/"))
+              .toList();
+      draft.refuse(
+          draft.before().node()
+              + " has no ZFS pool "
+              + pool
+              + (pools.isEmpty() ? "" : ", only " + SpelledNumbers.list(pools))
+              + "; create or import it first, which PIVM doesn't do");
+    } else if (datasets.isVolume(key)) {
+      draft.refuse("it is a volume, and only file systems can be declared");
+    } else if (change.removes()) {
+      String path = datasets.presentMountpoint(key);
+      refuseRemoval(datasets.whyKept(key), draft);
+      draft.note("it is only destroyed if it is still empty then");
+      MountGuard.set(MountGuard.DATASET, key, null, draft);
+      draft.run(SystemDraft.Stage.OLD_PATHS, path, "destroy " + key);
+    } else {
+      if (change.action() == ChangeAction.CREATE) {
+        create(key, change, draft);
+      } else {
+        change(key, change, draft);
+      }
+      String path = datasets.folder(key);
+      boolean guarded =
+          path != null && path.matches("/\\S+") && ReservedPaths.ofMount(path) == null;
+      MountGuard.set(MountGuard.DATASET, key, guarded ? path : null, draft);
+    }
+  }
+
+  private void create(String name, ObjectDifference change, SystemDraft draft) {
+    var datasets = new DatasetTree(draft.before());
+    for (String parent = DatasetTree.parent(name);
+        parent != null && !datasets.exists(parent);
+        parent = DatasetTree.parent(parent)) {
+      if (!asked(draft.before()).containsKey(parent)) {
+        draft.note("it also creates " + parent);
+        draft.run(SystemDraft.Stage.DATASETS, parent, creation(parent, List.of(), draft));
+      }
+    }
+    var values = new TreeMap<>(Setting.values(change.written()));
+    values.remove(MOUNTPOINT, datasets.inherited(name));
+    values.entrySet().removeIf(one -> one.getValue().equals(row().field(one.getKey()).unset()));
+    List<String> properties =
+        new ArrayList<>(NodeSystem.words(values.getOrDefault(ZfsProperties.USER, "")));
+    values.remove(ZfsProperties.USER);
+    values.forEach((property, value) -> properties.add(property + "=" + value));
+    draft.run(SystemDraft.Stage.DATASETS, name, creation(name, properties, draft));
+  }
+
+  private static String creation(String name, List<String> properties, SystemDraft draft) {
+    return ("create " + name + " " + place(name, draft) + " " + String.join(" ", properties))
+        .strip();
+  }
+
+  /** Checks the folder on which a dataset will be mounted, and returns it for an action. */
+  private static String place(String name, SystemDraft draft) {
+    String path = new DatasetTree(draft.before()).folder(name);
+    if (path == null) {
+      return "-";
+    }
+    String reserved = path.matches("\\S+") ? ReservedPaths.ofMount(path) : "it has a space";
+    if (reserved != null) {
+      draft.refuse("it can't be mounted on " + path + ": " + reserved);
+    }
+    NodeTree.checkVacant(path, draft);
+    return path;
+  }
+
+  private static void change(String name, ObjectDifference change, SystemDraft draft) {
+    var datasets = new DatasetTree(draft.before());
+    List<String> settings = new ArrayList<>();
+    for (String property : change.written().keySet()) {
+      String value = change.after().get(property);
+      if (property.equals(ZfsProperties.USER)) {
+        Set<String> kept = names(value);
+        names(change.before().get(property)).stream()
+            .filter(one -> one.contains(":") && !kept.contains(one))
+            .forEach(settings::add);
+        settings.addAll(NodeSystem.words(Objects.requireNonNullElse(value, "")));
+      } else if (value != null || ZfsProperties.LIMITS.contains(property)) {
+        settings.add(property + "=" + Objects.requireNonNullElse(value, "none"));
+      } else {
+        // This one can't be inherited.
+        settings.add(property.equals("canmount") ? "canmount=on" : property);
+      }
+    }
+    if (change.changes("casesensitivity")) {
+      draft.refuse("ZFS only sets casesensitivity when it creates a dataset");
+    }
+    boolean moves = !datasets.mountpoint(name).equals(datasets.presentMountpoint(name));
+    List<String> harmful =
+        settings.stream()
+            .filter(one ->
+                one.matches("readonly=on|(exec|setuid|devices)=off")
+                    || (one.matches("canmount=(off|noauto)") && datasets.isMounted(name))
+                    || (moves && one.startsWith(MOUNTPOINT)))
+            .toList();
+    if (!harmful.isEmpty()
+        && (datasets.isVital(name) || datasets.presentMountpoint(name).equals("/var/lib/vz"))) {
+      draft.refuse(
+          "the node's own system or guests' disks depend on it, so it can't get "
+              + SpelledNumbers.list(harmful));
+    }
+    if (moves) {
+      String path = place(name, draft);
+      if (path.startsWith("/")) {
+        draft.run(SystemDraft.Stage.DATASETS, name, "vacant " + path);
+      }
+    }
+    if (settings.contains("sync=disabled")) {
+      draft.note("a power cut then loses the last seconds of writes that were confirmed");
+    }
+    settings.forEach(
+        one -> draft.run(SystemDraft.Stage.DATASETS, name, "property " + name + " " + one));
+  }
+
+  private static Set<String> names(@Nullable String properties) {
+    return NodeSystem.words(Objects.requireNonNullElse(properties, "")).stream()
+        .map(word -> word.split("=", 2)[0])
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  @Override
+  @Nullable String effectOnUsers(ObjectDifference change) {
+    return change.changes(MOUNTPOINT) ? "can't start without it" : super.effectOnUsers(change);
+  }
+
+  @Override
+  @Nullable FieldChange running(String key, NodeSystem system) {
+    var datasets = new DatasetTree(system);
+    if (!datasets.answers()) {
+      return trouble("no answer", "ZFS doesn't answer; see zpool status on the node");
+    }
+    return datasets.exists(key) && datasets.folder(key) != null && !datasets.isMounted(key)
+        ? trouble("not mounted", "it isn't mounted; run on the node: zfs mount -l " + key)
+        : null;
+  }
+}

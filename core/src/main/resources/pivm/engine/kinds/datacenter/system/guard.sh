@@ -1,0 +1,50 @@
+#!/bin/sh
+# Written by PIVM from cluster/nodes.json.
+#
+# VMID: fails unless the shares and datasets are mounted whose folders this container uses. Proxmox
+# only checks that a folder exists, and an unmounted one does (pve-container, src/PVE/LXC.pm).
+set -fu
+root=${PIVM_ROOT-}
+list=$root/etc/lxc/zz-pivm.mounts
+config=$root/etc/pve/lxc/$1.conf
+[ -r "$list" ] && [ -r "$config" ] || exit 0
+
+# Pending changes are applied before the start, and further sections are snapshots.
+needed=$(awk '
+  function uses(folder, below,   path) {
+    gsub(/\/+/, "/", folder)
+    sub(/\/$/, "", folder)
+    for (path in line)
+      if (index(folder "/", path "/") == 1 || (below && index(path "/", folder "/") == 1)) print line[path]
+  }
+  FILENAME == ARGV[1] {if ($1 ~ /^\//) line[$1] = $0; next}
+  /^\[/ {exit}
+  /^(mp[0-9]+|rootfs):/ {
+    sub(/^[^:]*: */, "")
+    for (i = split($0, part, ","); i > 0; i--) if (sub(/^(volume=)?\//, "/", part[i])) uses(part[i], 0)
+  }
+  sub(/^lxc\.mount\.entry *[:=] */, "") {uses($1, $4 ~ /rbind/)}' "$list" "$config" | sort -u)
+
+is_mounted() { awk -v path="$1" '$2 == path && $3 != "autofs" {found = 1} END {exit !found}' "$root/proc/self/mounts"; }
+
+# A dataset that was destroyed or moved no longer stands for the folder; one of a missing pool does.
+is_given_up() {
+  timeout -s KILL 10 zfs list "${2%%/*}" >/dev/null 2>&1 &&
+    [ "$(timeout -s KILL 10 zfs get -H -o value mountpoint "$2" 2>/dev/null)" != "$1" ]
+}
+
+# The server may have come up after the node, or be one of its guests.
+units=$(printf '%s\n' "$needed" | while read -r path kind name; do
+  [ "$kind" != share ] || is_mounted "$path" || ! systemctl --quiet is-enabled "$name" || printf '%s\n' "$name"
+done)
+# shellcheck disable=SC2086 # several words
+[ -z "$units" ] || timeout 45 systemctl start $units 2>/dev/null
+
+missing=$(printf '%s\n' "$needed" | while read -r path kind name; do
+  [ -z "$path" ] || is_mounted "$path" || { [ "$kind" = dataset ] && is_given_up "$path" "$name"; } ||
+    echo "the $kind at $path isn't mounted, so the container would get an empty folder"
+done)
+[ -n "$missing" ] || exit 0
+# Proxmox puts this file into the task's log.
+echo "$missing" | tee "$root/run/pve/ct-$1.warnings" >&2
+exit 1
