@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.create.DefaultStorage;
+import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.kinds.guest.create.WizardFields;
 import pivm.engine.manager.edit.FirewallLikeness;
 import pivm.engine.manager.edit.FoundImage;
@@ -24,6 +25,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.ImageReference;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.NewGuestDefaults;
@@ -114,7 +116,8 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
               + " instead of hostname.");
     }
     Map<String, String> defaults = defaults();
-    ObservedGuest source = source(set.getOrDefault("template", ""));
+    String sample = sample(set, defaults);
+    ObservedGuest source = set.containsKey("template") ? source(sample) : null;
     set.putIfAbsent("type", source == null ? "lxc" : source.type().manifestName());
     if (source != null) {
       set.putIfAbsent("options.tags", String.join(";", source.tags()));
@@ -130,7 +133,8 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
                   set.getOrDefault(IMAGE, "debian-13"),
                   type,
                   set.getOrDefault("node", defaults.get("node")));
-      set.put("template", found.volume());
+      set.put("template", found.template());
+      sample = found.volume();
       if (found.declaration() != null) {
         all.add(image(found.declaration()));
       }
@@ -151,7 +155,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
         set.put("node", node);
       }
     }
-    usual(set, defaults, type);
+    usual(set, defaults, type, sample);
     set.remove(SERVICE);
     set.remove(IMAGE);
     partsLast(set);
@@ -167,6 +171,18 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     int port = !packages.isEmpty() && service.equals("web") ? 80 : 0;
     all.add(new Edit(Edit.Verb.CREATE, Edit.GUEST, String.valueOf(vmid), words, packages, port));
     return all;
+  }
+
+  /** Returns the template, with a name replaced by what it means. A name also sets the type. */
+  private String sample(Map<String, String> set, Map<String, String> defaults) {
+    String template = set.getOrDefault("template", defaults.getOrDefault("template", ""));
+    if (!Origin.Named.is(template)) {
+      return template;
+    }
+    TemplateNames names = context.manager().declared().templates(context.seen().guests());
+    set.putIfAbsent("type", names.typeOf(template, GuestType.LXC).manifestName());
+    GuestType type = "vm".equals(set.get("type")) ? GuestType.QEMU : GuestType.LXC;
+    return names.find(template, type, set.getOrDefault("node", defaults.get("node"))).sample();
   }
 
   /** Derives the service name from a guest name that the user has chosen. */
@@ -229,8 +245,8 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
   }
 
   /** Adds required fields that the defaults don't contain. */
-  private void usual(Map<String, String> set, Map<String, String> defaults, GuestType type) {
-    String template = set.getOrDefault("template", defaults.getOrDefault("template", ""));
+  private void usual(
+      Map<String, String> set, Map<String, String> defaults, GuestType type, String template) {
     if (type == GuestType.QEMU && !NewGuestDefaults.isClone(template)) {
       String storage =
           defaults.getOrDefault(

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +26,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.sdn.SdnRows;
+import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.assistant.AssistantEdits;
 import pivm.engine.manager.edit.FirewallLikeness;
@@ -38,6 +40,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.CurrentValues;
 import pivm.engine.model.manifest.edit.GuestLikeness;
@@ -148,10 +151,9 @@ final class NewGuest {
   }
 
   private ExitCode attempt() throws IOException, InterruptedException {
-    String image =
-        call.parsed().has("--image")
-            ? call.parsed().text("--image")
-            : take("template=([a-z][^:]*|oci:.+)");
+    String word =
+        call.parsed().has("--image") ? null : take("template=([^:]*[A-Za-z][^:]*|oci:.+)");
+    String image = call.parsed().has("--image") ? call.parsed().text("--image") : word;
     String like = call.parsed().given("--like");
     String source = source();
     String file = image == null && like == null ? take("template=.+:.+\\..+") : null;
@@ -176,6 +178,11 @@ final class NewGuest {
       again = waiting != null;
       name = byAssistant ? AutoName.closest(name, vmid) : name;
       String template = like == null ? file : copy(manager, like);
+      FoundImage named =
+          source == null ? named(manager, seen, image == null ? template : word, workspace) : null;
+      if (named != null && NewGuestDefaults.isClone(named.volume())) {
+        source = named.volume();
+      }
       if (source != null) {
         ObservedGuest cloned =
             NamedGuest.in(seen, Integer.parseInt(source), manager.connection().place());
@@ -195,7 +202,9 @@ final class NewGuest {
         if (byAssistant && !cloned.tags().isEmpty()) {
           copied.putIfAbsent("options.tags", String.join(";", cloned.tags()));
         }
-        found = new FoundImage(source, null);
+        found = named == null ? new FoundImage(source, null) : named;
+      } else if (named != null) {
+        found = named;
       } else if (image != null) {
         found = manager.image(image, type, node(workspace));
       } else if (template != null) {
@@ -227,6 +236,20 @@ final class NewGuest {
       }
     }
     return exit;
+  }
+
+  /** Returns null unless the word names a guest or a declared image, which then sets the type. */
+  private @Nullable FoundImage named(
+      ClusterManager manager, Inventory seen, @Nullable String word, Workspace workspace)
+      throws IOException {
+    if (word == null || !Origin.Named.is(word)) {
+      return null;
+    }
+    TemplateNames names = manager.declared().templates(seen.guests());
+    if (type == GuestType.LXC && !fields().contains("type=lxc")) {
+      type = names.typeOf(word, type);
+    }
+    return FoundImage.named(word, names.find(word, type, node(workspace)));
   }
 
   private ExitCode create(List<ManifestChange> changes, int vmid, FoundImage found)
@@ -347,7 +370,7 @@ final class NewGuest {
             .put("type", type.manifestName())
             .put("vmid", vmid)
             .put("hostname", name)
-            .put("template", image.volume())
+            .put("template", image.template())
             .put("state", "running")
             .build();
     List<String> fields = new ArrayList<>();
@@ -407,7 +430,7 @@ final class NewGuest {
 
   private ExitCode apply(int vmid, FoundImage image) throws InterruptedException {
     var resources = new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS));
-    if (image.declaration() != null) {
+    if (image.declaration() != null || image.name() != null) {
       resources.add(ResourceKinds.IMAGES);
     }
     boolean withSdn = isOnNewVnet(vmid);
@@ -418,7 +441,7 @@ final class NewGuest {
         new Request.Reconcile(
             resources, new TreeSet<>(List.of(vmid)), SelectedResources.network(call, false));
     try (ClusterManager manager = call.manager()) {
-      DesiredGuest guest = manager.declared().guests().guest(vmid);
+      DesiredGuest guest = manager.declared().templates(Map.of()).sketched().guest(vmid);
       ApplyFlow flow = new ApplyFlow(call, manager, request).silentOnSuccess();
       if (!withSdn) {
         flow.speltOut();

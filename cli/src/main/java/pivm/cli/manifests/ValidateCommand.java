@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -12,6 +13,7 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.plan.CountedNouns;
@@ -34,6 +36,12 @@ public final class ValidateCommand implements Command {
     AllManifests all = AllManifests.read(call.workspace(), NewerKeys.remembered(call.workspace()));
     var findings = new ArrayList<>(all.findings());
     all.manifests().forEach(one -> findings.addAll(one.read().doubts()));
+    if (findings.stream().noneMatch(Finding::isError)) {
+      findings.addAll(
+          new TemplateNames(
+                  all.value(ResourceKinds.GUESTS), all.value(ResourceKinds.IMAGES), Map.of())
+              .doubts());
+    }
     boolean wrong = findings.stream().anyMatch(Finding::isError);
     CommandOutput output = call.output();
     if (output.json()) {

@@ -99,6 +99,37 @@ class NewGuestTest {
   }
 
   @Test
+  void oneApplyFollowsNamesFromAnImageThroughTemplatesToAClone() throws IOException {
+    SafeFile.write(
+        folder.resolve(ResourceKinds.IMAGES.path()),
+        "[{\"os\": \"small\", \"source_page\": \"pveam\", \"pattern\": \"alpine-.*\"}]");
+    SafeFile.write(
+        manifest(),
+        """
+        {"defaults": {"type": "lxc", "storage": "local-lvm:2"}, "guests": [
+          {"vmid": 300, "hostname": "copy", "template": "base", "node": "pve-2"},
+          {"vmid": 900, "hostname": "base", "template": "small", "state": "template", "node": "pve-1"},
+          {"vmid": 901, "hostname": "base", "template": "small", "state": "template", "node": "pve-2"}]}
+        """);
+    InProcess.Result applied = here().run("apply", "--yes");
+    assertThat(applied.out()).as(applied.toString()).contains("Clone of 901", "Verified");
+
+    for (String line :
+        List.of(
+            "guest add web-1 template=small --yes",
+            "guest add web-2 template=base node=pve-1 --yes",
+            "guest add web-3 --like web-1 --yes")) {
+      InProcess.Result made = here().run(line.split(" "));
+      assertThat(made.exit()).as(made.toString()).isEqualTo(ExitCode.DONE);
+    }
+    assertThat(Files.readString(manifest())).doesNotContain("vztmpl", "\"template\": 9");
+    assertThat(here().run("guest", "recreate", "web-1", "--dry-run").out())
+        .contains("1 guest to re-create");
+    assertThat(here().run("images", "remove", "small", "--no-apply").toString())
+        .contains("still has small as its template");
+  }
+
+  @Test
   void whoDeclinesLeavesNoTrace() throws IOException {
     InProcess.Result declined = here().run("guest", "add", "web-1", "--image", "debian-13");
     assertThat(declined.exit()).as(declined.toString()).isEqualTo(ExitCode.UNCONFIRMED);

@@ -110,7 +110,8 @@ final class SampleGuests {
         NamedBackupJob.NONE,
         GuestReplication.UNDECLARED,
         DeclaredFirewall.NONE,
-        GuestFiles.NONE);
+        GuestFiles.NONE,
+        null);
   }
 
   private SampleGuests() {}

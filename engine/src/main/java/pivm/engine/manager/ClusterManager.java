@@ -14,6 +14,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.ImageState;
+import pivm.engine.kinds.image.NamedImage;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.assistant.AssistantGate;
 import pivm.engine.manager.books.ClusterBooks;
@@ -34,6 +35,7 @@ import pivm.engine.manager.rebuild.RebuildRecord;
 import pivm.engine.memory.Owed;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.GitKeys;
@@ -538,9 +540,17 @@ public final class ClusterManager implements AutoCloseable {
    */
   public FoundImage image(String word, GuestType type, @Nullable String node) {
     String usual = workspace.settings().text(SettingKeys.IMAGE_STORAGE);
-    return new ImageFinder(
-            connection.proxmox(), connection.observer(), usual == null ? "local" : usual)
-        .find(word, type, node);
+    try {
+      return new ImageFinder(
+              connection.proxmox(), connection.observer(), usual == null ? "local" : usual)
+          .find(word, type, node);
+    } catch (PivmException noFile) {
+      NamedImage image = NamedImage.find(declared().ifValid(ResourceKinds.IMAGES), word, type);
+      if (image == null || !Origin.Named.is(word)) {
+        throw noFile;
+      }
+      return new FoundImage(image.sample(), null, word);
+    }
   }
 
   /** Returns the next free VMID, without reserving it. */

@@ -15,7 +15,9 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredElsewhere;
 import pivm.engine.kinds.datacenter.system.SystemRows;
 import pivm.engine.kinds.guest.GuestPlanner;
+import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.PromiseResult;
@@ -139,6 +141,15 @@ public final class DeclaredResources {
    */
   public DesiredState guests() {
     return of(ResourceKinds.GUESTS);
+  }
+
+  /**
+   * Returns what the names in entries' {@code template} mean.
+   *
+   * @param existing the cluster's guests; empty if it hasn't been read
+   */
+  public TemplateNames templates(Map<Integer, ObservedGuest> existing) {
+    return new TemplateNames(guests(), ifValid(ResourceKinds.IMAGES), existing);
   }
 
   /** Returns the promises of one kind; none if they have errors. */

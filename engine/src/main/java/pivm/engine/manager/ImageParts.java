@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.manager.pipeline.NamedTemplates;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
@@ -68,6 +69,10 @@ final class ImageParts {
                 ? all
                 : all.only(image -> fields.objects(ImageOperation.KIND).containsKey(image.os()));
     return images.images().isEmpty() ? null : kind(images);
+  }
+
+  NamedTemplates templates(DeclaredResources declared) {
+    return new NamedTemplates(() -> declared.of(ResourceKinds.IMAGES), this::kind);
   }
 
   ImageKind kind(DesiredImages declared) {

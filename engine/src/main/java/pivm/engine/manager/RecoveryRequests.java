@@ -88,16 +88,17 @@ record RecoveryRequests(
     int spare = spare(seen);
     SortedSet<Integer> named = withKeeper(vmid, seen);
     named.add(spare);
-    DesiredGuest entry = declared.guests().guest(vmid);
+    DesiredState entries = pipeline.toCreate(vmid, declared.guests(), seen);
+    DesiredGuest entry = entries.guest(vmid);
     if (entry != null && entry.origin() instanceof Origin.Clone(int source, _)) {
       named.add(source);
     }
     ImageOffers images =
         pipeline.images(
             declared.guests().only(new TreeSet<>(List.of(vmid))), RequestedFields.ALL, seen);
-    return directly(
+    return pipeline.planDirectly(
+        entries,
         named,
-        answers,
         (inventory, all) ->
             new RecreationPlanner(
                     vmid,
@@ -108,7 +109,8 @@ record RecoveryRequests(
                         .with(images)
                         .with(rawLines(vmid, named, inventory)),
                     spare)
-                .plan(ties(vmid)));
+                .plan(ties(vmid)),
+        answers.with(named));
   }
 
   /**

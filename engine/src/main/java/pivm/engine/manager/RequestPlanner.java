@@ -70,6 +70,7 @@ final class RequestPlanner {
     this.firewall = new FirewallPlanning(parts.context(), declared, workspace);
     this.pipeline =
         new Pipeline(parts.context(), () -> PromiseFiles.read(workspace))
+            .with(parts.images().templates(declared))
             .with(firewall.following());
   }
 

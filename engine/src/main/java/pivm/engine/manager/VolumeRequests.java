@@ -56,7 +56,8 @@ record VolumeRequests(PipelineContext context, DeclaredResources declared) {
           case Origin.ContainerTemplate(String template) -> template;
           case Origin.DiskImage(String image) -> image;
           case Origin.Iso(String image) -> image;
-          case Origin.Clone _, Origin.Image _, Origin.Existing _, Origin.Blank _ -> "";
+          case Origin.Clone _, Origin.Named _, Origin.Image _, Origin.Existing _, Origin.Blank _ ->
+              "";
         };
     return origin.equals(volume)
         || guest.files().include(volume)

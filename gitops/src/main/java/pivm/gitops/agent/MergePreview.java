@@ -3,6 +3,7 @@ package pivm.gitops.agent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.compare.GuestValues;
+import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.TrialReport;
@@ -22,6 +24,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.ImageOffers;
@@ -173,7 +176,8 @@ public record MergePreview(
                       fields,
                       Objects.requireNonNullElse(
                           base.workspace().settings().text(SettingKeys.IMAGE_STORAGE), "local")));
-      DesiredState changed = now.only(guests);
+      DesiredState changed =
+          new TemplateNames(now, DesiredImages.NONE, Map.of()).sketched().only(guests);
       Inventory first = context.observer().observe(ObservationRequest.of(seen));
       // The safety rails need the snapshots and storages.
       Inventory inventory =

@@ -9,16 +9,23 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.image.NamedImage;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredImage;
+import pivm.engine.model.manifest.DesiredImages;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy.RamBasis;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.space.StorageSpace;
+import pivm.proxmox.GuestType;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.NewGuestView;
 import pivm.server.service.NewGuestView.Place;
@@ -34,7 +41,8 @@ final class NewGuests {
 
   private final ClusterCache cache;
 
-  private record CachedInventory(Inventory inventory, int vmid) {}
+  private record CachedInventory(
+      Inventory inventory, int vmid, List<NewGuestView.Declared> declared) {}
 
   NewGuests(ClusterCache cache) {
     this.cache = cache;
@@ -59,6 +67,10 @@ final class NewGuests {
         cachedInventory.vmid(),
         List.copyOf(templates),
         List.copyOf(images),
+        cachedInventory.declared().stream()
+            .filter(
+                one -> rights.has("/storage/" + one.sample().split(":", 2)[0], "Datastore.Audit"))
+            .toList(),
         known.guests().values().stream()
             .filter(guest ->
                 guest.template()
@@ -90,7 +102,21 @@ final class NewGuests {
     }
     var needs = new PlanningNeeds(new TreeSet<>(), new TreeSet<>(), volumes, nodes);
     return new CachedInventory(
-        manager.connection().observer().details(known, needs), manager.freeId(known));
+        manager.connection().observer().details(known, needs),
+        manager.freeId(known),
+        declared(manager.declared().ifValid(ResourceKinds.IMAGES)));
+  }
+
+  private static List<NewGuestView.Declared> declared(DesiredImages all) {
+    return all.images().stream()
+        .map(DesiredImage::os)
+        .filter(Origin.Named::is)
+        .distinct()
+        .flatMap(name ->
+            Stream.of(GuestType.values())
+                .flatMap(type -> Stream.ofNullable(NamedImage.find(all, name, type))))
+        .map(image -> new NewGuestView.Declared(image.name(), image.sample()))
+        .toList();
   }
 
   private static List<Place> storages(Inventory seen, AccessRights rights) {

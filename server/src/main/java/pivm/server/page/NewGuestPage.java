@@ -37,7 +37,7 @@ public final class NewGuestPage {
     return Html.of(
         """
         {}{}
-        <p class="wide-field"><label for="template">Image</label><select id="template" name="template" required>{}{}{}</select>{}</p>
+        <p class="wide-field"><label for="template">Image</label><select id="template" name="template" required>{}{}{}{}</select>{}</p>
         {}{}
         <p><label for="storage">Storage</label><select id="storage" name="storage">{}</select></p>
         {}
@@ -54,8 +54,9 @@ public final class NewGuestPage {
             new Html(" inputmode=\"numeric\" required")),
         group("Containers", seen.templates()),
         group("VMs", seen.images()),
+        declared(),
         clones(),
-        seen.templates().isEmpty() && seen.images().isEmpty()
+        seen.declared().isEmpty() && seen.templates().isEmpty() && seen.images().isEmpty()
             ? new Html("<small>No images yet: <a href=\"/images\">declare images</a></small>")
             : Html.NONE,
         text("memory", "Memory, MiB", "1024", new Html(" inputmode=\"numeric\" required")),
@@ -119,6 +120,22 @@ public final class NewGuestPage {
         value,
         Html.when(value.equals(sent.get(field)), new Html(" selected")),
         text);
+  }
+
+  private Html declared() {
+    return Html.when(
+        !seen.declared().isEmpty(),
+        Html.of(
+            "<optgroup label=\"Declared images, in their newest version\">{}</optgroup>",
+            Html.all(
+                seen.declared().stream()
+                    .map(one ->
+                        option(
+                            "template",
+                            one.sample() + " " + one.name(),
+                            one.name()
+                                + (one.sample().contains(":vztmpl/") ? ", container" : ", VM")))
+                    .toList())));
   }
 
   private Html clones() {

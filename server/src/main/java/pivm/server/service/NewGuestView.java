@@ -8,6 +8,7 @@ import java.util.List;
  * @param vmid the next free VMID
  * @param templates container templates, as {@code local:vztmpl/FILE}
  * @param images disk images for VMs
+ * @param declared the declared images, which give a guest their newest version
  * @param sources the templates that the user may clone
  * @param storages storages for the disk, most free space first
  * @param nodes most free memory first
@@ -16,6 +17,7 @@ public record NewGuestView(
     int vmid,
     List<String> templates,
     List<String> images,
+    List<Declared> declared,
     List<Source> sources,
     List<Place> storages,
     List<Place> nodes,
@@ -27,6 +29,13 @@ public record NewGuestView(
    * @param free the free space or memory in bytes; 0 if not known
    */
   public record Place(String name, long free) {}
+
+  /**
+   * A declared image.
+   *
+   * @param sample a volume like its files
+   */
+  public record Declared(String name, String sample) {}
 
   /**
    * A template to clone.

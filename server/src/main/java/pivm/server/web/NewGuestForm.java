@@ -10,6 +10,7 @@ final class NewGuestForm {
   private NewGuestForm() {}
 
   static List<String> fields(FormData form) {
+    // A declared image comes as a volume that tells its kind, and its name.
     String template = form.text("template");
     if (template.matches("(lxc|vm)/\\d+")) {
       return cloned(form, template.split("/", 2));
@@ -27,7 +28,7 @@ final class NewGuestForm {
     List<String> fields = new ArrayList<>();
     fields.add("type=" + (container ? "lxc" : "vm"));
     put(fields, "hostname", form.text("hostname"));
-    put(fields, "template", template);
+    put(fields, "template", template.replaceFirst("^\\S+ (?=[\\w.+-]+$)", ""));
     put(fields, "memory", form.text("memory"));
     put(fields, "cores", form.text("cores"));
     if (!form.text("storage").isEmpty() && !form.text("disk").isBlank()) {

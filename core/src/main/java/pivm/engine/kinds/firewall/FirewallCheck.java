@@ -22,7 +22,6 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.GuestSelector;
-import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.schema.NearestName;
@@ -125,8 +124,7 @@ public final class FirewallCheck {
     return setting instanceof Setting.Unset
         || (setting == null
             && (guest.others() == DesiredGuest.Others.REMOVE
-                || !(guest.origin() instanceof Origin.Clone
-                    || guest.origin() instanceof Origin.Existing)));
+                || !guest.origin().mayBringSettings()));
   }
 
   private String gap(MaintainedSet set) {

@@ -218,7 +218,7 @@ final class ImageDraft {
   }
 
   /** Returns the volume if the entry has a fixed file name; otherwise null. */
-  private static @Nullable String pinnedVolume(DesiredImage image, ImagePlace place) {
+  static @Nullable String pinnedVolume(DesiredImage image, ImagePlace place) {
     try {
       String name =
           image.source() instanceof ImageSource.Address(String url)
@@ -377,10 +377,13 @@ final class ImageDraft {
   private void obsolete(ImagePlace place, PlaceFiles held) {
     for (PlaceFiles.ObsoleteFile obsoleteFile : held.old()) {
       placesAtRisk.add(place);
-      List<String> users = uses.of(place, obsoleteFile.volume());
+      ImageRecord record = observation.find(place, obsoleteFile.volume());
+      List<String> users = new ArrayList<>(uses.of(place, obsoleteFile.volume()));
+      if (record != null && obsoleteFile.entry() == null) {
+        users.addAll(uses.stillNaming(record.os()));
+      }
       String why = users.isEmpty() ? uses.unread() : "used by " + String.join(", ", users);
       Storage.Volume existing = held.find(obsoleteFile.volume());
-      ImageRecord record = observation.find(place, obsoleteFile.volume());
       String note = obsoleteFile.since() + (why == null ? "" : "; " + why);
       states.add(
           new ImageState(

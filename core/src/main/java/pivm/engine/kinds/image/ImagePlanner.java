@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
@@ -66,6 +67,31 @@ public final class ImagePlanner implements KindPlanner {
         new ImageDraft(declared, storage, observation, new DesiredState(List.of()), inventory);
     draft.fragment();
     return new HashSet<>(draft.placesAtRisk());
+  }
+
+  /** True if this planner has read all entries of an image. */
+  public boolean covers(NamedImage image) {
+    return declared.images().containsAll(image.entries());
+  }
+
+  /**
+   * The file from which to create a guest.
+   *
+   * @param volume null if there is none
+   * @param reason why there is none, to follow the image's name
+   * @param unread true if that is because something couldn't be read
+   */
+  public record Newest(@Nullable String volume, String reason, boolean unread) {}
+
+  /**
+   * Finds the newest version of an image.
+   *
+   * @param node the node that needs it; null for any
+   * @param downloads true if this planner's steps run before the guest is created
+   */
+  public Newest newest(
+      NamedImage image, @Nullable String node, boolean downloads, Inventory inventory) {
+    return new NewestFile(declared, storage, observation, downloads).of(image, node, inventory);
   }
 
   /** Returns the state of each declared image on each of its storages, for display. */

@@ -52,6 +52,16 @@ final class ImageUses {
     return List.copyOf(users);
   }
 
+  /** Returns the entries whose template is the name of an image that is no longer declared. */
+  List<String> stillNaming(String image) {
+    return desired.guests().stream()
+        .filter(one -> one.power() != DesiredGuest.Power.ABSENT)
+        .filter(one ->
+            one.origin() instanceof Origin.Named named && named.name().equalsIgnoreCase(image))
+        .map(one -> "the manifest of " + one.subject())
+        .toList();
+  }
+
   /** The stored images and templates that are used to create declared guests. */
   Set<String> origins(String storage) {
     var origins = new TreeSet<String>();
@@ -70,7 +80,8 @@ final class ImageUses {
       case Origin.ContainerTemplate(String template) -> template;
       case Origin.Iso(String iso) -> iso;
       case Origin.DiskImage(String image) -> image;
-      case Origin.Clone _, Origin.Image _, Origin.Existing _, Origin.Blank _ -> null;
+      case Origin.Clone _, Origin.Named _, Origin.Image _, Origin.Existing _, Origin.Blank _ ->
+          null;
     };
   }
 

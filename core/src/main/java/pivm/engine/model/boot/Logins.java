@@ -29,7 +29,12 @@ public final class Logins {
                       .map(entry.settings()::get)
                       .allMatch(one -> one == null || one instanceof Setting.Unset);
           // A clone keeps the logins of its source, and an installer asks for one.
-          case Origin.Clone _, Origin.Image _, Origin.Iso _, Origin.Blank _, Origin.Existing _ ->
+          case Origin.Clone _,
+              Origin.Named _,
+              Origin.Image _,
+              Origin.Iso _,
+              Origin.Blank _,
+              Origin.Existing _ ->
               false;
         };
   }

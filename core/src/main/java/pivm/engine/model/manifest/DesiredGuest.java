@@ -45,6 +45,8 @@ import pivm.proxmox.GuestType;
  * @param setup packages and script for the first start, never compared; null for none
  * @param health the health check, never compared; null if not declared
  * @param needs the guests that start before this one, and shut down after it
+ * @param named the name that the entry gives as its template, even once {@code origin} is what that
+ *     means; null if it gives none
  */
 public record DesiredGuest(
     Place place,
@@ -76,7 +78,8 @@ public record DesiredGuest(
     NamedBackupJob backupJob,
     GuestReplication replication,
     DeclaredFirewall firewall,
-    GuestFiles files) {
+    GuestFiles files,
+    @RecordText.OmittedIfNull Origin.@Nullable Named named) {
   private static final Place NO_PLACE = new Place("", 0, 0);
 
   /** The declared state of a guest: its power state, or whether it should exist. */
@@ -177,7 +180,7 @@ public record DesiredGuest(
    * True if another entry declares the same values. The entries' positions in the file are ignored.
    */
   public boolean declaresAs(DesiredGuest other) {
-    return at(other.place, other.doubts).equals(other);
+    return at(other.place, other.doubts).equals(other.at(other.place, other.doubts));
   }
 
   /**
@@ -188,13 +191,22 @@ public record DesiredGuest(
     return RecordText.of(at(NO_PLACE, new TreeMap<>()));
   }
 
+  /** Returns a copy with what the name of its template means. It declares the same. */
+  public DesiredGuest from(Origin meant) {
+    return at(place, doubts, meant);
+  }
+
   private DesiredGuest at(Place other, SortedMap<String, Finding> newWarnings) {
+    return at(other, newWarnings, named == null ? origin : named);
+  }
+
+  private DesiredGuest at(Place other, SortedMap<String, Finding> newWarnings, Origin source) {
     return new DesiredGuest(
         other,
         type,
         vmid,
         hostname,
-        origin,
+        source,
         settings,
         shortDisk,
         newWarnings,
@@ -219,7 +231,8 @@ public record DesiredGuest(
         backupJob,
         replication,
         firewall,
-        files);
+        files,
+        named);
   }
 
   /**
@@ -281,7 +294,8 @@ public record DesiredGuest(
         backupJob,
         replication,
         ignored.contains(DeclaredFirewall.FIELD) ? DeclaredFirewall.NONE : firewall,
-        files.only(key -> !ignored.contains(key)));
+        files.only(key -> !ignored.contains(key)),
+        named);
   }
 
   /** Returns a copy with the setup replaced. */
@@ -342,7 +356,7 @@ public record DesiredGuest(
       @Nullable String home,
       Power wanted,
       NodePolicy policy,
-      GuestFiles named) {
+      GuestFiles read) {
     return new DesiredGuest(
         place,
         type,
@@ -373,6 +387,7 @@ public record DesiredGuest(
         backupJob,
         replication,
         firewall,
+        read,
         named);
   }
 

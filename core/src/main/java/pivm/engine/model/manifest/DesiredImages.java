@@ -48,21 +48,26 @@ public record DesiredImages(
       return this;
     }
     var volumes = new TreeSet<String>();
+    var names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     for (DesiredGuest guest : guests.only(vmids).guests()) {
+      if (guest.named() != null) {
+        names.add(guest.named().name());
+      }
       switch (guest.origin()) {
         case Origin.ContainerTemplate(String volume) -> volumes.add(volume);
         case Origin.DiskImage(String volume) -> volumes.add(volume);
         case Origin.Iso(String volume) -> volumes.add(volume);
-        case Origin.Clone _, Origin.Image _, Origin.Existing _, Origin.Blank _ -> {}
+        case Origin.Clone _, Origin.Named _, Origin.Image _, Origin.Existing _, Origin.Blank _ -> {}
       }
     }
     return only(image ->
-        volumes.stream()
-            .anyMatch(volume ->
-                volume.endsWith("/" + image.file())
-                    || (image.source() instanceof ImageSource.Local
-                        && volume.endsWith(
-                            "/" + image.file().replaceFirst("\\.(gz|xz|zst|bz2)$", "")))));
+        names.contains(image.os())
+            || volumes.stream()
+                .anyMatch(volume ->
+                    volume.endsWith("/" + image.file())
+                        || (image.source() instanceof ImageSource.Local
+                            && volume.endsWith(
+                                "/" + image.file().replaceFirst("\\.(gz|xz|zst|bz2)$", "")))));
   }
 
   /** True if both declare the same, wherever in their files they do. */

@@ -2,6 +2,8 @@ package pivm.engine.model.manifest;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -260,5 +262,21 @@ public sealed interface DiskSetting {
     return options.isEmpty()
         ? Collections.emptySortedMap()
         : Collections.unmodifiableSequencedMap(new LinkedHashMap<>(options));
+  }
+
+  /** Follows the key of a new disk that lacks its size. */
+  String NO_SIZE = " has no size; write STORAGE:SIZE, with SIZE in GiB";
+
+  /** Returns the keys of new disks that lack a size. Only the first disk has a default size. */
+  static List<String> withoutSize(GuestType type, Map<String, Setting> settings) {
+    return settings.entrySet().stream()
+        .filter(one ->
+            !List.of("rootfs", "scsi0", "efidisk0", "tpmstate0").contains(one.getKey())
+                && isDisk(type, one.getKey())
+                && one.getValue() instanceof Setting.Value(String text)
+                && parse(type, one.getKey(), text) instanceof Allocate disk
+                && disk.bytes() == null)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

@@ -1,5 +1,8 @@
 package pivm.engine.model.manifest;
 
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The source from which a guest is created. Only an {@link Image} is compared once the guest
  * exists.
@@ -21,6 +24,43 @@ public sealed interface Origin {
    * @param linked true for a linked clone, whose source must be a template
    */
   record Clone(int source, boolean linked) implements Origin {}
+
+  /**
+   * The name of a guest or of a declared image. Planning replaces it with what it means.
+   *
+   * @param lack why no guest can be created from it; null if it hasn't been looked up for that
+   */
+  record Named(String name, boolean linked, @Nullable Lack lack) implements Origin {
+    /**
+     * @param unread true if it may pass by itself
+     */
+    public record Lack(String reason, boolean unread) {}
+
+    private static final Pattern NAME =
+        Pattern.compile(
+            "(?i)(?!existing$|.*\\.(iso|img|qcow2|raw|vmdk|ova|tar(\\.\\w+)?)$)(?=.*[a-z])[a-z0-9][\\w.+-]*");
+
+    /** True if a value of {@code template} is a name, and not a VMID or a file. */
+    public static boolean is(String template) {
+      return NAME.matcher(template).matches();
+    }
+
+    public Named lacking(String reason, boolean unread) {
+      return new Named(name, linked, new Lack(reason, unread));
+    }
+  }
+
+  /** True if the guest may have settings and disks that its entry doesn't declare. */
+  default boolean mayBringSettings() {
+    return this instanceof Clone || this instanceof Existing || this instanceof Named;
+  }
+
+  /** Returns the origin for a valid {@code STORAGE:CONTENT/FILE}. */
+  static Origin ofVolume(String volume) {
+    return volume.contains(":vztmpl/")
+        ? new ContainerTemplate(volume)
+        : volume.contains(":iso/") ? new Iso(volume) : new DiskImage(volume);
+  }
 
   /** An adopted guest. The guest must already exist, because PIVM never creates it. */
   record Existing() implements Origin {}

@@ -65,6 +65,7 @@ public final class GuestLinks {
           case Origin.ContainerTemplate(String volume) -> volume;
           case Origin.DiskImage(String volume) -> volume;
           case Origin.Iso(String volume) -> volume;
+          case Origin.Named named -> named.name();
           case Origin.Image _, Origin.Existing _, Origin.Blank _ -> "";
         };
     return Stream.concat(

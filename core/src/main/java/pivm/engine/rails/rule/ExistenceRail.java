@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
@@ -114,7 +115,9 @@ public final class ExistenceRail implements RailRule {
           .advising("remove that reference or choose another id");
     }
     for (ProjectedGuest other : before.guests()) {
-      if (!name.isEmpty() && other.name().equalsIgnoreCase(name)) {
+      if (!name.isEmpty()
+          && other.name().equalsIgnoreCase(name)
+          && !areTemplatesApart(step, node, other, before)) {
         return blocked(
                 step,
                 "the name "
@@ -127,6 +130,17 @@ public final class ExistenceRail implements RailRule {
       }
     }
     return storages(step, node, before);
+  }
+
+  /** Templates on different nodes may share a name, so that each node has its own copy. */
+  private static boolean areTemplatesApart(
+      Step step, String node, ProjectedGuest other, ProjectedCluster before) {
+    DesiredGuest entry = before.request().entry(step.vmid());
+    DesiredGuest others = before.request().entry(other.vmid());
+    return entry != null
+        && entry.power() == DesiredGuest.Power.TEMPLATE
+        && (other.template() || (others != null && others.power() == DesiredGuest.Power.TEMPLATE))
+        && !Objects.requireNonNullElse(entry.node(), node).equals(other.node());
   }
 
   /**

@@ -86,7 +86,8 @@ public final class RandomEntry {
         NamedBackupJob.NONE,
         GuestReplication.UNDECLARED,
         DeclaredFirewall.NONE,
-        GuestFiles.NONE);
+        GuestFiles.NONE,
+        null);
   }
 
   private boolean shortDisk() {

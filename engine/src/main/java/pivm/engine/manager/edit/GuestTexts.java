@@ -120,11 +120,9 @@ record GuestTexts(Workspace workspace, GuestManifests guests, KnownKeys keys, Ed
    * @param typed the fields that were asked for; {@code FIELD=} keeps a field out
    * @param source the entry of the guest that it is cloned from
    */
-  void complete(int vmid, List<String> typed, @Nullable DesiredGuest source) throws IOException {
-    DesiredGuest entry = desired().guest(vmid);
-    if (entry == null) {
-      return;
-    }
+  void complete(DesiredGuest entry, List<String> typed, @Nullable DesiredGuest source)
+      throws IOException {
+    int vmid = entry.vmid();
     List<String> fields = new ArrayList<>(WizardFields.of(entry));
     for (GuestFile file : source == null ? List.<GuestFile>of() : source.files().all()) {
       if (!entry.files().roles().contains(file.role())

@@ -39,6 +39,7 @@ import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
+import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.query.NamedGuest;
 import pivm.engine.memory.ManifestVersion;
@@ -49,8 +50,10 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.RawLines;
 import pivm.engine.model.manifest.DeclaredFirewall;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.EntryFields;
@@ -73,6 +76,7 @@ import pivm.engine.workspace.ManifestEditLock;
 import pivm.engine.workspace.ManifestVersions;
 import pivm.engine.workspace.UserFiles;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
@@ -198,8 +202,7 @@ public final class ManifestTexts {
             kinds.image(text -> ImageEditor.add(text, os, fields));
         case ManifestChange.SetImage(String os, var fields) ->
             kinds.image(text -> ImageEditor.set(text, os, fields));
-        case ManifestChange.RemoveImage(String os) ->
-            kinds.image(text -> ImageEditor.remove(text, os));
+        case ManifestChange.RemoveImage(String os) -> removeImage(os);
         case ManifestChange.SetNetwork(String id, var fields) ->
             kinds.edit(
                 ResourceKinds.NETWORK,
@@ -430,20 +433,58 @@ public final class ManifestTexts {
                   ? NewGuestDefaults.in(text).withStorage(fields)
                   : Stream.concat(kept.stream(), fields.stream()).toList());
         });
-    entries.complete(vmid, fields, source);
+    DesiredGuest entry = sketched().guest(vmid);
+    if (entry != null) {
+      entries.complete(entry, fields, source);
+    }
   }
 
   /** Returns the entry of the guest that a new guest is cloned from; null if there is none. */
   private @Nullable DesiredGuest source(ManifestChange.AddGuest added) throws IOException {
-    String template =
-        added.fields().stream()
-            .filter(field -> field.startsWith("template="))
-            .map(field -> field.substring("template=".length()))
-            .findFirst()
-            .orElse(added.entry().text("template", ""));
+    String template = field(added, "template");
+    if (Origin.Named.is(template)) {
+      TemplateNames names = templates();
+      GuestType type = field(added, "type").equals("vm") ? GuestType.QEMU : GuestType.LXC;
+      template = names.find(template, names.typeOf(template, type), field(added, "node")).sample();
+    }
     return NewGuestDefaults.isClone(template)
         ? entries.desired().guest(Integer.parseInt(template))
         : null;
+  }
+
+  private static String field(ManifestChange.AddGuest added, String name) {
+    return added.fields().stream()
+        .filter(field -> field.startsWith(name + "="))
+        .map(field -> field.substring(name.length() + 1))
+        .findFirst()
+        .orElse(added.entry().text(name, ""));
+  }
+
+  private TemplateNames templates() throws IOException {
+    return new TemplateNames(
+        entries.desired(),
+        kinds.current(ResourceKinds.IMAGES).orElse(DesiredImages.NONE),
+        Map.of());
+  }
+
+  /** Returns the {@link #guests}, {@linkplain TemplateNames#sketched with their templates}. */
+  public DesiredState sketched() throws IOException {
+    DesiredState declared = entries.desired();
+    return TemplateNames.areUsed(declared) ? templates().sketched() : declared;
+  }
+
+  private void removeImage(String os) throws IOException {
+    DesiredState before = sketched();
+    kinds.image(text -> ImageEditor.remove(text, os));
+    for (DesiredGuest now : sketched().guests()) {
+      DesiredGuest was = before.guest(now.vmid());
+      if (was != null
+          && now.origin() instanceof Origin.Named
+          && !was.origin().equals(now.origin())) {
+        notes.add(
+            now.subject() + " still has " + os + " as its template, so it can't be created anew");
+      }
+    }
   }
 
   private List<String> withKeys(List<String> fields) throws IOException {

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -13,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.kinds.guest.create.WizardFields;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.edit.ManifestTexts;
@@ -20,6 +22,7 @@ import pivm.engine.model.boot.KnownNetworks;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Origin;
@@ -57,7 +60,7 @@ public final class NewGuestFields {
           new ManifestChange.AddGuest(
               added.entry(),
               added.fields().stream().filter(one -> !GuestLikeness.takesKeys(one)).toList()));
-      declared = texts.guests();
+      declared = texts.sketched();
     } catch (IOException unreadable) {
       throw new UncheckedIOException("the guest manifest can't be read", unreadable);
     }
@@ -123,7 +126,12 @@ public final class NewGuestFields {
               .add(new AddressFactsReader(manager.connection().proxmox(), seen).ofNodes());
       fields.addAll(
           gateway(
-              guest,
+              guest.named() == null
+                  ? guest
+                  : Objects.requireNonNull(
+                      new TemplateNames(declared, DesiredImages.NONE, seen.guests())
+                          .sketched()
+                          .guest(guest.vmid())),
               seen.guests(),
               card -> ofPool(manager, seen, card).or(() -> known.gateway(card))));
     }

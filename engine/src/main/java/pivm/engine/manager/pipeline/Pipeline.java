@@ -85,6 +85,7 @@ public final class Pipeline {
   private final Planner guests = new Planner(List.of(new GuestPlanner()));
 
   private final Supplier<Promises> promises;
+  private final NamedTemplates templates;
   private final Addition addition;
 
   /** A plan before its review, and what was read for it. */
@@ -107,10 +108,15 @@ public final class Pipeline {
   }
 
   public Pipeline(PipelineContext context, Supplier<Promises> promises) {
-    this(context, promises, Addition.NONE);
+    this(context, promises, NamedTemplates.OF_GUESTS, Addition.NONE);
   }
 
-  private Pipeline(PipelineContext context, Supplier<Promises> promises, Addition addition) {
+  private Pipeline(
+      PipelineContext context,
+      Supplier<Promises> promises,
+      NamedTemplates templates,
+      Addition addition) {
+    this.templates = templates;
     this.addition = addition;
     this.context = context;
     this.promises = promises;
@@ -118,7 +124,17 @@ public final class Pipeline {
 
   /** Returns a copy whose plans get another addition. */
   public Pipeline with(Addition other) {
-    return new Pipeline(context, promises, other);
+    return new Pipeline(context, promises, templates, other);
+  }
+
+  /** Returns a copy that can create guests from the names of declared images. */
+  public Pipeline with(NamedTemplates named) {
+    return new Pipeline(context, promises, named, addition);
+  }
+
+  /** Returns the entries with what their templates' names mean, to create one guest anew. */
+  public DesiredState toCreate(int vmid, DesiredState all, Inventory inventory) {
+    return templates.resolved(all, one -> one.vmid() == vmid, inventory, List.of());
   }
 
   /**
@@ -207,6 +223,13 @@ public final class Pipeline {
     public Scope {
       kinds = List.copyOf(kinds);
     }
+
+    private boolean creates(DesiredGuest entry, Inventory inventory) {
+      return withGuests
+          && (guests.isEmpty() || guests.contains(entry.vmid()))
+          && entry.power() != DesiredGuest.Power.ABSENT
+          && inventory.guest(entry.vmid()) == null;
+    }
   }
 
   /** Plans the changes for a subset of the declared resources. */
@@ -237,9 +260,18 @@ public final class Pipeline {
   }
 
   private PlanningResult plan(
-      DesiredState all, Scope scope, ReviewInput input, BackgroundObservation.Result observed)
+      DesiredState declared, Scope scope, ReviewInput input, BackgroundObservation.Result first)
       throws InterruptedException {
+    List<KindPlanner> others =
+        scope.kinds().isEmpty()
+            ? List.of()
+            : new KindReading(scope.kinds()).planners(first.inventory());
+    DesiredState all =
+        templates.resolved(
+            declared, one -> scope.creates(one, first.inventory()), first.inventory(), others);
     DesiredState desired = all.only(scope.guests());
+    BackgroundObservation.Result observed =
+        scope.withGuests() ? withSources(desired, first) : first;
     PlanOptions usual = scope.sides() == null ? options() : options(scope.sides());
     var identities = new EntryIdentities(context, observed.inventory(), usual.before());
     GuestMatches matches =
@@ -257,7 +289,7 @@ public final class Pipeline {
                 scope.withGuests()
                     ? images(desired, scope.fields(), observed.inventory())
                     : ImageOffers.NONE);
-    Planner planner = planner(scope, observed.inventory());
+    Planner planner = planner(scope, others);
     Planner.Draft draft = planner.draft(desired, observed.inventory(), options);
     GuestMatches checked = identities.checked(matches, all, draft.plan());
     return planAndReview(
@@ -301,12 +333,15 @@ public final class Pipeline {
    * @param make creates the plan from the observation
    */
   public PlanningResult planDirectly(
-      DesiredState desired,
+      DesiredState declared,
       SortedSet<Integer> guests,
       BiFunction<Inventory, DesiredState, Plan> make,
       ReviewInput input)
       throws InterruptedException {
-    BackgroundObservation.Result observed = BackgroundObservation.at(context.observer(), guests);
+    BackgroundObservation.Result first = BackgroundObservation.at(context.observer(), guests);
+    DesiredState desired = templates.sketched(declared, first.inventory().guests());
+    BackgroundObservation.Result observed =
+        guests.isEmpty() ? first : withSources(desired.only(guests), first);
     return planAndReview(
         desired,
         observed,
@@ -352,11 +387,15 @@ public final class Pipeline {
     return planned.withReview(request, Rails.review(request));
   }
 
-  /**
-   * Creates the planner that handles all kinds of resources. The state of resources other than
-   * guests is read in parallel.
-   */
-  private Planner planner(Scope scope, Inventory inventory) throws InterruptedException {
+  private BackgroundObservation.Result withSources(
+      DesiredState desired, BackgroundObservation.Result observed) {
+    return new BackgroundObservation.Result(
+        NamedTemplates.withSources(desired, observed.inventory(), context.observer()),
+        observed.took());
+  }
+
+  /** Creates the planner that handles all kinds of resources. */
+  private Planner planner(Scope scope, List<KindPlanner> others) {
     if (scope.withGuests() && scope.kinds().isEmpty()) {
       return guests;
     }
@@ -364,7 +403,7 @@ public final class Pipeline {
     if (scope.withGuests()) {
       planners.add(new GuestPlanner());
     }
-    planners.addAll(new KindReading(scope.kinds()).planners(inventory));
+    planners.addAll(others);
     return new Planner(planners);
   }
 

@@ -57,7 +57,7 @@ public final class OmittedParts {
   }
 
   private Handling byOthers() {
-    if (desired.origin() instanceof Origin.Clone) {
+    if (desired.origin() instanceof Origin.Clone || desired.origin() instanceof Origin.Named) {
       // A clone's disk inherits its options from the template's disk.
       return Handling.LEFT_ALONE;
     }

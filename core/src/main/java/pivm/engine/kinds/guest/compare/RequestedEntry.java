@@ -132,7 +132,8 @@ public final class RequestedEntry {
         full.backupJob(),
         full.replication(),
         full.firewall(),
-        full.files());
+        full.files(),
+        full.named());
   }
 
   /** True for a key that the request takes out of the entry, which {@code others} then decides. */

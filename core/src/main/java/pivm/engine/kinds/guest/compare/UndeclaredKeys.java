@@ -111,7 +111,9 @@ final class UndeclaredKeys {
     SortedMap<String, String> next = own.pending().isEmpty() ? own.values() : own.nextValues();
     next.forEach((name, value) -> {
       if (isOther(name, value)) {
-        found.put(name, desired.others() == Others.REMOVE && removable(name));
+        // Without its source, nobody can tell what the guest has inherited.
+        boolean known = !(desired.origin() instanceof Origin.Named);
+        found.put(name, desired.others() == Others.REMOVE && known && removable(name));
       }
     });
     return found;

@@ -490,6 +490,13 @@ final class ClonePlanner {
               "it is cloned on " + source.node() + ", and then migrated",
               MarkedNote.Mark.PROMINENT));
     }
+    if (guest.type() == GuestType.LXC
+        && !guest.creation().keySet().stream().allMatch(SecretVariables::isKey)) {
+      notes.add(
+          MarkedNote.of(
+              "it keeps its source's logins, so ssh_keys and password have no effect",
+              MarkedNote.Mark.PROMINENT));
+    }
     GuestDisk system = source == null ? null : GuestDisk.system(source);
     if (guest.shortDisk() && source != null && system != null && source.value(rootKey()) == null) {
       notes.add(

@@ -18,7 +18,7 @@ final class CreationFields {
       case Origin.Iso(String volume) -> fields.add(field("template", volume));
       case Origin.DiskImage(String volume) -> fields.add(field("template", volume));
       case Origin.Image image -> fields.add(field("template", image.text()));
-      case Origin.Clone _, Origin.Existing _, Origin.Blank _ -> {}
+      case Origin.Clone _, Origin.Named _, Origin.Existing _, Origin.Blank _ -> {}
     }
     settings.forEach((name, setting) -> add(fields, name, setting));
     guest.creation().forEach((name, setting) -> add(fields, name, setting));

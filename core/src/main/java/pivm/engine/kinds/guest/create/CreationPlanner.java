@@ -152,7 +152,18 @@ public final class CreationPlanner {
       case Origin.DiskImage(String volume) -> make(guest, volume);
       case Origin.Blank _ -> make(guest, null);
       case Origin.Image _ -> fromImage(guest);
+      case Origin.Named named -> lacking(guest, named);
     };
+  }
+
+  private static GuestPlan lacking(DesiredGuest guest, Origin.Named named) {
+    Origin.Named.Lack lack =
+        Objects.requireNonNullElse(
+            named.lack(),
+            new Origin.Named.Lack("its template " + named.name() + " wasn't looked up", true));
+    return lack.unread()
+        ? GuestPlan.unknown(guest.asSubject(), lack.reason())
+        : GuestPlan.obstacle(guest.asSubject(), lack.reason());
   }
 
   private GuestPlan fromImage(DesiredGuest guest) {

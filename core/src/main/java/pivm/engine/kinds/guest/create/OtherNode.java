@@ -31,7 +31,8 @@ public final class OtherNode {
           case Origin.ContainerTemplate(String file) -> file;
           case Origin.Iso(String file) -> file;
           case Origin.DiskImage(String file) -> file;
-          case Origin.Clone _, Origin.Image _, Origin.Existing _, Origin.Blank _ -> null;
+          case Origin.Clone _, Origin.Named _, Origin.Image _, Origin.Existing _, Origin.Blank _ ->
+              null;
         };
     var others = new TreeMap<>(inventory.nodes());
     others.keySet().removeIf(name -> name.equals(guest.node()));

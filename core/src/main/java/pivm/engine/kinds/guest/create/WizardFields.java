@@ -147,10 +147,13 @@ public final class WizardFields {
     return fields;
   }
 
-  /** Only scsi0 gets the image without being told. */
+  /**
+   * Only scsi0 gets the image without being told. An image's name doesn't say which file to write.
+   */
   private void addImport() {
     GuestDisk system = drives.system().orElse(null);
     if (system != null
+        && entry.named() == null
         && entry.origin() instanceof Origin.DiskImage(String image)
         && system.setting() instanceof DiskSetting.Allocate(String storage, Long bytes, var options)
         && !drives.hasOnlyDataDisks()

@@ -50,7 +50,9 @@ public final class GuestLikeness {
   public static SequencedMap<String, String> of(DesiredGuest model) {
     SequencedMap<String, String> fields = new LinkedHashMap<>();
     fields.put("type", model.type().manifestName());
-    if (model.origin() instanceof Origin.Clone(int source, _)) {
+    if (model.named() != null) {
+      fields.put("template", model.named().name());
+    } else if (model.origin() instanceof Origin.Clone(int source, _)) {
       fields.put("template", String.valueOf(source));
     } else if (model.origin() instanceof Origin.ContainerTemplate(String volume)) {
       fields.put("template", volume);

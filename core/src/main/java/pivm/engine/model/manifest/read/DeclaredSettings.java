@@ -59,7 +59,7 @@ final class DeclaredSettings {
   /** Finds settings that conflict with each other. */
   void checkTogether(GuestType type, Origin origin, UnknownKeyFindings unknownKeys) {
     SortedMap<String, String> checked = values;
-    boolean blank = !(origin instanceof Origin.Existing || origin instanceof Origin.Clone);
+    boolean blank = !origin.mayBringSettings();
     if (blank && type == GuestType.QEMU) {
       // These are the default values for a new VM.
       checked = new TreeMap<>(values);

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Address;
@@ -27,7 +28,7 @@ final class EntriesReader {
   private final KnownKeys keys;
   private final List<DesiredGuest> guests = new ArrayList<>();
   private final Map<Integer, Place> vmids = new HashMap<>();
-  private final Map<String, DesiredGuest> hostnames = new HashMap<>();
+  private final Map<String, List<DesiredGuest>> hostnames = new HashMap<>();
   private final DuplicateAddressCheck neighbours = new DuplicateAddressCheck();
   private final ValidValues ofContainers = new ValidValues();
   private final ValidValues ofVms = new ValidValues();
@@ -159,13 +160,22 @@ final class EntriesReader {
     if (hostname == null || guest.power() == DesiredGuest.Power.ABSENT) {
       return;
     }
-    DesiredGuest first = hostnames.putIfAbsent(hostname, guest);
+    List<DesiredGuest> same = hostnames.computeIfAbsent(hostname, _ -> new ArrayList<>());
+    DesiredGuest first =
+        same.stream().filter(one -> !areTemplatesApart(one, guest)).findFirst().orElse(null);
+    same.add(guest);
     if (first != null) {
       JsonTree.Member member = read.layers().find("hostname");
       found.warning(
           member == null ? read.layers().entry().start() : member.value().start(),
           "hostname is also used by " + first.subject() + " at " + first.place());
     }
+  }
+
+  private static boolean areTemplatesApart(DesiredGuest one, DesiredGuest other) {
+    return one.power() == DesiredGuest.Power.TEMPLATE
+        && other.power() == DesiredGuest.Power.TEMPLATE
+        && !Objects.equals(one.node(), other.node());
   }
 
   /** Returns the first text or number in the given fields; empty if there is none. */

@@ -2,7 +2,6 @@ package pivm.engine.model.manifest.read;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -143,7 +142,8 @@ final class EntryReader {
         new ReplicationReader(findings, reader)
             .read(fields.get("replicate"), fields.get("replicate_schedule")),
         firewall,
-        files);
+        files,
+        origin instanceof Origin.Named name ? name : null);
   }
 
   /** A setup that a template only inherits is meant for the guests that run. */
@@ -368,7 +368,7 @@ final class EntryReader {
     if (type == GuestType.LXC) {
       required(
           "template",
-          "write STORAGE:vztmpl/FILE, the VMID of a container to clone, or EXISTING for an"
+          "write a declared image, STORAGE:vztmpl/FILE, a container to clone, or EXISTING for an"
               + " existing one");
     }
     return new Origin.Blank();
@@ -405,10 +405,10 @@ final class EntryReader {
     if (clone != null
         && layers.isOwn(clone.value())
         && reader.choice(clone) != null
-        && !(origin instanceof Origin.Clone)) {
+        && !(origin instanceof Origin.Clone || origin instanceof Origin.Named)) {
       findings.error(
           clone.start(),
-          "clone only applies if template is a VMID; remove clone, or set template to a VMID");
+          "clone only applies if template is a guest; remove clone, or set template to a name or VMID");
     }
   }
 
@@ -426,22 +426,10 @@ final class EntryReader {
     }
   }
 
-  /** Every new disk needs a size, except the first disk, which has a default size. */
   private void openSizes(Origin origin) {
-    if (origin instanceof Origin.Clone || origin instanceof Origin.Existing) {
-      return;
-    }
-    for (Map.Entry<String, Setting> entry : settings.all().entrySet()) {
-      String key = entry.getKey();
-      boolean open =
-          !List.of("rootfs", "scsi0", "efidisk0", "tpmstate0").contains(key)
-              && DiskSetting.isDisk(type, key)
-              && entry.getValue() instanceof Setting.Value(String text)
-              && DiskSetting.parse(type, key, text) instanceof DiskSetting.Allocate disk
-              && disk.bytes() == null;
-      if (open) {
-        findings.error(start(), key + " has no size; write STORAGE:SIZE, with SIZE in GiB");
-      }
+    if (!origin.mayBringSettings()) {
+      DiskSetting.withoutSize(type, settings.all())
+          .forEach(key -> findings.error(start(), key + DiskSetting.NO_SIZE));
     }
   }
 }

@@ -49,6 +49,9 @@ final class OriginReader {
     if (NUMBER.matcher(text).matches()) {
       return new Origin.Clone(Integer.parseInt(text), linked);
     }
+    if (Origin.Named.is(text)) {
+      return new Origin.Named(text, linked, null);
+    }
     Matcher volume = VOLUME.matcher(text);
     return volume.matches()
         ? volume(value, text, volume.group(2), volume.group(3).toLowerCase(Locale.ROOT))
@@ -108,8 +111,8 @@ final class OriginReader {
   private @Nullable Origin wrong(JsonTree value, String problem) {
     String forms =
         type == GuestType.LXC
-            ? "STORAGE:vztmpl/FILE, the VMID of a container to clone, or EXISTING"
-            : "STORAGE:iso/FILE, STORAGE:import/FILE.qcow2, the VMID of a VM to clone, or EXISTING";
+            ? "STORAGE:vztmpl/FILE, a declared image, a container to clone, or EXISTING"
+            : "STORAGE:iso/FILE, STORAGE:import/FILE.qcow2, a declared image, a VM to clone, or EXISTING";
     boolean imageName =
         value instanceof JsonTree.Text text && text.value().matches("[a-z][\\w.-]+");
     findings.error(

@@ -337,7 +337,8 @@ public final class GuestSchema {
             .put("type", "string")
             .put(
                 "pattern",
-                "^(.+:(vztmpl|iso|import)/.+|oci:.+|(.*/)?EXISTING|[1-9][0-9]+)$|" + FILLED)
+                "^(.+:(vztmpl|iso|import)/.+|oci:.+|(.*/)?EXISTING|[1-9][0-9]+|(?=.*[A-Za-z])[A-Za-z0-9][A-Za-z0-9_.+-]*)$|"
+                    + FILLED)
             .build();
     return Json.object().put("anyOf", Json.array(List.of(number, text))).build();
   }

@@ -174,8 +174,8 @@ public final class SchemaFields {
             "template",
             new FieldShape.Template(),
             BOTH,
-            "Source from which the guest is created: STORAGE:vztmpl/FILE, STORAGE:iso/FILE,"
-                + " STORAGE:import/FILE.qcow2, oci:REGISTRY/NAME:TAG, the VMID of a guest to clone, or EXISTING")
+            "Source from which the guest is created: the name of a declared image, STORAGE:vztmpl/FILE, STORAGE:iso/FILE,"
+                + " STORAGE:import/FILE.qcow2, oci:REGISTRY/NAME:TAG, the name or VMID of a guest to clone, or EXISTING")
         .add(
             "image_updates",
             new FieldShape.Choice(List.of("ask", "allowed", "window")),
@@ -185,7 +185,7 @@ public final class SchemaFields {
             "clone",
             new FieldShape.Choice(List.of("full", "linked")),
             BOTH,
-            "Type of clone to create when template is a VMID")
+            "Type of clone to create when template is a guest")
         .add("ssh_keys", new FieldShape.SshKeys(), BOTH, "SSH public keys for the first login")
         .add(
             "password",

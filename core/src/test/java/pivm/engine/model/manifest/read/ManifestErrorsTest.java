@@ -111,8 +111,8 @@ class ManifestErrorsTest extends ManifestScene {
                 + " dashes, separated by dots",
             "guests.json:2:49: vm 99 a_b: unknown field memroy; did you mean memory?",
             "guests.json:3:12: lcx 101: type is 'lcx'; write lxc or vm; did you mean lxc?",
-            "guests.json:4:3: lxc 102 c: template is missing; write STORAGE:vztmpl/FILE,"
-                + " the VMID of a container to clone, or EXISTING for an existing one",
+            "guests.json:4:3: lxc 102 c: template is missing; write a declared image, STORAGE:vztmpl/FILE,"
+                + " a container to clone, or EXISTING for an existing one",
             "guests.json:4:49: lxc 102 c: sockets only applies to VMs; remove it",
             "guests.json:5:16: lxc 102 c: options.onbot is not a config key of containers; did you"
                 + " mean onboot?",
@@ -152,11 +152,11 @@ class ManifestErrorsTest extends ManifestScene {
         "\"password\": {\"secret\": \"hunter2\"} | the reference is not env:NAME",
         "\"ssh_keys\": \"-----BEGIN OPENSSH PRIVATE KEY-----\" | contains a private key",
         "\"ssh_keys\": [], \"cloud_init\": {\"sshkeys\": []} | is declared twice",
-        "\"clone\": \"linked\"            | clone only applies if template is a VMID",
+        "\"clone\": \"linked\"            | clone only applies if template is a guest",
         "\"template\": \"local:vztmpl/a.tar.zst\" | a VM can't be created from a container"
             + " template",
         "\"template\": \"local:iso/a.exe\" | this kind of file must end in .iso or .img",
-        "\"template\": \"debian\"         | template is 'debian'; write STORAGE:iso/FILE",
+        "\"template\": \"debian.iso\"     | template is 'debian.iso'; write STORAGE:iso/FILE",
         "\"state\": \"runing\"            | did you mean running?",
         "\"net0\": \"bridge=vmbr0\"       | net0 lacks the part 'model'",
         "\"ha\": {\"group\": \"east\"}    | write \"rules\": [\"ha-group-east\"]",
