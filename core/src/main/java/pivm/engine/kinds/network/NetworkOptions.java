@@ -21,6 +21,15 @@ public record NetworkOptions(int seconds, boolean keep, boolean stageOnly) {
     return new NetworkOptions(settings.integer(SettingKeys.NETWORK_SECONDS), true, false);
   }
 
+  /** Says who confirms the change, and when the node goes back. */
+  String revertNote() {
+    return (keep
+            ? "PIVM confirms this by itself once the node answers, so it only reverts if it doesn't answer within "
+            : "the node reverts automatically unless you confirm within ")
+        + seconds
+        + " seconds";
+  }
+
   /** If HA services are active, the node must be reachable again before HA fences it. */
   public NetworkOptions with(boolean activeHa) {
     return activeHa

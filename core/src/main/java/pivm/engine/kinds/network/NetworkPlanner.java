@@ -130,10 +130,7 @@ public final class NetworkPlanner implements KindPlanner {
                 locks));
     List<String> notes = new ArrayList<>();
     notes.add("all interfaces go back to their state before the last confirmed change");
-    notes.add(
-        "the node reverts automatically unless you confirm within "
-            + options.seconds()
-            + " seconds");
+    notes.add(options.revertNote());
     notes.addAll(network.preflightLines());
     List<Change> changes = new ArrayList<>(plan.changes());
     changes.add(
@@ -301,9 +298,7 @@ public final class NetworkPlanner implements KindPlanner {
       }
       List<String> notes = new ArrayList<>(change.notes());
       notes.add(
-          "the node reverts automatically unless you confirm within "
-              + apply.seconds()
-              + " seconds"
+          apply.revertNote()
               + (apply.seconds() < options.seconds() ? " (HA services are active)" : ""));
       notes.addAll(network.preflightLines());
       return new Change(
