@@ -610,6 +610,9 @@ public final class ApplyFlow implements ApplyClient {
     if (planned.answered() || !asks || asTyped) {
       return new PlanDecision.Run();
     }
+    if (prompt.present() && !call.parsed().has("--yes")) {
+      prompt.showRootEffects(planned);
+    }
     boolean asksRest = planned.reviewed().blocked() && prompt.present() && !skipsBlocked();
     boolean confirmed =
         asksRest

@@ -25,6 +25,7 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.connection.OwnLogin;
+import pivm.engine.manager.order.FileDiffs;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.model.plan.Step;
@@ -60,6 +61,7 @@ public final class ApproveCommand implements Command {
             "withdraw an unused approval or a decline, or cancel a scheduled plan")
         .flag(
             Prompt.BACKUP_FIRST, "automatically back up guests and disks before they are destroyed")
+        .flag("--diff", "also compare files with what the nodes have, with any passwords in them")
         // This option isn't needed any more: the plan is stored with its manifests.
         .former("--updates", "FILE", "the update manifest that the plan was made from")
         .manifest()
@@ -329,6 +331,10 @@ public final class ApproveCommand implements Command {
     PlanPrinter.show(call, prepared.planned());
     if (prepared.planned().plan().steps().isEmpty()) {
       return ExitCode.DONE;
+    }
+    if (call.parsed().has("--diff")) {
+      PlanPrinter.diff(
+          call, new FileDiffs(manager, prepared.planned(), call.caller().actor()).lines());
     }
     List<Question> permissions = Rails.permissions(prepared.planned().request());
     if (!permissions.isEmpty() && !call.output().json()) {

@@ -55,7 +55,7 @@ final class AssistantApproval {
 
   /** Approves a plan, including its manifest changes and their effects. */
   static ExitCode approve(CommandCall call, ClusterManager manager, PlanRecord storedPlan)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     var records = new PlanRecords(manager.context().store());
     if (storedPlan.state() != State.OPEN) {
       throw new PivmException(
@@ -94,6 +94,9 @@ final class AssistantApproval {
             call,
             order,
             () -> PlanPrinter.ofAssistant(call, Objects.requireNonNull(prepared).planned()));
+        if (call.parsed().has("--diff")) {
+          PlanPrinter.diff(call, order.fileDiffs(call.caller().actor()));
+        }
       }
       String blocked = draft.whyBlocked(storedPlan);
       if (blocked != null) {

@@ -17,7 +17,6 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.books.GitSource;
 import pivm.engine.manager.order.FileDiffs;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.report.PrintableText;
 import pivm.engine.report.SameReasons;
 import pivm.engine.report.ValueText;
 import pivm.engine.report.plan.PlanHtml;
@@ -100,7 +99,7 @@ public final class PlanCommand implements Command {
       planned = prepared.planned();
       kept = KeepScreen.ofPlan(call, manager, request, planned);
       keep(call, manager, prepared);
-      diff = withDiff ? new FileDiffs(manager, planned).lines() : List.of();
+      diff = withDiff ? new FileDiffs(manager, planned, call.caller().actor()).lines() : List.of();
       GitSource git = GitSource.of(manager.context().store());
       follows = git != null && git.pauseAt(manager.context().time().now()) == null;
     }
@@ -117,7 +116,7 @@ public final class PlanCommand implements Command {
     } else {
       kept.show(edits, applied);
     }
-    diff.forEach(line -> call.output().line(PrintableText.line(line.replace("\t", "    "))));
+    PlanPrinter.diff(call, diff);
     PlanReport report = PlanPrinter.report(planned);
     ExitCode tried =
         call.parsed().has("--try") ? PlanTrial.run(call, followed, guests) : ExitCode.DONE;

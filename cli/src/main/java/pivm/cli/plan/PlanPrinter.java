@@ -32,6 +32,7 @@ import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.report.NodeScript;
 import pivm.engine.report.PendingRestart;
+import pivm.engine.report.PrintableText;
 import pivm.engine.report.plan.PlanComment;
 import pivm.engine.report.plan.PlanDetails;
 import pivm.engine.report.plan.PlanJson;
@@ -162,6 +163,11 @@ public final class PlanPrinter {
         .forEach(other ->
             call.output().text("\n" + PlanDetails.of(report, other, call.output().screen())));
     call.output().text(PlanText.ofConsequences(report, call.output().screen()));
+  }
+
+  /** Prints the changed lines of files. */
+  static void diff(CommandCall call, List<String> lines) {
+    lines.forEach(line -> call.output().line(PrintableText.line(line.replace("\t", "    "))));
   }
 
   public static String preflight(Preflight check) {

@@ -20,6 +20,7 @@ import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.report.WrappedText;
+import pivm.engine.report.root.RootEffectText;
 
 /**
  * Asks questions at the terminal. Without a terminal it reads nothing, because input from a pipe or
@@ -146,6 +147,7 @@ public final class Prompt {
   public List<Answer> confirm(PlanningResult planned, boolean waits, @Nullable String window) {
     List<Question> open = planned.reviewed().openConfirmations();
     List<Answer> answers = new ArrayList<>();
+    showRootEffects(planned);
     if (brief && open.size() == 1 && !(waits && open.getFirst().restart())) {
       return List.of(confirm(open.getFirst(), planned.request(), open.getFirst().takesName()));
     }
@@ -177,6 +179,17 @@ public final class Prompt {
       }
     }
     return answers;
+  }
+
+  /**
+   * Shows what a plan does as root, before it is asked about. This goes where the question goes, so
+   * that a file's lines don't end up in redirected output.
+   */
+  public void showRootEffects(PlanningResult planned) {
+    call.shell().out().flush();
+    call.shell()
+        .err()
+        .print(RootEffectText.of(planned.rootEffects(present), call.shell().terminal().width()));
   }
 
   private enum Together {
@@ -248,6 +261,7 @@ public final class Prompt {
    * @return the answers to the questions that take a name; null if the plan is not approved
    */
   public @Nullable List<Answer> approve(List<PlanningResult> planned, boolean more) {
+    planned.forEach(this::showRootEffects);
     int questions = 0;
     List<Answer> answers = new ArrayList<>();
     for (PlanningResult one : planned) {
@@ -352,6 +366,12 @@ public final class Prompt {
         || (!(actor instanceof Actor.Human) && !planned.reviewed().personal().isEmpty())) {
       call.printReason(begin + "this needs a person's approval: pivm approve " + id);
       return;
+    }
+    if (!present
+        && !call.quiet()
+        && !call.output().json()
+        && open.stream().anyMatch(planned.reviewed().personal()::isOfRoot)) {
+      showRootEffects(planned);
     }
     boolean yes = call.parsed().has("--yes") || planned.needsApprovalForAll();
     call.printReason(

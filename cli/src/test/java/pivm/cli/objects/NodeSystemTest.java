@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.cli.InProcess;
+import pivm.cli.fixture.Typist;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
@@ -80,7 +81,39 @@ class NodeSystemTest extends NodeSystemFixture {
                 .toString())
         .contains("only a person may see", "+ another relay")
         .doesNotContain("hunter2");
+    assertThat(with(here(), "CI", "true").run("plan", "nodes", "--diff").toString())
+        .doesNotContain("hunter2");
     assertThat(pivm("plan", "nodes", "--diff")).contains("hunter2");
+  }
+
+  @Test
+  void rootReadsWhatItIsAskedAboutAndAPlanDoesNot() throws IOException {
+    SafeFile.write(folder.resolve("host/s.sh"), "set -e\necho '<b>'\n");
+    declare(
+        "node-files",
+        "'packages': [{'id': '*/cockpit'}], 'scripts': [{'id': '*/s', 'source': 'host/s.sh'}], ",
+        "{'id': '*/etc/login', 'text': 'hunter2', 'mode': '0600'}");
+    assertThat(pivm("plan"))
+        .contains("apt also installs cockpit-ws and network-manager", "apt also upgrades libc6")
+        .doesNotContain("hunter2", "echo");
+    assertThat(here().run("apply").toString())
+        .contains("2 lines")
+        .doesNotContain("hunter2", "echo");
+    InProcess.Result asked =
+        here()
+            .on(new Terminal(true, true, true, 100, false))
+            .run(new Typist(new Typist.Line("Type yes", () -> "")), "apply");
+    assertThat(asked.err())
+        .containsOnlyOnce("1 | set -e\n      2 | echo '<b>'\n")
+        .contains("1 | hunter2", "pve-1 and pve-2: apt also installs cockpit-ws and");
+    assertThat(asked.out()).doesNotContain("hunter2");
+  }
+
+  @Test
+  void gitsOwnFilesAreNoSource() throws IOException {
+    SafeFile.write(folder.resolve(".git/config"), "[core]\n");
+    declare("node-files", "{'id': '*/etc/motd', 'source': '.git/config'}");
+    assertThat(here().run("validate").toString()).contains("one of git's own files");
   }
 
   @ParameterizedTest
@@ -202,6 +235,7 @@ class NodeSystemTest extends NodeSystemFixture {
       for (String user : List.of("eva@pve", "root@pam")) {
         var visitor = Objects.requireNonNull(page.login(user, Simulation.PASSWORD, "").visitor());
         PlanView plan = page.plans().plan(visitor, PageRequest.ALL);
+        assertThat(plan.asRoot().isEmpty()).isEqualTo(!user.equals("root@pam"));
         RequestResult result =
             page.plans()
                 .apply(

@@ -144,7 +144,8 @@ class RootOverSshTest {
                     "approve",
                     waiting.replaceFirst(".*pivm approve (\\w+).*", "$1"))
                 .toString())
-        .contains("applied as root@pam");
+        .contains(
+            "mp0=/mnt,mp=/media", "1 | #!/bin/sh", "lxc.cap.drop: mknod", "applied as root@pam");
     assertThat(config(500)).contains("keyctl=1", "mp=/media", "hookscript", "lxc.cap.drop");
     assertThat(done("gitops run --once")).doesNotContain("approval");
     git.write(
@@ -154,6 +155,34 @@ class RootOverSshTest {
     git.commit("Only a raw line");
     assertThat(run("gitops run --once")).contains("change as root");
     assertThat(config(500)).doesNotContain("sys_time");
+  }
+
+  @Test
+  void aCommitsScriptOnlyRunsInThePrivilegedCloneOnceRootHasReadIt() throws Exception {
+    done(
+        "guest add 510 type=lxc hostname=open template=local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst storage=local-lvm:4 state=stopped options.unprivileged=0 --apply --yes --via cli");
+    GitFolder git = GitFolder.in(manifests);
+    git.commit("First");
+    done("gitops enable " + manifests + " --yes");
+    done("gitops run --once");
+    git.write(
+        "compute/guest/copy.json",
+        "[{\"type\": \"lxc\", \"vmid\": 511, \"hostname\": \"copy\", \"template\": \"510\", \"state\": \"running\", \"setup\": {\"script\": \"s.sh\"}}]");
+    git.write("s.sh", "echo hello\n");
+    git.commit("Copy");
+    String waiting = run("gitops run --once");
+    assertThat(waiting).contains("create as root").doesNotContain("hello");
+    assertThat(config(511)).isEmpty();
+    assertThat(
+            pivm()
+                .on(new Terminal(true, true, true, 100, false))
+                .run(
+                    new Typist(new Typist.Line("Type yes", () -> "yes")),
+                    "approve",
+                    waiting.replaceFirst(".*pivm approve (\\w+).*", "$1"))
+                .toString())
+        .contains("run its setup in a privileged container", "1 | echo hello", "applied as root");
+    assertThat(done("gitops run --once")).doesNotContain("approval");
   }
 
   @Test

@@ -15,12 +15,14 @@ import pivm.engine.model.lockout.ConnectionUses;
  * @param owner the privileges of the token's user; null if it isn't a token, or if unknown
  * @param shells nodes with a root shell
  * @param uses who depends on which connections; null unless the plan can close any
+ * @param fromGit true if the manifests are those of a commit, whoever applies them
  */
 public record ConnectionAccess(
     @Nullable String identity,
     @Nullable AccessRights owner,
     SortedSet<String> shells,
-    @Nullable ConnectionUses uses) {
+    @Nullable ConnectionUses uses,
+    boolean fromGit) {
   public ConnectionAccess {
     shells = Collections.unmodifiableSortedSet(new TreeSet<>(shells));
   }

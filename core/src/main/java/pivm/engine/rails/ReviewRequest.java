@@ -82,7 +82,7 @@ public record ReviewRequest(
             Set.of(),
             Map.of(),
             List.of()),
-        new ConnectionAccess(null, null, new TreeSet<>(), null),
+        new ConnectionAccess(null, null, new TreeSet<>(), null, false),
         new ReviewTime(now, WindowState.NONE));
   }
 
@@ -158,14 +158,16 @@ public record ReviewRequest(
   public ReviewRequest withIdentity(@Nullable String connectedAs) {
     return with(draft ->
         draft.access =
-            new ConnectionAccess(connectedAs, access.owner(), access.shells(), access.uses()));
+            new ConnectionAccess(
+                connectedAs, access.owner(), access.shells(), access.uses(), access.fromGit()));
   }
 
   /** Adds the rights of the user that owns the connected token. */
   public ReviewRequest withOwner(@Nullable AccessRights ofUser) {
     return with(draft ->
         draft.access =
-            new ConnectionAccess(access.identity(), ofUser, access.shells(), access.uses()));
+            new ConnectionAccess(
+                access.identity(), ofUser, access.shells(), access.uses(), access.fromGit()));
   }
 
   /** Returns the commands that grant missing privileges to the connected user or token. */
@@ -176,13 +178,22 @@ public record ReviewRequest(
   public ReviewRequest withUses(@Nullable ConnectionUses uses) {
     return with(draft ->
         draft.access =
-            new ConnectionAccess(access.identity(), access.owner(), access.shells(), uses));
+            new ConnectionAccess(
+                access.identity(), access.owner(), access.shells(), uses, access.fromGit()));
+  }
+
+  public ReviewRequest withManifestsFromGit(boolean fromGit) {
+    return with(draft ->
+        draft.access =
+            new ConnectionAccess(
+                access.identity(), access.owner(), access.shells(), access.uses(), fromGit));
   }
 
   public ReviewRequest withShells(SortedSet<String> nodes) {
     return with(draft ->
         draft.access =
-            new ConnectionAccess(access.identity(), access.owner(), nodes, access.uses()));
+            new ConnectionAccess(
+                access.identity(), access.owner(), nodes, access.uses(), access.fromGit()));
   }
 
   /**

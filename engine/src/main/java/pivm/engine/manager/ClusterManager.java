@@ -255,7 +255,7 @@ public final class ClusterManager implements AutoCloseable {
     changes.beforePlan();
     PreparedPlan prepared = unrecordedPlan(request, answers, earlier);
     changes.afterPlan(prepared.planned().inventory());
-    return prepared;
+    return RootFiles.addTo(prepared, workspace, declared.systems(context().shell()));
   }
 
   private PreparedPlan unrecordedPlan(

@@ -240,9 +240,10 @@ final class ClusterParts {
             () -> declared.systems(shell),
             collections.secrets(),
             new HostScript(shell)::archiveSettings));
+    boolean fromGit = workspace.settings().text(GitKeys.URL) != null;
     workers.put(
         SdnCommit.KIND,
-        new SdnWorker(networks.networks(), connection.hasRoot(), declared::guests, shell));
+        new SdnWorker(networks.networks(), connection.hasRoot(), declared::guests, shell, fromGit));
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
     this.context =
         new PipelineContext(
@@ -254,7 +255,8 @@ final class ClusterParts {
                 policy,
                 WaitLimits.defaults()
                     .withParallelism(
-                        workspace.settings().integer(SettingKeys.PARALLEL), STEPS_IN_TOTAL)),
+                        workspace.settings().integer(SettingKeys.PARALLEL), STEPS_IN_TOTAL),
+                fromGit),
             new RunServices(secrets(workspace, store), unlocker, new OperationWorkers(workers)),
             TimeSource.system(),
             store,

@@ -132,7 +132,12 @@ final class HealthRollback {
 
   private GuestHealthChecks patients(Inventory seen) {
     return GuestHealthChecks.allowedBy(
-        seen.rights(), context.proxmox(), context.observer(), context.shell(), context.time());
+        seen.rights(),
+        context.settings().fromGit(),
+        context.proxmox(),
+        context.observer(),
+        context.shell(),
+        context.time());
   }
 
   /**

@@ -61,12 +61,21 @@ public final class UserFiles {
   private Path checked(String path) throws IOException {
     Path file = folder.resolve(path);
     if (!Files.isRegularFile(file)) {
-      throw new IOException("there is no file " + workspace.relative(file));
+      throw new IOException(
+          Files.isSymbolicLink(file)
+              ? workspace.relative(file) + " is a link, but not to a file in the manifest folder"
+              : "there is no file " + workspace.relative(file));
     }
     // Rejects links to other folders. Otherwise, any file that root can read could be run as a
     // script in a guest and end up in a log.
     if (!file.toRealPath().startsWith(folder.toRealPath())) {
       throw new IOException(workspace.relative(file) + " is outside the manifest folder");
+    }
+    // Git's own files may hold the repository's token.
+    for (Path name : folder.toRealPath().relativize(file.toRealPath())) {
+      if (name.toString().equalsIgnoreCase(".git")) {
+        throw new IOException(workspace.relative(file) + " is one of git's own files");
+      }
     }
     if (Files.size(file) > LARGEST) {
       throw new IOException(workspace.relative(file) + " is larger than 1 MiB");

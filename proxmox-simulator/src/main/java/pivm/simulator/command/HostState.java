@@ -109,6 +109,9 @@ record HostState(Cluster cluster, Node node, Terminal terminal) {
           ? List.of("apt-refuses " + name + " Unable to locate package " + name)
           : List.of();
     }
+    if (topic.equals("install") && name.equals("cockpit") && !host.packages().containsKey(name)) {
+      return List.of("apt-adds cockpit-ws", "apt-adds network-manager", "apt-upgrades libc6");
+    }
     return switch (topic) {
       case "sysctl" -> List.of("line " + name + ":" + host.sysctl(name));
       case "module" ->

@@ -19,6 +19,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.collection.EntryAliases;
@@ -52,6 +53,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.report.DateText;
 import pivm.engine.report.StorageContent;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 import pivm.server.manager.cache.ClusterCache;
 import pivm.server.service.AccessRefused;
@@ -291,11 +293,22 @@ record DatacenterApi(ClusterCache cache) {
     return new ObjectLine(
         shownId(row, id, planned, rights),
         state,
-        shown(row, entry == null ? Map.of() : Setting.values(entry.settings())),
+        shown(row, entry == null ? Map.of() : declared(row, entry, rights)),
         shown(row, object == null ? Map.of() : row.values(object)),
         row.toChange(id).holds(rights),
         row.equals(StorageRows.STORAGES) ? contents.space(id) : List.of(),
         object == null ? null : contents.members(row, id, row.values(object)));
+  }
+
+  private static Map<String, String> declared(
+      ClusterCollection row, DesiredObject entry, AccessRights rights) {
+    Map<String, String> all = Setting.values(entry.settings());
+    var values = new TreeMap<>(all);
+    values.replaceAll((field, value) ->
+        !rights.everything() && DeclaredContent.isPrivate(row, field, all)
+            ? RedactedValue.HIDDEN
+            : value);
+    return values;
   }
 
   /** An entry may name a guest where Proxmox only shows its VMID. */

@@ -50,7 +50,8 @@ public final class AssistantPlanPage {
         Html.all(
             List.of(
                 PlanPage.groups(effect.groups(), "Changes"),
-                PlanPage.consequences(effect.consequences()))),
+                PlanPage.consequences(effect.consequences()),
+                RootEffectList.of(effect.asRoot()))),
         list("Permanent settings", effect.lasting()),
         list("Before you approve", effect.notes()),
         effect.lines().isEmpty()

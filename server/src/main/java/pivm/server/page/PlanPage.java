@@ -54,7 +54,7 @@ public final class PlanPage {
     return Html.of(
         """
         <header class="lead">{}</header>
-        {}{}{}{}{}{}{}{}
+        {}{}{}{}{}{}{}{}{}
         """,
         lead(plan, seen, frame.banner()),
         filled.refusal().isEmpty()
@@ -65,6 +65,7 @@ public final class PlanPage {
                 plan.request().isAll() ? "/plan" : plan.request().address()),
         seen == null ? Html.NONE : map(plan, seen),
         consequences(plan.consequences(), ConnectionFigure.ofPlan(plan.connections())),
+        RootEffectList.of(plan.asRoot()),
         Html.all(parts),
         Html.all(plan.noteSections().stream().map(PlanPage::noteSection).toList()),
         buttonOnly ? PlanForm.applyButton(plan, frame) : ActionControls.trial(plan.trial()),
@@ -92,6 +93,7 @@ public final class PlanPage {
             Html.when(
                 !refusal.isEmpty(), Html.of("<p class=\"refusal\" role=\"alert\">{}</p>", refusal)),
             consequences(plan.consequences(), ConnectionFigure.ofPlan(plan.connections())),
+            RootEffectList.of(plan.asRoot()),
             plan.parts().isEmpty()
                 ? new Html("<p class=\"part\">Nothing changes in Proxmox.</p>")
                 : Html.all(

@@ -7,6 +7,7 @@ import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.report.ConnectionPicture;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.root.RootEffect;
 
 /**
  * A plan of an AI assistant that needs a person's approval.
@@ -31,6 +32,7 @@ public record AssistantPlan(
   /**
    * The effect that the plan would have now.
    *
+   * @param asRoot what the plan does as root; empty unless the user is root
    * @param lines removed and added lines of the manifests: {@code - …}, {@code + …}
    * @param lasting permanent effects: standing approvals, commands to run, new access
    * @param notes consequences that the changes don't show, such as timers that are off
@@ -46,6 +48,7 @@ public record AssistantPlan(
       List<PlanGroup> groups,
       List<ConsequenceLine> consequences,
       List<ConnectionPicture> connections,
+      List<RootEffect> asRoot,
       List<String> lines,
       List<String> lasting,
       List<String> notes,

@@ -10,6 +10,7 @@ import pivm.engine.report.ConnectionPicture;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanGroup.Category;
+import pivm.engine.report.root.RootEffect;
 
 /**
  * A plan and its questions. Each question is attached to the change that it refers to.
@@ -21,6 +22,7 @@ import pivm.engine.report.plan.PlanGroup.Category;
  * @param moves suggested nodes for guests that only fit elsewhere
  * @param restarts the restarts that changes wait for
  * @param rooms the free memory of nodes before and after all changes that can be made
+ * @param asRoot what the plan does as root; empty unless the user is root
  * @param noteSections additional notes on the request, such as what an undo can't revert
  * @param rails the result of each safety rail; empty if there is nothing to do
  * @param plain true if it can be applied without approval, and nothing is blocked
@@ -38,6 +40,7 @@ public record PlanView(
     List<Room> rooms,
     List<ConsequenceLine> consequences,
     ConnectionPicture connections,
+    List<RootEffect> asRoot,
     List<NoteSection> noteSections,
     List<RailCheck> rails,
     String emptyReason,

@@ -169,6 +169,11 @@ public final class ClusterCollection {
             FieldFormat.matching("[0-9a-f]{16}", "the 16 characters that a plan shows"));
   }
 
+  /** True if only root@pam may set a field. */
+  public boolean isOnlyRoot(String field) {
+    return onlyRoot.contains(field);
+  }
+
   public boolean hasContent() {
     return content;
   }

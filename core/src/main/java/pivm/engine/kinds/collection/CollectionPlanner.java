@@ -49,6 +49,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.reference.GuestLinks;
 import pivm.engine.model.reference.Link;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.config.RedactedValue;
 
 /** Compares the declared objects of a collection with the objects in the cluster. */
 public final class CollectionPlanner implements KindPlanner {
@@ -698,7 +699,10 @@ public final class CollectionPlanner implements KindPlanner {
           && !setting.equals(Setting.of(difference.before().getOrDefault(field.name(), "")))) {
         String to =
             switch (setting) {
-              case Setting.Value(String text) -> field.shown(text);
+              case Setting.Value(String text) ->
+                  DeclaredContent.isPrivate(row, field.name(), difference.after())
+                      ? RedactedValue.HIDDEN
+                      : field.shown(text);
               case Setting.Secret(SecretReference reference) -> "(" + reference.shown() + ")";
               case Setting.Unset _ -> null;
             };

@@ -3,6 +3,7 @@ package pivm.engine.kinds.collection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -29,6 +30,17 @@ public final class DeclaredContent {
   /** True for the fields that only lead to the version. */
   public static boolean isOrigin(String field) {
     return field.equals(SOURCE) || field.equals(TEXT);
+  }
+
+  /**
+   * True if a field is the text of a file that only its owner or group may read.
+   *
+   * @param values all fields of its entry
+   */
+  public static boolean isPrivate(ClusterCollection row, String field, Map<String, String> values) {
+    return row.hasContent()
+        && field.equals(TEXT)
+        && values.getOrDefault("mode", "").matches(".*[0-3]");
   }
 
   /**

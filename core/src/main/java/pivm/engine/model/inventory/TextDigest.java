@@ -35,8 +35,12 @@ public final class TextDigest {
    * sha256sum}.
    */
   public static String of(String text, int bytes) {
-    byte[] digest = sha256().digest(text.getBytes(StandardCharsets.UTF_8));
-    return HexFormat.of().formatHex(digest, 0, bytes);
+    return of(text.getBytes(StandardCharsets.UTF_8), bytes);
+  }
+
+  /** Variant for content that may be binary. */
+  public static String of(byte[] content, int bytes) {
+    return HexFormat.of().formatHex(sha256().digest(content), 0, bytes);
   }
 
   private static MessageDigest sha256() {

@@ -74,7 +74,7 @@ public record ObjectOperation(
       return effect.equals(WIDE);
     }
 
-    String words() {
+    public String words() {
       return effect.replace("{}", affected);
     }
   }

@@ -78,6 +78,11 @@ public record PersonalSteps(Set<String> writes, Set<String> moves, Set<String> r
     return !Collections.disjoint(writes, question.steps());
   }
 
+  /** True if only root can answer a question. */
+  public boolean isOfRoot(Question question) {
+    return !Collections.disjoint(root, question.steps());
+  }
+
   /** Explains why an otherwise valid answer doesn't count; empty if it does. */
   String against(Answer answer, Question asked, Actor actor) {
     if (answer.isInPerson() || (!answer.isApproval() && actor instanceof Actor.Human)) {
@@ -85,9 +90,7 @@ public record PersonalSteps(Set<String> writes, Set<String> moves, Set<String> r
     }
     if (runsAtOnce(asked)) {
       return "an earlier approval doesn't count for "
-          + (Collections.disjoint(root, asked.steps())
-              ? "a change to access"
-              : "what only root may do");
+          + (isOfRoot(asked) ? "what only root may do" : "a change to access");
     }
     return Collections.disjoint(moves, asked.steps()) || answer.by().contains("@")
         ? ""

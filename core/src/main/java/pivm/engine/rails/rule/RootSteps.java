@@ -30,6 +30,9 @@ public final class RootSteps {
   /** Returns why a step needs root; nothing if it doesn't. */
   public static List<String> reasons(Step step, ProjectedCluster before) {
     if (step.operation() instanceof Work work) {
+      if (PrivilegedCommands.needRoot(step, before)) {
+        return List.of(PrivilegedCommands.REASON);
+      }
       return work.has(WorkDescription.Trait.ONLY_ROOT)
           ? List.of("only root may do this, because it amounts to root on the node")
           : List.of();
@@ -41,12 +44,18 @@ public final class RootSteps {
 
   /** True if only root may give a guest's key another value; null unsets it. */
   public static boolean isNeeded(ObservedGuest guest, String name, @Nullable String value) {
+    return isNeeded(guest, name, guest.value(name), value);
+  }
+
+  /** True if only root may change a guest's key from one value to another. */
+  public static boolean isNeeded(
+      ObservedGuest guest, String name, @Nullable String from, @Nullable String to) {
     GuestKey key = GuestKeys.of(guest.type()).find(name);
     try {
       return key != null
           && KeyPermissions.of(
                       guest.type(), guest.vmid(), BooleanText.isOn(guest.value("unprivileged")))
-                  .toChange(key, guest.value(name), value)
+                  .toChange(key, from, to)
                   .rootOnly()
               != null;
     } catch (PropertyString.Malformed malformed) {

@@ -31,13 +31,16 @@ import pivm.engine.workers.guestfile.SnippetShell;
 import pivm.engine.workers.system.SystemReading;
 import pivm.engine.workspace.UserFiles;
 import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.RedactedValue;
 
 /**
  * Shows the lines that a plan changes in guests' files and raw lines, and in the nodes' files and
  * scripts. Files may hold passwords, so this is never part of a plan. Only a person sees what root
  * reads on a node for it: anybody who can edit a manifest chooses these files.
+ *
+ * @param reader who gets to see the lines; the plan may be somebody else's
  */
-public record FileDiffs(ClusterManager manager, PlanningResult planned) {
+public record FileDiffs(ClusterManager manager, PlanningResult planned, Actor reader) {
 
   private static final String WITHHELD =
       " (in full, because only a person may see the node's text)";
@@ -70,17 +73,26 @@ public record FileDiffs(ClusterManager manager, PlanningResult planned) {
                     RawLines.text(ConfigReading.rawLines(manager.context().proxmox(), guest)));
         users
             .computeIfAbsent(
-                new Diff("raw lines", LineDiff.of(present, wanted)), _ -> new ArrayList<>())
+                new Diff(
+                    "raw lines", LineDiff.of(present, wanted).stream().map(this::masked).toList()),
+                _ -> new ArrayList<>())
             .add(change.subject());
       }
     }
     ofNodes(users);
+    ofPackages(users);
     List<String> lines = new ArrayList<>();
     users.forEach((diff, guests) -> {
       lines.addAll(List.of("", diff.title() + ", for " + SpelledNumbers.list(guests) + ":"));
       diff.lines().forEach(line -> lines.add("  " + line));
     });
     return lines;
+  }
+
+  private String masked(String rawLine) {
+    return rawLine.startsWith("+") || isForPerson()
+        ? rawLine
+        : RedactedValue.of(GuestConfig.RAW, rawLine);
   }
 
   private Diff of(GuestFileOperation.PutFile put) throws IOException, InterruptedException {
@@ -145,7 +157,31 @@ public record FileDiffs(ClusterManager manager, PlanningResult planned) {
     }
   }
 
+  /** A plan only names the first few of the further packages. */
+  private void ofPackages(Map<Diff, List<String>> users) {
+    for (Step step : planned.plan().steps()) {
+      if (step.operation() instanceof SystemChange change) {
+        List<String> lines =
+            change.writes().stream()
+                .map(CommitOperation.Write::operation)
+                .filter(one -> one.kind().equals(SystemRows.PACKAGES.kind()))
+                .flatMap(one -> one.risks().stream())
+                .map(ObjectOperation.Risk::words)
+                .distinct()
+                .toList();
+        if (!lines.isEmpty()) {
+          users
+              .computeIfAbsent(new Diff("packages", lines), _ -> new ArrayList<>())
+              .add(change.node());
+        }
+      }
+    }
+  }
+
+  /** A build server sets {@code CI}, and others read its logs, as in a pull request. */
   private boolean isForPerson() {
-    return manager.context().actor() instanceof Actor.Human;
+    return reader instanceof Actor.Human
+        && List.of("", "false", "0")
+            .contains(manager.workspace().environment().getOrDefault("CI", ""));
   }
 }

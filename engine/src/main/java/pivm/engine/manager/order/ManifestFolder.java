@@ -149,7 +149,17 @@ record ManifestFolder(Workspace workspace, Path root) {
       Path file = inside(from, path);
       if (file != null) {
         new ManifestFolder(workspace, from).copy(file, root);
+      } else if (Files.isSymbolicLink(from.resolve(path))) {
+        deadLink(root.resolve(path).normalize());
       }
+    }
+  }
+
+  /** Stands for a link that leads out of the folder, so that the copy's error names the cause. */
+  private void deadLink(Path link) throws IOException {
+    if (link.startsWith(root) && Files.notExists(link, LinkOption.NOFOLLOW_LINKS)) {
+      Files.createDirectories(link.resolveSibling(""));
+      Files.createSymbolicLink(link, link);
     }
   }
 

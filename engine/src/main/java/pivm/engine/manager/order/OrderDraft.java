@@ -24,6 +24,7 @@ import pivm.engine.manager.order.PlanRecord.Grant;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
@@ -295,6 +296,13 @@ public final class OrderDraft implements AutoCloseable {
   /** Returns the present text of each manifest that the order edits. */
   SortedMap<String, String> editedBefore() {
     return copy == null ? new TreeMap<>() : copy.editedBefore();
+  }
+
+  /** Returns the {@link FileDiffs} of its plan. */
+  public List<String> fileDiffs(Actor reader) throws IOException, InterruptedException {
+    return prepared == null
+        ? List.of()
+        : new FileDiffs(manager, prepared.planned(), reader).lines();
   }
 
   /** Returns the removed and added lines of manifests: {@code - …}, {@code + …}. */

@@ -628,6 +628,7 @@ public final class Pipeline {
             .withUndone(input.undone())
             .withWindow(context.window())
             .withShells(shells(plan, inventory))
+            .withManifestsFromGit(context.settings().fromGit())
             .withUses(
                 plan.steps().isEmpty()
                     ? null

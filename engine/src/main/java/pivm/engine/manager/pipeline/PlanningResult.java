@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -18,12 +19,16 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.consequence.ConnectionComparison;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.report.root.RootEffect;
+import pivm.engine.report.root.RootEffects;
 
 /**
  * A reviewed plan with the data that it is based on.
  *
  * @param preflights facts about guests that would lose something, by VMID
  * @param took duration of reading the cluster
+ * @param texts the files that root's steps send, by their digests. They may hold passwords, so they
+ *     are never stored, and only shown to the person who is asked
  */
 public record PlanningResult(
     DesiredState desired,
@@ -31,9 +36,33 @@ public record PlanningResult(
     ReviewRequest request,
     ReviewedPlan reviewed,
     SortedMap<Integer, Preflight> preflights,
-    Duration took) {
+    Duration took,
+    Map<String, byte[]> texts) {
   public PlanningResult {
     preflights = Collections.unmodifiableSortedMap(new TreeMap<>(preflights));
+  }
+
+  public PlanningResult(
+      DesiredState desired,
+      Inventory inventory,
+      ReviewRequest request,
+      ReviewedPlan reviewed,
+      SortedMap<Integer, Preflight> preflights,
+      Duration took) {
+    this(desired, inventory, request, reviewed, preflights, took, Map.of());
+  }
+
+  public PlanningResult withTexts(Map<String, byte[]> read) {
+    return new PlanningResult(desired, inventory, request, reviewed, preflights, took, read);
+  }
+
+  /**
+   * Returns what the plan does as root.
+   *
+   * @param inPerson true if only the approver gets to read it
+   */
+  public List<RootEffect> rootEffects(boolean inPerson) {
+    return RootEffects.of(request, reviewed, texts, inPerson);
   }
 
   /** Returns the plan, including steps added by the safety rails. */
@@ -53,7 +82,7 @@ public record PlanningResult(
 
   /** Replaces the review. */
   public PlanningResult withReview(ReviewRequest again, ReviewedPlan verdict) {
-    return new PlanningResult(desired, inventory, again, verdict, preflights, took);
+    return new PlanningResult(desired, inventory, again, verdict, preflights, took, texts);
   }
 
   /**

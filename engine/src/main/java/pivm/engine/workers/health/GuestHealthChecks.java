@@ -20,6 +20,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.rails.rule.PrivilegedCommands;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
@@ -150,22 +151,39 @@ public final class GuestHealthChecks {
     }
   }
 
+  /**
+   * @param fromGit true if the entries are those of a commit
+   */
   public static GuestHealthChecks allowedBy(
-      AccessRights rights, Proxmox proxmox, Observer observer, NodeShell nodes, TimeSource time) {
+      AccessRights rights,
+      boolean fromGit,
+      Proxmox proxmox,
+      Observer observer,
+      NodeShell nodes,
+      TimeSource time) {
     return new GuestHealthChecks(
-        new HealthCheck(proxmox, shell(rights, nodes), time, nodes), observer, time);
+        new HealthCheck(proxmox, shell(rights, fromGit, observer, nodes), time, nodes),
+        observer,
+        time);
   }
 
   /**
    * The health check's command runs as root in the guest, so the user who wrote the entry must have
-   * permission to run commands in that guest.
+   * permission to run commands in that guest. In a privileged container, only root has that.
    */
-  private static ContainerShell shell(AccessRights rights, NodeShell nodes) {
+  private static ContainerShell shell(
+      AccessRights rights, boolean fromGit, Observer observer, NodeShell nodes) {
     ContainerShell shell = ContainerShell.over(nodes);
     return (node, vmid, script) -> {
       if (!rights.has("/vms/" + vmid, "VM.Console")) {
         throw new ContainerShell.Unavailable(
             "running a command in the guest requires VM.Console on /vms/" + vmid);
+      }
+      if (fromGit
+          && !rights.everything()
+          && PrivilegedCommands.isPrivileged(observer.guest(vmid))) {
+        throw new ContainerShell.Unavailable(
+            "a command from git isn't run in a privileged container; check it with tcp or http instead");
       }
       return shell.run(node, vmid, script);
     };

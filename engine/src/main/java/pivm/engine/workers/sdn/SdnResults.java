@@ -37,7 +37,7 @@ import pivm.proxmox.json.Json;
  * Finds out what applying SDN did to the nodes and guests. Proxmox's own task succeeds even if
  * every node fails.
  */
-record SdnResults(WorkContext context, NodeShell shell) {
+record SdnResults(WorkContext context, NodeShell shell, boolean fromGit) {
   private static final Wait RELOAD = Wait.upTo(Duration.ofMinutes(3)).every(Duration.ofMillis(500));
 
   /**
@@ -201,6 +201,6 @@ record SdnResults(WorkContext context, NodeShell shell) {
 
   private GuestHealthChecks checks(Inventory seen) {
     return GuestHealthChecks.allowedBy(
-        seen.rights(), context.proxmox(), context.observer(), shell, context.time());
+        seen.rights(), fromGit, context.proxmox(), context.observer(), shell, context.time());
   }
 }

@@ -47,7 +47,7 @@ final class SdnTransaction {
     this.context = context;
     this.progress = new SdnProgress(context, marks);
     this.lock = new SdnLock(context.proxmox(), progress, parts.byCommands());
-    this.results = new SdnResults(context, parts.shell());
+    this.results = new SdnResults(context, parts.shell(), parts.fromGit());
     this.writes = new StagedWrites(SdnRows.FAMILY, commit.writes());
   }
 

@@ -20,7 +20,11 @@ import pivm.proxmox.command.NodeShell;
  * @param guests the entries, for their health checks
  */
 public record SdnWorker(
-    NodeNetworks networks, boolean byCommands, Supplier<DesiredState> guests, NodeShell shell)
+    NodeNetworks networks,
+    boolean byCommands,
+    Supplier<DesiredState> guests,
+    NodeShell shell,
+    boolean fromGit)
     implements OperationWorker {
   @Override
   public WorkEnd work(Step step, WorkContext context) {

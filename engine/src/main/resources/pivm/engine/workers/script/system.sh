@@ -153,6 +153,8 @@ do_packages() {
   attempt apt-get -s $options install "$@" >/dev/null || failed install 'apt refuses'
   said=$(awk -v asked=" $* " '$1 == "Remv" && !index(asked, " " $2 "- ") {printf " %s", $2}' "$dir/out")
   [ -z "$said" ] || finish failed "apt would also remove$said"
+  said=$(awk -v asked=" $* " '$1 == "Inst" && !index(asked, " " $2 " ") {printf " %s", $2}' "$dir/out")
+  [ -z "$said" ] || told "remark apt also installs or upgrades$said"
   # shellcheck disable=SC2086 # several words
   attempt apt-get -d $options install "$@" || failed install "the packages can't be downloaded"
   told 'packages changed'

@@ -127,6 +127,11 @@ services() {
 
 simulate() { apt-get -s -q=0 -o APT::Cmd::Pattern-Only=true --allow-change-held-packages install "$@" 2>&1 </dev/null; }
 
+# What apt's simulation on standard input installs or upgrades besides the named packages.
+others() {
+  awk -v asked=" $* " '$1 == "Inst" && !index(asked, " " $2 " ") {print ($3 ~ /^\[/ ? "apt-upgrades" : "apt-adds"), $2}'
+}
+
 # Apt takes a second, so it is only asked about what differs, and singly only if it objects.
 packages() {
   installed=$(dpkg-query -W -f '${db:Status-Abbrev} ${Package}\n' | awk '$1 ~ /^.[itW]/ {print "package", $2, $1 ~ /^h/}')
@@ -139,9 +144,13 @@ packages() {
     [ -z "$(find /etc/apt/sources.list* -cnewer /var/lib/apt/lists/partial)" ]; then
     echo 'node lists fresh'
   fi
-  [ $# -eq 1 ] || simulate "$@" | grep -qE '^(E:|Remv|Note, selecting)' || return 0
+  said=$(simulate "$@")
+  printf '%s\n' "$said" | others "$@"
+  [ $# -eq 1 ] || printf '%s\n' "$said" | grep -qE '^(E:|Remv|Note, selecting)' || return 0
   for one in "$@"; do
-    simulate "$one" | awk -v name="${one%-}" '
+    [ $# -eq 1 ] || said=$(simulate "$one")
+    printf '%s\n' "$said" | others "$@"
+    printf '%s\n' "$said" | awk -v name="${one%-}" '
       $1 == "Remv" && $2 != name {others = others " " $2}
       /^(E:|Note, selecting)/ && !said++ {sub(/^E: /, ""); print "apt-refuses", name, $0}
       $2 == name {found = 1}

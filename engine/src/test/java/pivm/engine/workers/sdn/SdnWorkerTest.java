@@ -300,7 +300,7 @@ class SdnWorkerTest {
     SdnRows.FAMILY.rows().forEach(row -> workers.put(row.kind(), new CommittedObjectWorker()));
     workers.put(
         SdnCommit.KIND,
-        new SdnWorker(new NodeNetworks(proxmox, shell, false), false, () -> guests, shell));
+        new SdnWorker(new NodeNetworks(proxmox, shell, false), false, () -> guests, shell, false));
     return new PipelineContext(
         new RunConnection(watched, Observer.overAsRoot(proxmox), "root@pam", null),
         new RunSettings(

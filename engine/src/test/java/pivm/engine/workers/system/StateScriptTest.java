@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,9 @@ import pivm.engine.workers.script.GuestScript;
 /** Runs the script on this machine. */
 @EnabledOnOs(OS.LINUX)
 class StateScriptTest {
+  private static final String SCRIPT =
+      GuestScript.read(List.of("/pivm/engine/workers/system/state"));
+
   @Test
   void aFileBelowAPrivateFolderIsPrivate(@TempDir Path folder)
       throws IOException, InterruptedException {
@@ -31,8 +35,29 @@ class StateScriptTest {
         .containsOnlyKeys(file.toString());
   }
 
+  @Test
+  void whatElseAptInstallsOrUpgradesIsReported() throws IOException, InterruptedException {
+    String apt =
+        """
+        simulate() { printf '%s\\n' 'Inst libc6 [2.41-6] (2.41-12 Debian:13/stable [amd64])' \\
+          'Inst ws (337-1 Debian:13/stable [amd64]) []' 'Inst absent-a (1 Debian [all])' 'Conf ws (337-1)'; }
+        """;
+    for (String questions : List.of("install absent-a\n", "install absent-a\ninstall absent-b\n")) {
+      NodeSystem system =
+          read(
+              questions,
+              SCRIPT.replaceFirst("(?m)^simulate\\(\\).*", Matcher.quoteReplacement(apt)));
+      assertThat(system.all("apt-adds")).containsOnlyKeys("ws");
+      assertThat(system.all("apt-upgrades")).containsOnlyKeys("libc6");
+    }
+  }
+
   private static NodeSystem read(String questions) throws IOException, InterruptedException {
-    String script = GuestScript.read(List.of("/pivm/engine/workers/system/state"));
+    return read(questions, SCRIPT);
+  }
+
+  private static NodeSystem read(String questions, String script)
+      throws IOException, InterruptedException {
     Process shell =
         new ProcessBuilder("sh", "-c", script, "sh", "state")
             .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -39,6 +39,7 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.plan.PlanReport;
+import pivm.engine.report.root.RootEffect;
 import pivm.engine.request.Request;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.manager.ManagerFactory;
@@ -195,6 +196,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
       ClusterManager manager, PlanDraft draft, PlanRecord stored, Person person) {
     List<PlanGroup> groups = new ArrayList<>();
     List<ConsequenceLine> consequences = new ArrayList<>();
+    List<RootEffect> asRoot = new ArrayList<>();
     List<String> questions = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     List<String> lines = new ArrayList<>();
@@ -208,6 +210,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
         var filter = new PlanFilter(planned, person.rights());
         groups.addAll(filter.of(PlanGroup.of(report(planned), dates)));
         consequences.addAll(filter.consequences(planned));
+        asRoot.addAll(filter.rootEffects(planned));
         PlanApprovals.questions(planned).forEach(one -> questions.add(filter.text(one.question())));
         own.addAll(0, prepared.settled().stream().map(one -> one + ".").toList());
         own.replaceAll(filter::text);
@@ -223,6 +226,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
         groups,
         consequences,
         prepared.stream().map(one -> PlanPicture.of(one.planned(), person.rights())).toList(),
+        asRoot,
         lines,
         PlanNotes.permanent(draft),
         notes,

@@ -32,6 +32,7 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
+import pivm.engine.report.root.RootEffect;
 import pivm.server.service.AccessRefused;
 
 /**
@@ -203,6 +204,11 @@ public final class PlanFilter {
     return ConsequenceLine.of(planned.reviewed().consequences(), visibility::sees).stream()
         .map(line -> line.filtered(this::text))
         .toList();
+  }
+
+  /** Files and values may hold passwords, so only root, who has to approve them, sees them. */
+  public List<RootEffect> rootEffects(PlanningResult planned) {
+    return visibility.rights().everything() ? planned.rootEffects(true) : List.of();
   }
 
   /** Returns the line with the note added, unless the note is empty. */

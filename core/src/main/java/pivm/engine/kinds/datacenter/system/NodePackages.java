@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.plan.ChangeAction;
@@ -24,6 +26,12 @@ final class NodePackages extends SystemShape {
   private static final Pattern OF_PROXMOX =
       Pattern.compile(
           "(proxmox|pve|linux)-(kernel|image|headers)-\\d.*|(grub|shim|ceph|libpve|libproxmox).*");
+
+  /** What apt does to other packages, by the topic of the node's facts. */
+  private static final SortedMap<String, String> FURTHER =
+      new TreeMap<>(Map.of("apt-adds", "install", "apt-upgrades", "upgrade"));
+
+  private static final int MOST_NAMED = 6;
 
   @Override
   ClusterCollection row() {
@@ -91,8 +99,45 @@ final class NodePackages extends SystemShape {
       }
       draft.note("apt doesn't offer it yet; the package lists are read again first");
     }
+    FURTHER.forEach((topic, verb) -> {
+      List<String> names = List.copyOf(system.all(topic).keySet());
+      if (!names.isEmpty()) {
+        draft.note("on this node, apt also " + verb + "s " + some(names));
+      }
+    });
     draft.note("neither a failure nor an undo takes this back");
     draft.run(SystemDraft.Stage.PACKAGES, key + (change.removes() ? "-" : ""));
+  }
+
+  private static String some(List<String> names) {
+    return names.size() <= MOST_NAMED
+        ? SpelledNumbers.list(names)
+        : String.join(", ", names.subList(0, MOST_NAMED - 1))
+            + " and "
+            + (names.size() - MOST_NAMED + 1)
+            + " more packages";
+  }
+
+  /**
+   * Root's approval covers what else apt does. That is known for a node's missing packages
+   * together, because each question to apt takes a second.
+   */
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    super.review(change, facts, review);
+    if (change.action() == ChangeAction.CHANGE) {
+      return;
+    }
+    NodeSystem system = system(row().owner(change.id()), facts.reader());
+    FURTHER.forEach((topic, verb) -> {
+      if (!system.all(topic).isEmpty()) {
+        review.risk("apt also " + verb + "s {}", SpelledNumbers.list(system.all(topic).keySet()));
+      }
+    });
+    String key = row().key(change.id());
+    if (system.has("apt-refuses", key)) {
+      review.risk("apt also installs whatever {} needs, which it can't tell yet", key);
+    }
   }
 
   @Override

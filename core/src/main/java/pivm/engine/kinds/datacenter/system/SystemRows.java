@@ -3,11 +3,14 @@ package pivm.engine.kinds.datacenter.system;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.proxmox.schema.ValueKind;
@@ -241,6 +244,19 @@ public final class SystemRows {
       }
     }
     return null;
+  }
+
+  /**
+   * Returns the values that a write puts to use. Any change to a script may run it, so that uses
+   * its unchanged values too.
+   */
+  public static SortedMap<String, Setting> used(CommitOperation.Write write) {
+    ObjectOperation one = write.operation();
+    var values = new TreeMap<>(one.values());
+    if (one.kind().equals(SCRIPTS.kind()) && one.action() == ChangeAction.CHANGE) {
+      write.before().forEach((name, value) -> values.putIfAbsent(name, Setting.of(value)));
+    }
+    return values;
   }
 
   private static ClusterCollection onEachNode(String noun, SystemShape shape) {

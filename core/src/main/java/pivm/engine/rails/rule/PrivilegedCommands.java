@@ -1,0 +1,83 @@
+package pivm.engine.rails.rule;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.operation.ContainerImageOperation;
+import pivm.engine.model.operation.HealthOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.operation.RehearsalOperation;
+import pivm.engine.model.operation.SetupOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.ReviewRequest;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Root in a privileged container is close to root on its node, so the commands that manifests run
+ * there count as root's. Whoever applies their own folder sends them through their own root shell,
+ * and isn't asked. What a commit or an assistant has written waits for root.
+ */
+public final class PrivilegedCommands {
+  static final String REASON = "only root may run commands in a privileged container";
+
+  private PrivilegedCommands() {}
+
+  static boolean needRoot(Step step, ProjectedCluster before) {
+    ReviewRequest request = before.request();
+    boolean byCommit = request.actor() instanceof Actor.Commit;
+    boolean foreign =
+        byCommit || request.actor() instanceof Actor.Assistant || request.access().fromGit();
+    return switch (step.operation()) {
+      // A timer's updates and rehearsals only run the commands of its machine's own manifests.
+      // So does a user of the page, whose rights are checked like those of a commit without an id.
+      case PatchOperation.Upgrade _ ->
+          request.actor() instanceof Actor.Commit commit
+              && !commit.id().isEmpty()
+              && isPrivileged(before.predicted(step.vmid()));
+      case RehearsalOperation.Rehearse rehearsal ->
+          byCommit
+              && rehearsal.members().stream()
+                  .filter(one -> one.trial() != null && !of(one.health()).isEmpty())
+                  .anyMatch(one -> isPrivileged(before.predicted(one.vmid())));
+      case SetupOperation _ -> foreign && isPrivileged(before.predicted(step.vmid()));
+      default ->
+          foreign
+              && step.onGuest()
+              && !checks(step.operation()).isEmpty()
+              && !(step.operation() instanceof PatchOperation)
+              && isPrivileged(before.predicted(step.vmid()));
+    };
+  }
+
+  /** Returns the commands of the health checks that an operation runs. */
+  public static List<String> checks(Operation operation) {
+    return switch (operation) {
+      case HealthOperation check -> of(check.health());
+      case ContainerImageOperation.ReplaceRoot replace -> of(replace.health());
+      case PatchOperation patch -> Stream.ofNullable(patch.terms().healthCheck()).toList();
+      case RehearsalOperation.Rehearse rehearsal ->
+          rehearsal.members().stream().flatMap(one -> of(one.health()).stream()).toList();
+      default -> List.of();
+    };
+  }
+
+  private static List<String> of(@Nullable GuestHealth health) {
+    return Stream.ofNullable(health == null ? null : health.command()).toList();
+  }
+
+  /** A container whose config is unknown may be privileged. */
+  public static boolean isPrivileged(@Nullable ObservedGuest guest) {
+    if (guest == null || guest.type() != GuestType.LXC) {
+      return false;
+    }
+    GuestConfig config = guest.config();
+    return config == null || !BooleanText.isOn(config.value("unprivileged"));
+  }
+}

@@ -1,0 +1,225 @@
+package pivm.engine.report.root;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.DeclaredContent;
+import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.datacenter.system.SystemRows;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.CommitOperation;
+import pivm.engine.model.operation.GuestFileOperation;
+import pivm.engine.model.operation.ObjectOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.operation.SetupOperation;
+import pivm.engine.model.operation.SystemChange;
+import pivm.engine.model.operation.Work;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.rails.rule.PrivilegedCommands;
+import pivm.engine.rails.rule.RootSteps;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/** Lists what a plan's steps do as root, whether or not the connection is root's already. */
+public final class RootEffects {
+  private final Map<String, byte[]> files;
+  private final boolean inPerson;
+
+  /** The subjects of each effect. The keys have none. */
+  private final Map<RootEffect, Set<String>> found = new LinkedHashMap<>();
+
+  private RootEffects(Map<String, byte[]> files, boolean inPerson) {
+    this.files = files;
+    this.inPerson = inPerson;
+  }
+
+  /**
+   * @param files the contents that the steps name by their digests
+   * @param inPerson true if only the approver reads the result; otherwise, it has no file's lines
+   */
+  public static List<RootEffect> of(
+      ReviewRequest request, ReviewedPlan reviewed, Map<String, byte[]> files, boolean inPerson) {
+    var effects = new RootEffects(files, inPerson);
+    var cluster = new ProjectedCluster(request.withPlan(reviewed.plan()));
+    for (Step step : reviewed.possibleSteps()) {
+      boolean ofRoot = !RootSteps.reasons(step, cluster).isEmpty();
+      ObservedGuest before = ofRoot ? cluster.predicted(step.vmid()) : null;
+      cluster.apply(step);
+      if (step.operation() instanceof ObjectOperation write && hasRootField(write)) {
+        effects.object("the cluster", write.subject(), write, write.values());
+      } else if (ofRoot) {
+        effects.step(step, request.subject(step), before, cluster.predicted(step.vmid()));
+      }
+    }
+    return effects.found.entrySet().stream()
+        .map(one ->
+            new RootEffect(
+                List.copyOf(one.getValue()),
+                one.getKey().action(),
+                one.getKey().values(),
+                one.getKey().texts()))
+        .toList();
+  }
+
+  private static boolean hasRootField(ObjectOperation write) {
+    ClusterCollection row = ClusterCollections.find(write.kind().word());
+    return row != null && write.values().keySet().stream().anyMatch(row::isOnlyRoot);
+  }
+
+  private RootValues values() {
+    return new RootValues(files, inPerson);
+  }
+
+  private void add(RootEffect effect) {
+    found
+        .computeIfAbsent(
+            new RootEffect(List.of(), effect.action(), effect.values(), effect.texts()),
+            _ -> new LinkedHashSet<>())
+        .addAll(effect.subjects());
+  }
+
+  private void step(
+      Step step, String subject, @Nullable ObservedGuest before, @Nullable ObservedGuest after) {
+    switch (step.operation()) {
+      case Operation.Create create -> add(create(subject, create, after));
+      case Operation.Configure configure -> add(configure(subject, configure, before));
+      case GuestFileOperation.PutFile put ->
+          add(
+              values()
+                  .addFile(put.file().path(), put.file().digest())
+                  .of(subject, "put a hook on " + put.storage() + ", which runs on the node"));
+      case GuestFileOperation.SetRawLines raw ->
+          add(
+              raw.lines().isEmpty()
+                  ? values().of(subject, "remove its raw lines")
+                  : values()
+                      .add(GuestConfig.RAW, Setting.of(raw.lxc().strip()))
+                      .of(subject, "replace its raw lines"));
+      case SetupOperation setup -> add(setup(subject, setup));
+      case SystemChange change -> system(change);
+      case Work work -> {
+        RootValues values = values();
+        PrivilegedCommands.checks(work).forEach(one -> values.add("command", Setting.of(one)));
+        add(values.of(subject, "run its " + checkOrUpdate(work) + " in a privileged container"));
+      }
+      case Operation.Call _ -> throw new IllegalArgumentException(step.id() + " needs no root");
+    }
+  }
+
+  private static String checkOrUpdate(Work work) {
+    return work instanceof PatchOperation ? "updates" : "health check";
+  }
+
+  /** Proxmox checks no privilege of root's call, so each of its values counts. */
+  private RootEffect create(String subject, Operation.Create create, @Nullable ObservedGuest made) {
+    RootValues values = values();
+    create.parameters().forEach((name, setting) -> add(values, made, name, null, setting));
+    GuestConfig restored = made == null || !create.restores() ? null : made.config();
+    if (made != null && restored != null) {
+      restored
+          .values()
+          .forEach((name, value) -> {
+            if (!create.parameters().containsKey(name)
+                && (name.equals(GuestConfig.RAW) || RootSteps.isNeeded(made, name, null, value))) {
+              values.add(name, Setting.of(value.strip()));
+            }
+          });
+    }
+    boolean known = made != null && made.config() != null;
+    return values.of(
+        subject,
+        (create.restores() ? "restore " : "create ")
+            + (create.type() == GuestType.QEMU
+                ? "a VM"
+                : !known
+                    ? "a container"
+                    : PrivilegedCommands.isPrivileged(made)
+                        ? "a privileged container"
+                        : "an unprivileged container"));
+  }
+
+  private RootEffect configure(
+      String subject, Operation.Configure configure, @Nullable ObservedGuest guest) {
+    RootValues values = values();
+    configure
+        .set()
+        .forEach((name, setting) ->
+            add(values, guest, name, guest == null ? null : guest.value(name), setting));
+    configure.delete().forEach(name -> values.add(name, new Setting.Unset()));
+    return values.of(
+        subject,
+        (PrivilegedCommands.isPrivileged(guest) ? "change a privileged container" : "change it")
+            + (configure.revert().isEmpty()
+                ? ""
+                : ", and cancel its pending " + String.join(", ", configure.revert())));
+  }
+
+  private static void add(
+      RootValues values,
+      @Nullable ObservedGuest guest,
+      String name,
+      @Nullable String from,
+      Setting setting) {
+    if (guest != null
+        && setting instanceof Setting.Value(String to)
+        && !RootSteps.isNeeded(guest, name, from, to)) {
+      values.addMinor(name, setting);
+    } else {
+      values.add(name, setting);
+    }
+  }
+
+  private RootEffect setup(String subject, SetupOperation setup) {
+    RootValues values = values();
+    if (!setup.packages().isEmpty()) {
+      values.add("packages", Setting.of(String.join(" ", setup.packages())));
+    }
+    if (setup.script() != null) {
+      values.addFile(setup.script(), setup.digest());
+    }
+    return values.of(subject, "run its setup in a privileged container");
+  }
+
+  private void system(SystemChange change) {
+    List<ObjectOperation.Risk> risks = new ArrayList<>();
+    for (CommitOperation.Write write : change.writes()) {
+      ObjectOperation one = write.operation();
+      ClusterCollection row = ClusterCollections.get(one.kind().word());
+      String node = row.owner(one.id()).isEmpty() ? "every node" : change.node();
+      object(node, one.kind().noun() + " " + row.key(one.id()), one, SystemRows.used(write));
+      risks.addAll(one.risks());
+    }
+    risks.forEach(risk -> add(values().of(change.node(), risk.words())));
+  }
+
+  private void object(
+      String subject, String name, ObjectOperation write, Map<String, Setting> used) {
+    RootValues values = values();
+    used.forEach((field, setting) -> {
+      if (field.equals(DeclaredContent.VERSION)
+          && setting instanceof Setting.Value(String version)) {
+        values.addFile("its content", version);
+      } else if (!field.equals(DeclaredContent.TEXT)
+          || !used.containsKey(DeclaredContent.VERSION)) {
+        values.add(field, setting);
+      }
+    });
+    add(
+        values.of(
+            subject,
+            (write.action() == ChangeAction.DESTROY ? "remove" : write.action().word())
+                + " "
+                + name));
+  }
+}

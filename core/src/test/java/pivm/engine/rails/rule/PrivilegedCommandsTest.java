@@ -1,0 +1,90 @@
+package pivm.engine.rails.rule;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.operation.HealthOperation;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.PatchOperation;
+import pivm.engine.model.operation.SetupOperation;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.PivmRole;
+import pivm.engine.rails.World;
+import pivm.engine.rails.review.Rails;
+import pivm.proxmox.GuestType;
+
+class PrivilegedCommandsTest {
+  private static final Actor COMMIT = new Actor.Commit("abc1234");
+  private static final Actor PERSON = new Actor.Human("anna");
+  private static final Actor TIMER = new Actor.Timer("pivm-containers");
+
+  private static World world() {
+    World world =
+        new World()
+            .node("pve-01", 100, 10)
+            .lxc(210, "nas", "pve-01", true)
+            .lxc(211, "web", "pve-01", true, "unprivileged: 1")
+            .lxc(212, "source", "pve-01", false);
+    var privileges = World.set(PivmRole.PRIVILEGES.toArray(new String[0]));
+    privileges.add("VM.Console");
+    world.rights = RightsRailTest.rights("/", privileges.toArray(new String[0]));
+    return world;
+  }
+
+  private static Set<String> ofRoot(World world, Actor actor, boolean fromGit) {
+    world.actor = actor;
+    return Rails.review(
+            world.request().withShells(World.set("pve-01")).withManifestsFromGit(fromGit))
+        .personal()
+        .root();
+  }
+
+  private static Operation setup(int vmid) {
+    return new SetupOperation(GuestType.LXC, vmid, List.of(), "s.sh", "00", false);
+  }
+
+  @Test
+  void theSetupOfACommitOrAnAssistantWaitsForRootOnlyInAPrivilegedContainer() {
+    World world = world().step("setup", setup(210)).step("setup", setup(211));
+    assertThat(ofRoot(world, COMMIT, true)).containsExactly("210/setup");
+    assertThat(ofRoot(world, new Actor.Assistant("a"), false)).containsExactly("210/setup");
+    assertThat(ofRoot(world, PERSON, true)).as("who approves it").containsExactly("210/setup");
+    assertThat(ofRoot(world, PERSON, false)).isEmpty();
+    assertThat(ofRoot(world, TIMER, false)).isEmpty();
+  }
+
+  @Test
+  void theCloneOfAPrivilegedContainerIsPrivileged() {
+    World world =
+        world()
+            .step(
+                "clone",
+                new Operation.Clone(GuestType.LXC, 400, 212, true, "copy", null, null, null, null))
+            .step("setup", setup(400), "clone");
+    assertThat(ofRoot(world, COMMIT, true)).containsExactly("400/setup");
+  }
+
+  @Test
+  void aHealthCheckOnlyCountsIfItIsACommand() {
+    Duration within = Duration.ofMinutes(1);
+    var command = new GuestHealth(null, null, false, "true", within);
+    var port = new GuestHealth(22, null, false, null, within);
+    World world =
+        world()
+            .step("command", new HealthOperation(GuestType.LXC, 210, command))
+            .step("port", new HealthOperation(GuestType.LXC, 210, port));
+    assertThat(ofRoot(world, COMMIT, true)).containsExactly("210/command");
+  }
+
+  @Test
+  void aCommitsUpdateWaitsButAScheduledOneRuns() {
+    var terms = new PatchOperation.Terms("true", false, true, 60, 30);
+    World world = world().step("upgrade", new PatchOperation.Upgrade(210, "apt", false, terms));
+    assertThat(ofRoot(world, COMMIT, true)).containsExactly("210/upgrade");
+    assertThat(ofRoot(world, TIMER, true)).isEmpty();
+  }
+}
