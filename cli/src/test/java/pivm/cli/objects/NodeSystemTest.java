@@ -84,6 +84,17 @@ class NodeSystemTest extends NodeSystemFixture {
     assertThat(with(here(), "CI", "true").run("plan", "nodes", "--diff").toString())
         .doesNotContain("hunter2");
     assertThat(pivm("plan", "nodes", "--diff")).contains("hunter2");
+    String refused = with(here(), "PIVM_ACTOR", "assistant:gemini-cli").run("apply", "--yes").err();
+    assertThat(
+            here()
+                .on(new Terminal(true, true, true, 100, false))
+                .run(
+                    new Typist(new Typist.Line("Type yes", () -> "")),
+                    "approve",
+                    refused.replaceFirst("(?s).*pivm approve (\\w+).*", "$1"),
+                    "--diff")
+                .toString())
+        .contains("- relay me:hunter2", "1 | another relay");
   }
 
   @Test
@@ -107,6 +118,9 @@ class NodeSystemTest extends NodeSystemFixture {
         .containsOnlyOnce("1 | set -e\n      2 | echo '<b>'\n")
         .contains("1 | hunter2", "pve-1 and pve-2: apt also installs cockpit-ws and");
     assertThat(asked.out()).doesNotContain("hunter2");
+    assertThat(run("apply")).contains("Verified");
+    assertThat(run("undo")).doesNotContain("hunter2");
+    assertThat(etc(1)).doesNotContainKey("/etc/login");
   }
 
   @Test

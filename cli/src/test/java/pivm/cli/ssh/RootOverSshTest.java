@@ -159,8 +159,10 @@ class RootOverSshTest {
 
   @Test
   void aCommitsScriptOnlyRunsInThePrivilegedCloneOnceRootHasReadIt() throws Exception {
-    done(
-        "guest add 510 type=lxc hostname=open template=local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst storage=local-lvm:4 state=stopped options.unprivileged=0 --apply --yes --via cli");
+    String added =
+        done(
+            "guest add 510 type=lxc hostname=open template=local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst storage=local-lvm:4 state=stopped options.unprivileged=0 --apply --yes --via cli");
+    assertThat(added).contains(", privileged.");
     GitFolder git = GitFolder.in(manifests);
     git.commit("First");
     done("gitops enable " + manifests + " --yes");

@@ -19,6 +19,7 @@ import pivm.engine.report.LineWrapper;
 import pivm.engine.report.LossText;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
+import pivm.proxmox.config.BooleanText;
 
 /**
  * What people check about new guests: their image, disks and addresses.
@@ -56,6 +57,7 @@ record NewGuestText(String storage, List<Card> cards) {
     }
     List<String> storage = new ArrayList<>();
     List<String> dropped = new ArrayList<>();
+    boolean privileged = false;
     // A clone only has fields for the parts in which it differs from its source.
     Map<String, Map<String, String>> devices = new LinkedHashMap<>();
     for (FieldChange field : change.fields()) {
@@ -69,6 +71,8 @@ record NewGuestText(String storage, List<Card> cards) {
       String[] path = field.path().replaceFirst("^ipconfig", "net").split("\\.", 2);
       if (path[0].equals("template") && !to.equals("1")) {
         storage.add(to.contains(":") ? "from " + FILE.matcher(to).replaceAll("") : to);
+      } else if (path[0].equals("unprivileged") && !BooleanText.isOn(to)) {
+        privileged = true;
       } else if (path[0].matches("net\\d+") || DISK.matcher(path[0]).matches()) {
         devices
             .computeIfAbsent(path[0], _ -> new HashMap<>())
@@ -84,6 +88,7 @@ record NewGuestText(String storage, List<Card> cards) {
       }
     });
     storage.add(dropped.isEmpty() ? "" : "without its source's " + String.join(", ", dropped));
+    storage.add(privileged ? "privileged" : "");
     storage.removeIf(String::isEmpty);
     cards.remove(card(Map.of()));
     return new NewGuestText(LossText.sentence(String.join(", ", storage)), cards);
