@@ -19,11 +19,24 @@ class GuestFilesInGitTest extends FollowedScene {
         .with(all -> Objects.requireNonNull(all.findGuest(101)).config().get("cicustom", ""));
   }
 
-  private void lookWithShell(ExitCode expected) throws IOException {
+  private String lookWithShell(ExitCode expected) throws IOException {
     var variables = new HashMap<>(environment());
     variables.put("PIVM_SIMULATOR", String.valueOf(simulation.offerRoot(folder.resolve("sim"))));
     InProcess.Result result = pivm().with(variables).run("gitops", "run", "--once");
     assertThat(result.exit()).as(result.toString()).isEqualTo(expected);
+    return result.toString().replaceAll("\\s+", " ");
+  }
+
+  @Test
+  void aCommitsHealthCommandIsNotRunInAPrivilegedContainer() throws Exception {
+    String entry =
+        "{\"type\": \"lxc\", \"vmid\": 100, \"template\": \"EXISTING\", \"swap\": %d, \"health\": {\"command\": \"true\"}}";
+    commit("Begin", entry.formatted(70));
+    follow();
+    assertThat(lookWithShell(ExitCode.DONE)).doesNotContain("privileged");
+    byHand(100, "unprivileged", "0");
+    commit("Swap", entry.formatted(71));
+    assertThat(lookWithShell(ExitCode.DONE)).contains("isn't run in a privileged container");
   }
 
   @Test

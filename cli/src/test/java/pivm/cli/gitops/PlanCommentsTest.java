@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -269,11 +270,39 @@ class PlanCommentsTest {
 
   @Test
   void aReviewerHasTheChangeTriedOnACopy() throws Exception {
+    InProcess onNode = withRootAndABackup();
+    String head = push("more", "768, \"health\": {\"tcp\": 22}", "640");
+    gitea.pull("reviewer", "example/infra", "more", "More memory");
+    say("stranger", "pivm try " + head);
+    onNode.run("gitops", "run", "--once");
+    assertThat(comment(2)).contains("640 → 768 MiB").doesNotContain("Tried");
+
+    say("reviewer", "pivm try " + head);
+    onNode.run("gitops", "run", "--once");
+    assertThat(comment(2))
+        .containsPattern("Tested on 1 copy in .+ s: 1 works")
+        .contains("ct100 works with the change: port 22 answers after");
+    assertThat(gitea.statuses.getLast().text("description")).startsWith("Tested on 1 copy");
+  }
+
+  @Test
+  void aCommandIsNotTriedInTheCopyOfAPrivilegedContainer() throws Exception {
+    simulation
+        .cluster()
+        .change(
+            all -> Objects.requireNonNull(all.findGuest(100)).config().put("unprivileged", "0"));
+    InProcess onNode = withRootAndABackup();
+    String head = push("more", "768, \"health\": {\"command\": \"true\"}", "640");
+    gitea.pull("reviewer", "example/infra", "more", "More memory");
+    say("reviewer", "pivm try " + head);
+    onNode.run("gitops", "run", "--once");
+    assertThat(comment(2)).contains("would run in a privileged container").doesNotContain("works");
+  }
+
+  private InProcess withRootAndABackup() throws Exception {
     simulation
         .cluster()
         .handle(SimRequest.of("POST", "/nodes/pve-1/vzdump").with(Map.of("vmid", "100")).root());
-    String head = push("more", "768, \"health\": {\"tcp\": 22}", "640");
-    gitea.pull("reviewer", "example/infra", "more", "More memory");
     var onNode = new HashMap<>(InProcess.onNode(simulation, folder));
     onNode.remove("PIVM_PROXMOX_VIA");
     onNode.merge("PATH", System.getenv("PATH"), (own, usual) -> own + ":" + usual);
@@ -287,16 +316,7 @@ class PlanCommentsTest {
       cluster.refresh(files);
       return response;
     });
-    say("stranger", "pivm try " + head);
-    InProcess.in(folder).with(onNode).run("gitops", "run", "--once");
-    assertThat(comment(2)).contains("640 → 768 MiB").doesNotContain("Tried");
-
-    say("reviewer", "pivm try " + head);
-    InProcess.in(folder).with(onNode).run("gitops", "run", "--once");
-    assertThat(comment(2))
-        .containsPattern("Tested on 1 copy in .+ s: 1 works")
-        .contains("ct100 works with the change: port 22 answers after");
-    assertThat(gitea.statuses.getLast().text("description")).startsWith("Tested on 1 copy");
+    return InProcess.in(folder).with(onNode);
   }
 
   private void say(String who, String text) {

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -40,7 +41,9 @@ import pivm.engine.procedures.rehearsal.RehearsalPlanner;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
 import pivm.engine.procedures.rehearsal.RehearsalSettings;
 import pivm.engine.procedures.rehearsal.Trials;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.backup.KnownBackups;
+import pivm.engine.rails.rule.PrivilegedCommands;
 import pivm.engine.request.Request;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
@@ -108,10 +111,27 @@ public record RehearsalPlanning(
               .forEach(guest -> upgraded.add(Objects.requireNonNull(guest).vmid()));
     }
     Trials trials = Trials.of(changes.plan(), seen, upgraded);
-    List<Integer> vmids = List.copyOf(trials.byGuest().keySet());
+    List<Integer> vmids = new ArrayList<>();
+    List<String> untried = new ArrayList<>(trials.untried());
+    for (int vmid : trials.byGuest().keySet()) {
+      if (context.actor() instanceof Actor.Commit && runsPrivilegedCommand(vmid)) {
+        untried.add(
+            changes.request().subject(vmid)
+                + " isn't tried: the commit's health.command would run in a privileged container");
+      } else {
+        vmids.add(vmid);
+      }
+    }
     RehearsalPlanner planner = planner(seen, vmids, trials.byGuest());
-    return preparePlan(
-        request, planner, planner.plan(vmids, vmids.size(), false), trials.untried());
+    return preparePlan(request, planner, planner.plan(vmids, vmids.size(), false), untried);
+  }
+
+  /** The guests that it needs are copied and checked too. */
+  private boolean runsPrivilegedCommand(int vmid) {
+    return StartOrder.of(desired).closure(List.of(vmid)).stream()
+        .flatMap(one -> Stream.ofNullable(desired.guest(one)))
+        .filter(entry -> entry.health() != null && entry.health().command() != null)
+        .anyMatch(entry -> PrivilegedCommands.isPrivileged(context.observer().guest(entry.vmid())));
   }
 
   /**

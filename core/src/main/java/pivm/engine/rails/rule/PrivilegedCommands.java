@@ -9,7 +9,6 @@ import pivm.engine.model.operation.ContainerImageOperation;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.PatchOperation;
-import pivm.engine.model.operation.RehearsalOperation;
 import pivm.engine.model.operation.SetupOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Actor;
@@ -31,25 +30,20 @@ public final class PrivilegedCommands {
 
   static boolean needRoot(Step step, ProjectedCluster before) {
     ReviewRequest request = before.request();
-    boolean byCommit = request.actor() instanceof Actor.Commit;
     boolean foreign =
-        byCommit || request.actor() instanceof Actor.Assistant || request.access().fromGit();
+        request.actor() instanceof Actor.Commit
+            || request.actor() instanceof Actor.Assistant
+            || request.access().fromGit();
     return switch (step.operation()) {
-      // A timer's updates and rehearsals only run the commands of its machine's own manifests.
-      // So does a user of the page, whose rights are checked like those of a commit without an id.
+      // The updates of a timer only run commands that its machine's own manifests have. So do those
+      // of a page's user, whose rights are checked like those of a commit without an id.
       case PatchOperation.Upgrade _ ->
           request.actor() instanceof Actor.Commit commit
               && !commit.id().isEmpty()
               && isPrivileged(before.predicted(step.vmid()));
-      case RehearsalOperation.Rehearse rehearsal ->
-          byCommit
-              && rehearsal.members().stream()
-                  .filter(one -> one.trial() != null && !of(one.health()).isEmpty())
-                  .anyMatch(one -> isPrivileged(before.predicted(one.vmid())));
       case SetupOperation _ -> foreign && isPrivileged(before.predicted(step.vmid()));
       default ->
           foreign
-              && step.onGuest()
               && !checks(step.operation()).isEmpty()
               && !(step.operation() instanceof PatchOperation)
               && isPrivileged(before.predicted(step.vmid()));
@@ -62,8 +56,6 @@ public final class PrivilegedCommands {
       case HealthOperation check -> of(check.health());
       case ContainerImageOperation.ReplaceRoot replace -> of(replace.health());
       case PatchOperation patch -> Stream.ofNullable(patch.terms().healthCheck()).toList();
-      case RehearsalOperation.Rehearse rehearsal ->
-          rehearsal.members().stream().flatMap(one -> of(one.health()).stream()).toList();
       default -> List.of();
     };
   }
