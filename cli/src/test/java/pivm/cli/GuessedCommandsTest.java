@@ -34,6 +34,7 @@ class GuessedCommandsTest {
           qm disk resize 101 scsi0 +1G | guest resize 101 scsi0 +1G
           vm create db --image debian-13 | guest add db --image debian-13 type=vm
           guest destroy web-1 | guest remove web-1
+          purge web-1 | guest remove web-1
           restart web-1 | guest reboot web-1
           snapshot create web-1 new | snapshot web-1 new
           snapshots web-1 | snapshot list web-1

@@ -54,10 +54,7 @@ public final class InitCommand implements Command {
     boolean keeps = new Prompt(call).present() && !Files.exists(settings) && isNew;
     String storage = hasManifest ? null : new StorageQuestion(call).answer();
     for (ManifestTree.Item item : ManifestTree.items(call.shell(), storage, folder)) {
-      // The scripts that install PIVM only belong in an installation.
-      if (!item.executable() || (!hasManifest && item.name().contains("/"))) {
-        make(folder, item, created);
-      }
+      make(folder, item, created);
     }
     if (keeps) {
       // A script's folder is there to be enforced, while a person also works in Proxmox.

@@ -1,12 +1,14 @@
 package pivm.cli.manifests;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.manifest.edit.SectionEditor;
@@ -77,6 +79,23 @@ public final class ManifestTree {
     return items(shell, storage).stream()
         .map(item -> fresh && item.name().equals("variables.json") ? countingUse(item) : item)
         .toList();
+  }
+
+  /** Tells the user if the folder's instructions list scripts that it lacks. */
+  static void noteMissingScripts(CommandCall call, Path folder) throws IOException {
+    Path instructions = folder.resolve(INSTRUCTIONS_FILE);
+    if (!Files.isRegularFile(instructions)) {
+      return;
+    }
+    var listed = new String(Files.readAllBytes(instructions), StandardCharsets.UTF_8);
+    if (items(call.shell(), null).stream()
+        .filter(item -> item.executable() && listed.contains(item.name()))
+        .anyMatch(item -> Files.notExists(folder.resolve(item.name())))) {
+      call.printProgress(
+          "note: "
+              + INSTRUCTIONS_FILE
+              + " lists scripts that this folder lacks. To add them: pivm init");
+    }
   }
 
   private static Item countingUse(Item settings) {

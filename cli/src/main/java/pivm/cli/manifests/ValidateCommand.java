@@ -68,6 +68,7 @@ public final class ValidateCommand implements Command {
         // Scripts and cron jobs take any remark for a problem.
         if (call.shell().terminal().err()) {
           EditorFiles.noteOutdated(call, folder);
+          ManifestTree.noteMissingScripts(call, folder);
         }
       }
     }

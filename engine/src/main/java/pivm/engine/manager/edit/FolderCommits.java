@@ -47,7 +47,7 @@ public final class FolderCommits {
   /** What a new folder has besides its manifests. It joins their first commit. */
   private static final Pattern INITIAL_FILE =
       Pattern.compile(
-          "\\.gitignore|(GEMINI|AGENTS)\\.md|\\w+/\\w+/proxmox_\\w+\\.sh|\\.vscode/settings\\.json");
+          "\\.gitignore|(GEMINI|AGENTS)\\.md|(setup|uninstall)\\.sh|\\w+/\\w+/proxmox_\\w+\\.sh|\\.vscode/settings\\.json");
 
   /** What PIVM's commands write besides manifests. It is committed when the settings are. */
   private static final Pattern WRITTEN_FILE =
