@@ -1,22 +1,23 @@
 package pivm.cli.install;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.Objects;
 import pivm.cli.CommandCatalogue;
 import pivm.cli.kit.KitCommands;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.install.InstallLayout;
+import pivm.engine.install.InstalledTimers;
 import pivm.engine.install.JobSchedules;
 import pivm.engine.install.ScheduledJob;
 import pivm.engine.install.ScheduledJob.Confinement;
-import pivm.engine.kinds.ResourceKind;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.kit.KitDestination;
 import pivm.engine.kit.KitFolder;
@@ -26,22 +27,27 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.UnitKeys;
+import pivm.gitops.agent.AgentState;
+import pivm.gitops.agent.FollowedManifests;
+import pivm.gitops.cluster.ManagedCluster;
+import pivm.gitops.cluster.ManagedClusters;
+import pivm.proxmox.ProxmoxException;
 
 /** The scheduled jobs. Their schedules come from the settings and the manifests. */
 public final class Jobs {
   private final Settings settings;
   private final Path tree;
-  private final Path shipped;
+  private final Map<SettingKey, String> committed;
   private final CommandCatalogue catalogue = new CommandCatalogue();
 
   /**
    * @param tree the folder of manifests
-   * @param shipped the default manifests, used for those that don't exist yet
+   * @param committed the schedules that go before the folder's, by unit
    */
-  public Jobs(Settings settings, Path tree, Path shipped) {
+  public Jobs(Settings settings, Path tree, Map<SettingKey, String> committed) {
     this.settings = settings;
     this.tree = tree;
-    this.shipped = shipped;
+    this.committed = committed;
   }
 
   /**
@@ -51,7 +57,7 @@ public final class Jobs {
    * @throws PivmException if a schedule is invalid
    */
   public static List<ScheduledJob> of(CommandCall call, InstallLayout layout) throws IOException {
-    var jobs = in(call, layout);
+    var jobs = new Jobs(call.settings(), layout.at(layout.install()), committed(call));
     List<ScheduledJob> all = jobs.all();
     List<KitDestination> destinations = KitCommands.allDestinations(call);
     // Without a destination, the job would fail every hour.
@@ -61,8 +67,42 @@ public final class Jobs {
     return all;
   }
 
-  static Jobs in(CommandCall call, InstallLayout layout) {
-    return new Jobs(call.settings(), layout.at(layout.install()), call.shell().shipped());
+  /** Returns the jobs as they are installed, as far as manifests decide their schedules. */
+  static Jobs installed(CommandCall call, InstallLayout layout) {
+    return new Jobs(call.settings(), layout.at(layout.install()), calendars(call));
+  }
+
+  /** A cluster that follows git has the schedules of its applied commit. */
+  private static Map<SettingKey, String> committed(CommandCall call) throws IOException {
+    try {
+      ManagedCluster own =
+          call.parsed().given("--root") == null
+              ? new ManagedClusters(call.workspace()).own()
+              : null;
+      return own == null || AgentState.of(own.store()).applied() == null
+          ? Map.of()
+          : JobSchedules.committed(FollowedManifests.applied(own.settings(), own.store()).folder());
+    } catch (PivmException | ProxmoxException | UncheckedIOException unread) {
+      // The folder's may be older than the timers'.
+      call.workspace()
+          .remark("warning: the applied commit can't be read, so the timers keep their schedules.");
+      return calendars(call);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", interrupted);
+    }
+  }
+
+  private static Map<SettingKey, String> calendars(CommandCall call) {
+    var timers = new InstalledTimers(call.workspace());
+    Map<SettingKey, String> calendars = new HashMap<>();
+    for (JobSchedules.Timer timer : JobSchedules.ALL) {
+      String calendar = timers.calendar(timer.unit());
+      if (!calendar.isEmpty() && !timers.hasOwnCalendar(timers.name(timer.unit()))) {
+        calendars.put(timer.unit(), calendar);
+      }
+    }
+    return calendars;
   }
 
   private ScheduledJob kit(List<KitDestination> destinations) {
@@ -84,6 +124,7 @@ public final class Jobs {
    */
   public List<ScheduledJob> all() throws IOException {
     List<ScheduledJob> jobs = new ArrayList<>();
+    Map<SettingKey, String> schedules = schedules();
     jobs.add(
         job(
             UnitKeys.DRIFT,
@@ -105,14 +146,14 @@ public final class Jobs {
         UnitKeys.ISO,
         "fetches declared images",
         "images sync",
-        in(ResourceKinds.IMAGES, "*-*-* 03:00"),
+        Objects.requireNonNull(schedules.get(UnitKeys.ISO)),
         Confinement.GUESTS);
     add(
         jobs,
         UnitKeys.HOST_UP,
         "updates hosts",
         "update hosts",
-        in(ResourceKinds.HOST_UPDATES, "Sun 04:00"),
+        Objects.requireNonNull(schedules.get(UnitKeys.HOST_UP)),
         Confinement.PACKAGES);
     add(
         jobs,
@@ -120,14 +161,14 @@ public final class Jobs {
         "patches containers",
         // If one container can't be backed up before its update, the others are still updated.
         "update containers --skip-blocked",
-        in(ResourceKinds.CONTAINER_UPDATES, "Sun 01:00"),
+        Objects.requireNonNull(schedules.get(UnitKeys.LXC_UP)),
         Confinement.PACKAGES);
     add(
         jobs,
         UnitKeys.VM_UP,
         "patches VMs",
         "update vms --skip-blocked",
-        in(ResourceKinds.CONTAINER_UPDATES, "Sun 01:00"),
+        Objects.requireNonNull(schedules.get(UnitKeys.VM_UP)),
         Confinement.PACKAGES);
     add(
         jobs,
@@ -186,22 +227,12 @@ public final class Jobs {
     return text;
   }
 
-  private String in(ResourceKind<?> kind, String usual) throws IOException {
+  private Map<SettingKey, String> schedules() throws IOException {
     try {
-      return JobSchedules.of(kind.path(), text(kind.path()), usual);
+      return JobSchedules.inForce(settings, tree, committed);
     } catch (IllegalArgumentException wrong) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST, List.of(wrong.getMessage() + ".", "Nothing was changed."), wrong);
     }
-  }
-
-  private @Nullable String text(String manifest) throws IOException {
-    for (Path folder : List.of(tree, shipped)) {
-      Path file = folder.resolve(manifest);
-      if (Files.isRegularFile(file)) {
-        return Files.readString(file);
-      }
-    }
-    return null;
   }
 }

@@ -13,6 +13,7 @@ import pivm.engine.install.InstallLayout;
 import pivm.engine.install.ServiceManager;
 import pivm.engine.install.SetupRecord;
 import pivm.engine.install.Systemd;
+import pivm.engine.install.TimerMove;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
@@ -67,6 +68,24 @@ public record Machine(
         SetupRecord.in(layout.stateFolder()),
         root == null ? ServiceManager.here(commands) : Systemd.none(),
         node(call, root));
+  }
+
+  /** Returns this machine with another manifest folder. */
+  Machine in(String folder) {
+    return new Machine(
+        new InstallLayout(layout.root(), folder, layout.state(), layout.log()),
+        setupRecord,
+        systemd,
+        node);
+  }
+
+  /**
+   * Stops a timer that is about to get another schedule, so that it doesn't fire before its next
+   * scheduled time.
+   */
+  void pause(String timer) throws IOException {
+    systemd.stop(timer);
+    Files.deleteIfExists(TimerMove.stamp(layout, timer));
   }
 
   /**

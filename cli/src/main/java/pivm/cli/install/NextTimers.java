@@ -41,11 +41,14 @@ public record NextTimers(Instant now, List<NextRun> next, @Nullable String wrong
     InstallLayout layout = Machine.unchecked(call).layout();
     try {
       return of(
-          Jobs.in(call, layout).all().stream().filter(job -> TimerPart.isOn(layout, job)).toList(),
+          Jobs.installed(call, layout).all().stream()
+              .filter(job -> TimerPart.isOn(layout, job))
+              .toList(),
           now,
           ZoneId.systemDefault());
-    } catch (PivmException wrong) {
-      return new NextTimers(now, List.of(), wrong.lines().getFirst());
+    } catch (PivmException | IllegalArgumentException wrong) {
+      return new NextTimers(
+          now, List.of(), String.valueOf(wrong.getMessage()).lines().findFirst().orElse(""));
     }
   }
 

@@ -3,6 +3,7 @@ package pivm.cli.install;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.install.FilePart;
 import pivm.engine.install.InstallLayout;
 import pivm.engine.install.InstallPart;
 import pivm.engine.install.PartInstaller;
@@ -109,7 +111,7 @@ public final class SetupCommand implements Command {
       return ExitCode.UNCONFIRMED;
     }
     try (var _ = new FileStore(layout.stateFolder()).lock("setup")) {
-      carryOut(call, installer, plan);
+      carryOut(call, machine, installer, plan);
       start(machine, parts.timers());
       timers(call, machine, installer, parts, prompt);
     } catch (Store.Busy busy) {
@@ -137,7 +139,7 @@ public final class SetupCommand implements Command {
     if (!new Prompt(call).confirmPlan("Do this?")) {
       return ExitCode.UNCONFIRMED;
     }
-    carryOut(call, installer, plan);
+    carryOut(call, machine, installer, plan);
     machine.systemd().reload();
     return ExitCode.DONE;
   }
@@ -198,6 +200,30 @@ public final class SetupCommand implements Command {
           "\nnote: this is not a Proxmox VE node, and timers don't use your login. Create a token with pivm setup --token-only, and configure the cluster in the proxmox section of "
               + machine.layout().install()
               + "/variables.json");
+    }
+  }
+
+  /** The timers whose units change stand still meanwhile, and go on even if a step fails. */
+  private static void carryOut(
+      CommandCall call, Machine machine, PartInstaller installer, List<Intent> plan)
+      throws IOException {
+    Path units = machine.layout().at(InstallLayout.UNITS);
+    List<TimerPart> changing =
+        plan.stream()
+            .filter(intent -> intent.changes() && intent.part() instanceof FilePart)
+            .map(intent -> intent.part().name())
+            .filter(path -> path.endsWith(".timer"))
+            .map(path -> new TimerPart(units, path.replaceFirst(".*/", ""), machine.systemd()))
+            .toList();
+    try {
+      for (TimerPart timer : changing) {
+        machine.pause(timer.name());
+      }
+      carryOut(call, installer, plan);
+    } finally {
+      if (!changing.isEmpty()) {
+        start(machine, changing);
+      }
     }
   }
 

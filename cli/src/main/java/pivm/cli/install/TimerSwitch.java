@@ -1,7 +1,6 @@
 package pivm.cli.install;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Collection;
 import java.util.List;
 import pivm.cli.terminal.Actors;
@@ -14,9 +13,6 @@ import pivm.engine.install.TimerPart;
 
 /** Enables individual timers of an installation, with the schedules in its manifests. */
 public final class TimerSwitch {
-  /** Systemd keeps the time of each timer's last run here. */
-  private static final String STAMPS = "/var/lib/systemd/timers/stamp-";
-
   /**
    * Writes the timers' units and enables them. No timer fires before its next scheduled time.
    *
@@ -25,16 +21,10 @@ public final class TimerSwitch {
    */
   public static void enable(CommandCall call, Collection<String> timers) throws IOException {
     Actors.needPerson(call, "enable timers");
-    Machine found = Machine.unchecked(call);
-    var layout =
-        new InstallLayout(
-            found.layout().root(),
-            new InstalledTimers(call.workspace()).folder(),
-            found.layout().state(),
-            found.layout().log());
+    Machine machine = Machine.unchecked(call).in(new InstalledTimers(call.workspace()).folder());
+    InstallLayout layout = machine.layout();
     // The timers run these files as root.
     call.workspace().trusted(layout.at(layout.install()));
-    var machine = new Machine(layout, found.setupRecord(), found.systemd(), found.node());
     List<ScheduledJob> jobs =
         Jobs.of(call, layout).stream().filter(job -> timers.contains(job.timer())).toList();
     var parts = new SetupParts(call, machine, jobs);
@@ -46,10 +36,7 @@ public final class TimerSwitch {
       }
     }
     for (String timer : timers) {
-      // Otherwise systemd would immediately catch up on a run that the new schedule seems to have
-      // missed.
-      machine.systemd().stop(timer);
-      Files.deleteIfExists(layout.at(STAMPS + timer));
+      machine.pause(timer);
     }
     installer.carryOut(units, _ -> {});
     installer.carryOut(installer.plan(parts.changingTimers()), _ -> {});

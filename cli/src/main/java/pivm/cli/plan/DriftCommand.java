@@ -10,7 +10,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.install.OutdatedUnits;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -75,6 +77,8 @@ public final class DriftCommand implements Command {
     boolean watched;
     boolean keeps;
     PromiseReport promises;
+    List<OutdatedUnits.Difference> units = OutdatedUnits.of(call);
+    List<String> ofUnits = units.stream().map(one -> one.sentence() + ".").toList();
     DeclaredIn source = followed.declaredIn(call);
     try (ClusterManager manager = followed.manager(call)) {
       watched = GitSource.of(manager.context().store()) != null;
@@ -88,7 +92,12 @@ public final class DriftCommand implements Command {
         authors = authors(planned, manager);
       }
       if (manager.context().actor() instanceof Actor.Timer && !isSettled(planned.plan())) {
-        TimerNotices.drift(call, answer(planned.plan(), source), fields(planned.plan()));
+        TimerNotices.drift(
+            call,
+            answer(planned.plan(), source),
+            Stream.concat(fields(planned.plan()).stream(), ofUnits.stream()).toList());
+      } else if (manager.context().actor() instanceof Actor.Timer && !units.isEmpty()) {
+        TimerNotices.drift(call, "This machine's timers differ from what is declared.", ofUnits);
       }
       if (manager.context().actor() instanceof Actor.Timer) {
         TimerNotices.unread(call, planned.plan());
@@ -101,9 +110,10 @@ public final class DriftCommand implements Command {
     boolean none = isSettled(plan) && plan.obstacles().isEmpty();
     if (call.format() == CommandCall.Format.TABLE) {
       promises.problems().forEach(one -> call.output().line(one.sentence()));
+      ofUnits.forEach(call.output()::line);
     }
     if (call.format() != CommandCall.Format.TABLE) {
-      call.output().table(forPrograms(plan, promises, call.output().json()));
+      call.output().table(forPrograms(plan, promises, units, call.output().json()));
     } else if (none && plan.coverage().complete()) {
       boolean onlyPromises = plan.coverage().declared() == 0 && !promises.results().isEmpty();
       call.output()
@@ -123,7 +133,8 @@ public final class DriftCommand implements Command {
             plan.coverage().complete() && promises.isComplete()
                 ? ExitCode.DONE
                 : ExitCode.PARTLY_DONE,
-            (none && !promises.isBroken()) || !call.parsed().has("--detailed-exitcode")
+            (none && !promises.isBroken() && units.isEmpty())
+                    || !call.parsed().has("--detailed-exitcode")
                 ? ExitCode.DONE
                 : ExitCode.DIFFERENCES));
   }
@@ -265,7 +276,8 @@ public final class DriftCommand implements Command {
   }
 
   /** Other programs parse this output, so the format and the column titles must not change. */
-  private static TextTable forPrograms(Plan plan, PromiseReport promises, boolean withSides) {
+  private static TextTable forPrograms(
+      Plan plan, PromiseReport promises, List<OutdatedUnits.Difference> units, boolean withSides) {
     List<List<String>> rows = new ArrayList<>();
     plan.changes().forEach(change -> rows(change, plan.comparison(), rows));
     for (Obstacle obstacle : plan.obstacles()) {
@@ -292,6 +304,10 @@ public final class DriftCommand implements Command {
                     one.promise(),
                     one.finding(),
                     "")));
+    for (OutdatedUnits.Difference one : units) {
+      rows.add(
+          List.of(one.unit(), "", one.field(), one.actual(), one.declared(), one.sentence(), ""));
+    }
     int columns = COLUMNS.size() - (withSides ? 0 : 1);
     TextTable.Builder table = TextTable.of(COLUMNS.subList(0, columns).toArray(String[]::new));
     rows.forEach(row -> table.row(row.subList(0, columns).toArray(String[]::new)));

@@ -117,6 +117,7 @@ public final class PlanCommand implements Command {
       kept.show(edits, applied);
     }
     PlanPrinter.diff(call, diff);
+    boolean outdated = call.parsed().parameters().isEmpty() && SelectedResources.warnOfUnits(call);
     PlanReport report = PlanPrinter.report(planned);
     ExitCode tried =
         call.parsed().has("--try") ? PlanTrial.run(call, followed, guests) : ExitCode.DONE;
@@ -159,7 +160,8 @@ public final class PlanCommand implements Command {
       }
     }
     return tried == ExitCode.DONE && call.parsed().has("--detailed-exitcode")
-        ? PlanPrinter.found(planned)
+        ? ExitCode.of(
+            List.of(PlanPrinter.found(planned), outdated ? ExitCode.DIFFERENCES : ExitCode.DONE))
         : tried;
   }
 

@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.install.OutdatedUnits;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -45,7 +46,17 @@ public final class SelectedResources {
    * except networks.
    */
   public static Request.Reconcile toApply(CommandCall call, ClusterManager manager) {
+    if (call.parsed().parameters().isEmpty()) {
+      var _ = warnOfUnits(call);
+    }
     return named(call, manager, ResourceKinds.applied());
+  }
+
+  /** Names the declared values that this machine's units lack; returns true if there are any. */
+  static boolean warnOfUnits(CommandCall call) {
+    List<OutdatedUnits.Difference> units = OutdatedUnits.of(call);
+    units.forEach(one -> call.workspace().remark("warning: " + one.sentence() + "."));
+    return !units.isEmpty();
   }
 
   /** Any word that doesn't name a resource kind is treated as a guest's name. */

@@ -23,7 +23,7 @@ class JobsTest {
   @Test
   void vmsArePatchedOnTheScheduleOfContainersByATimerOfTheirOwn() throws IOException {
     assertThat(
-            new Jobs(Settings.resolve(Map.of(), Map.of(), VariablesFile.none()), folder, folder)
+            new Jobs(Settings.resolve(Map.of(), Map.of(), VariablesFile.none()), folder, Map.of())
                 .all())
         .filteredOn(job -> job.unit().equals("pivm-vms"))
         .singleElement()
@@ -37,7 +37,7 @@ class JobsTest {
     Files.createDirectories(manifest.getParent());
     Files.writeString(manifest, "{\"schedule\": \"Mon 02:30\"}");
     ScheduledJob job =
-        new Jobs(Settings.resolve(Map.of(), Map.of(), VariablesFile.none()), folder, folder)
+        new Jobs(Settings.resolve(Map.of(), Map.of(), VariablesFile.none()), folder, Map.of())
             .all().stream()
                 .filter(one -> one.unit().equals("pivm-containers"))
                 .findFirst()

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.UnitKeys;
@@ -14,6 +16,8 @@ import pivm.engine.workspace.Workspace;
 
 /** Reads the state of this machine's timers from their unit files. */
 public record InstalledTimers(Workspace workspace) {
+  private static final String CALENDAR = "OnCalendar";
+
   /** Returns the name of a timer: {@code pivm-hosts.timer}. */
   public String name(SettingKey unit) {
     return workspace.settings().text(unit) + ".timer";
@@ -40,7 +44,56 @@ public record InstalledTimers(Workspace workspace) {
 
   /** Returns the schedule that systemd uses; empty if the unit is missing or unreadable. */
   public String calendar(SettingKey unit) {
-    return value(name(unit), "OnCalendar");
+    return calendar(name(unit));
+  }
+
+  /** Variant for a timer's name. Several schedules are joined with "and". */
+  public String calendar(String timer) {
+    List<String> calendars = new ArrayList<>(List.of(value(timer, CALENDAR)));
+    for (String added : droppedIn(timer)) {
+      if (added.isEmpty()) {
+        calendars.clear();
+      } else {
+        calendars.add(added);
+      }
+    }
+    return String.join(" and ", calendars);
+  }
+
+  /** True if root has overridden a timer's schedule with {@code systemctl edit}. */
+  public boolean hasOwnCalendar(String timer) {
+    return !droppedIn(timer).isEmpty();
+  }
+
+  private List<String> droppedIn(String timer) {
+    try (Stream<Path> files = Files.list(at(InstallLayout.UNITS).resolve(timer + ".d"))) {
+      return files
+          .map(file -> timer + ".d/" + file.getFileName())
+          .filter(file -> file.endsWith(".conf"))
+          .sorted()
+          .flatMap(file -> Objects.requireNonNullElse(read(file), List.<String>of()).stream())
+          .filter(line -> line.matches("\\s*" + CALENDAR + "\\s*=.*"))
+          .map(line -> line.substring(line.indexOf('=') + 1).strip())
+          .toList();
+    } catch (IOException none) {
+      return List.of();
+    }
+  }
+
+  /** Words the difference between a timer's schedule and the declared one. */
+  public static String differs(String timer, String actual, String declared) {
+    return "%s runs at \"%s\", but \"%s\" is declared".formatted(timer, actual, declared);
+  }
+
+  /** True if the git agent is a service of this machine. */
+  public boolean hasAgent() {
+    return !value(UnitFiles.AGENT + ".service", "ExecStart").isEmpty();
+  }
+
+  /** Returns where the timers' files are. The log isn't looked up. */
+  public InstallLayout layout() {
+    return new InstallLayout(
+        at("/"), folder(), StateFolder.of(workspace).toString(), InstallLayout.USUAL_LOG);
   }
 
   /**
@@ -53,20 +106,31 @@ public record InstalledTimers(Workspace workspace) {
 
   /** True if the timers are known to use the given manifests and this workspace's approvals. */
   public boolean use(Path manifests) {
+    return workIn(manifests)
+        && value(service(), "Environment").endsWith("_STATE_DIR=" + StateFolder.of(workspace));
+  }
+
+  /** Like {@link #use}, whichever state folder they have. */
+  public boolean workIn(Path manifests) {
     String folder = folder();
     try {
       return !folder.isEmpty()
           && workspace.option(Workspace.CLUSTER) == null
-          && value(service(), "Environment").endsWith("_STATE_DIR=" + StateFolder.of(workspace))
           && Files.isSameFile(at(folder), manifests);
     } catch (IOException missing) {
       return false;
     }
   }
 
-  /** Every installation has this service, and all services use the same folders. */
+  /**
+   * Every installation has this service, and all services use the same folders. It keeps its usual
+   * name until set-up has run with another one.
+   */
   private String service() {
-    return workspace.settings().text(UnitKeys.DRIFT) + ".service";
+    String named = workspace.settings().text(UnitKeys.DRIFT) + ".service";
+    return Files.notExists(at(InstallLayout.UNITS).resolve(named))
+        ? UnitKeys.DRIFT.otherwise() + ".service"
+        : named;
   }
 
   private String value(String unit, String key) {

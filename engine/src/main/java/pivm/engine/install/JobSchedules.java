@@ -1,28 +1,91 @@
 package pivm.engine.install;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.manifest.TopLevelFields;
+import pivm.engine.model.settings.SettingKey;
+import pivm.engine.model.settings.Settings;
+import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.text.calendar.CalendarExpression;
 
 /** Reads the schedules of jobs from their manifests. */
 public final class JobSchedules {
+  /**
+   * A timer whose schedule is in a manifest.
+   *
+   * @param usual the schedule if the manifest has none
+   */
+  public record Timer(SettingKey unit, ResourceKind<?> kind, String usual) {}
+
+  public static final List<Timer> ALL =
+      List.of(
+          new Timer(UnitKeys.ISO, ResourceKinds.IMAGES, "*-*-* 03:00"),
+          new Timer(UnitKeys.HOST_UP, ResourceKinds.HOST_UPDATES, "Sun 04:00"),
+          new Timer(UnitKeys.LXC_UP, ResourceKinds.CONTAINER_UPDATES, "Sun 01:00"),
+          new Timer(UnitKeys.VM_UP, ResourceKinds.CONTAINER_UPDATES, "Sun 01:00"));
+
   private JobSchedules() {}
 
+  /** Returns the valid schedules that a commit declares, by unit. Its readers name the others. */
+  public static Map<SettingKey, String> committed(Path folder) throws IOException {
+    Map<SettingKey, String> schedules = new HashMap<>();
+    for (Timer timer : ALL) {
+      try {
+        String declared = declared(timer, folder.resolve(timer.kind().path()));
+        if (declared != null) {
+          schedules.put(timer.unit(), declared);
+        }
+      } catch (IllegalArgumentException invalid) {
+        // The other timers still follow.
+      }
+    }
+    return schedules;
+  }
+
   /**
-   * Returns the schedule of a manifest: its top-level {@code schedule}, or the default.
+   * Returns the schedule of each timer, by unit.
    *
-   * @param file the file's name, for messages
-   * @param text null if the file doesn't exist
-   * @throws IllegalArgumentException if it is not a calendar expression, or the file is not valid
+   * @param tree the installed manifest folder
+   * @param committed the schedules that go before the folder's
+   * @throws IllegalArgumentException if one is not a calendar expression, or a file is not valid
    *     JSON
    */
-  public static String of(String file, @Nullable String text, String usual) {
+  public static Map<SettingKey, String> inForce(
+      Settings settings, Path tree, Map<SettingKey, String> committed) throws IOException {
+    Map<SettingKey, String> schedules = new HashMap<>(committed);
+    for (Timer timer : ALL) {
+      if (!committed.containsKey(timer.unit())) {
+        SettingKey elsewhere = timer.kind().location().setting();
+        String named = elsewhere == null ? null : settings.text(elsewhere);
+        Path file = tree.resolve(Objects.requireNonNullElse(named, timer.kind().path()));
+        schedules.put(
+            timer.unit(),
+            Objects.requireNonNullElse(
+                declared(timer, Files.isDirectory(file) ? file.resolve(timer.kind().path()) : file),
+                timer.usual()));
+      }
+    }
+    return schedules;
+  }
+
+  private static @Nullable String declared(Timer timer, Path file) throws IOException {
     try {
-      String set = text == null ? null : TopLevelFields.text(text, "schedule");
-      return checked(set == null ? usual : set);
+      String set =
+          Files.isRegularFile(file)
+              ? TopLevelFields.text(Files.readString(file), "schedule")
+              : null;
+      return set == null ? null : checked(set);
     } catch (IllegalArgumentException wrong) {
-      throw new IllegalArgumentException(file + ": " + wrong.getMessage(), wrong);
+      throw new IllegalArgumentException(timer.kind().path() + ": " + wrong.getMessage(), wrong);
     }
   }
 
@@ -32,6 +95,8 @@ public final class JobSchedules {
    * @throws IllegalArgumentException if it is invalid
    */
   public static String checked(String calendar) {
-    return CalendarExpression.parse(calendar, ZoneId.systemDefault()).forSystemd();
+    return CalendarExpression.parse(calendar, ZoneId.systemDefault())
+        .forSystemd()
+        .replaceAll("\\R", " ");
   }
 }

@@ -13,11 +13,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import pivm.engine.install.ScheduledJob.Confinement;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.settings.Settings;
+import pivm.engine.model.settings.UnitKeys;
+import pivm.engine.model.settings.VariablesFile;
+import pivm.engine.workspace.SafeFile;
 
 class UnitFilesTest {
   private static final Path ANALYZE = Path.of("/usr/bin/systemd-analyze");
@@ -149,16 +156,25 @@ class UnitFilesTest {
   }
 
   @Test
-  void aScheduleComesFromItsManifestOrIsTheUsualOne() {
-    assertThat(JobSchedules.of("x.json", null, "Sun 01:00")).isEqualTo("Sun 01:00");
-    assertThat(JobSchedules.of("x.json", "[]", "Sun 01:00")).isEqualTo("Sun 01:00");
-    assertThat(JobSchedules.of("x.json", "{ // mine\n \"schedule\": \"Sat 02:30\" }", "Sun 01:00"))
+  void aScheduleComesFromItsManifestOrIsTheUsualOne(@TempDir Path folder) throws IOException {
+    assertThat(schedule(folder, null)).isEqualTo("Sun 01:00");
+    assertThat(schedule(folder, "[]")).isEqualTo("Sun 01:00");
+    assertThat(schedule(folder, "{ // mine\n \"schedule\": \"Sat\\n02:30\" }"))
         .isEqualTo("Sat 02:30");
-    assertThatThrownBy(() -> JobSchedules.of("x.json", "{\"schedule\": \"Sum 02:30\"}", "daily"))
-        .hasMessageContaining("x.json")
+    assertThatThrownBy(() -> schedule(folder, "{\"schedule\": \"Sum 02:30\"}"))
+        .hasMessageContaining("proxmox_lxc_autoupdate.json")
         .hasMessageContaining("'Sum 02:30' is not a calendar expression");
-    assertThatThrownBy(() -> JobSchedules.of("x.json", "{\"schedule\": 7}", "daily"))
+    assertThatThrownBy(() -> schedule(folder, "{\"schedule\": 7}"))
         .hasMessageContaining("must be a string");
+  }
+
+  private static @Nullable String schedule(Path folder, @Nullable String manifest)
+      throws IOException {
+    if (manifest != null) {
+      SafeFile.write(folder.resolve(ResourceKinds.CONTAINER_UPDATES.path()), manifest);
+    }
+    Settings settings = Settings.resolve(Map.of(), Map.of(), VariablesFile.none());
+    return JobSchedules.inForce(settings, folder, Map.of()).get(UnitKeys.LXC_UP);
   }
 
   @Test

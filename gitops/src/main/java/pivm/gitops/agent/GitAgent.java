@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.TakenApprovals;
 import pivm.engine.manager.books.GitSource;
@@ -44,6 +46,7 @@ public final class GitAgent {
   private final CommitRun runs;
   private final ClusterRings rings;
   private final DriftWatch drift;
+  private final CommitSchedules schedules;
   private boolean unread;
 
   /** The newest commit when the current check began; null if it couldn't be fetched. */
@@ -77,6 +80,7 @@ public final class GitAgent {
         new CommitRun(
             settings, version, time, events, atOnce, commit -> waited -> beforeRun(commit, waited));
     this.drift = new DriftWatch(runs, store);
+    this.schedules = new CommitSchedules(settings, store);
   }
 
   /**
@@ -117,11 +121,26 @@ public final class GitAgent {
   }
 
   /** A status about a newer commit, or about the repository, gets none. */
-  private AgentState withNotes(AgentState state, SyncStatus earlier) {
-    List<String> notes = new CommitNotes(store).of(state.applied());
-    return notes.isEmpty() || !state.status().sentence().equals(state.outcome().sentence())
-        ? state
-        : state.with(state.status().and(notes).after(earlier));
+  private AgentState withNotes(AgentState state, SyncStatus earlier) throws InterruptedException {
+    String applied = state.applied();
+    List<String> timers = schedules.moveTimers(applied);
+    List<String> notes = new ArrayList<>(timers);
+    notes.addAll(new CommitNotes(store).of(applied));
+    if (applied == null
+        || notes.isEmpty()
+        || !state.status().sentence().equals(state.outcome().sentence())) {
+      return state;
+    }
+    SyncStatus status =
+        timers.isEmpty() || state.status().state() != SyncStatus.State.APPLIED
+            ? state.status()
+            : status(
+                    SyncStatus.State.WAITS,
+                    "Commit "
+                        + Commit.shortId(applied)
+                        + " is applied except for a schedule, which waits for root. As root: pivm setup")
+                .and(state.status().details());
+    return state.with(status.and(notes).after(earlier));
   }
 
   private AgentState after(AgentState before, ShutdownSignal shutdown) throws InterruptedException {
@@ -282,12 +301,21 @@ public final class GitAgent {
       AgentState applied = runs.apply(next, delta, state, shutdown);
       if (head.id().equals(applied.applied())) {
         checks.keep(head);
+        schedules.read(applied, checks);
         if (before != null && was != null) {
-          new CommitNotes(store)
-              .keep(
-                  head.id(),
+          List<String> notes =
+              new ArrayList<>(
                   new UnplannedEdits(before.workspace(), was, next.workspace(), now)
                       .notes(state.requested()));
+          notes.addAll(schedules.unused(before, next));
+          notes.addAll(ignoredSettings(checks.mirror().touched(before.commit(), head)));
+          new CommitNotes(store).keep(head.id(), notes);
+          if (delta.isEmpty() && !notes.isEmpty()) {
+            String sentence =
+                "Commit " + head.title() + " is applied; it changes nothing in Proxmox.";
+            applied =
+                state.untouched(head.id(), status(SyncStatus.State.APPLIED, sentence), time.now());
+          }
         }
         forgetReverted(own, state, applied);
       }
@@ -300,6 +328,15 @@ public final class GitAgent {
       throw new UncheckedIOException(
           "the folder for checked-out manifests can't be used", unwritable);
     }
+  }
+
+  private List<String> ignoredSettings(List<String> touched) {
+    String file = (repository.below().isEmpty() ? "" : repository.below() + "/") + "variables.json";
+    return touched.contains(file)
+        ? List.of(
+            file
+                + " has no effect here: the agent's settings are in PIVM's state folder, and the timers' in the installed manifest folder")
+        : List.of();
   }
 
   /** An approval ends when a later commit takes back the change that was waiting for it. */
@@ -338,10 +375,12 @@ public final class GitAgent {
 
   /**
    * Continues work on the applied commit: applies the remaining changes if a retry is due or they
-   * have been approved, and checks for manual changes.
+   * have been approved, fetches images on their schedule, and checks for manual changes.
    */
   private AgentState rest(AgentState state, CommitChecks checks, ShutdownSignal shutdown)
       throws GitException, InterruptedException {
+    schedules.read(state, checks);
+    boolean images = schedules.takeImages(time.now());
     var answers = new AnswerStore(store);
     boolean approved =
         answers.approvals().stream().anyMatch(one -> one.at().isAfter(state.tried()))
@@ -349,8 +388,12 @@ public final class GitAgent {
                 .all().stream().anyMatch(one -> one.at().isAfter(state.tried()))
             || state.isAnswered(answers.declines());
     boolean again =
-        !state.left().isEmpty()
-            && (approved || worked(state) || runs.opened(state.tried()) || state.due(time.now()));
+        images
+            || (!state.left().isEmpty()
+                && (approved
+                    || worked(state)
+                    || runs.opened(state.tried())
+                    || state.due(time.now())));
     if (!again && !drift.due(state, time.now()) && !new OpenRequests(store, time).owesChecks()) {
       return state;
     }
@@ -361,7 +404,11 @@ public final class GitAgent {
     if (new OpenRequests(store, time).owesChecks()) {
       runs.settle(applied, shutdown);
     }
-    AgentState retried = again ? runs.apply(applied, state.requested(), state, shutdown) : state;
+    RequestedFields wanted =
+        images
+            ? state.requested().and(RequestedFields.allOf(ResourceKinds.IMAGES.object()))
+            : state.requested();
+    AgentState retried = again ? runs.apply(applied, wanted, state, shutdown) : state;
     if (again
         && (shutdown.asked() || !retried.stillWaits(state) || !drift.due(retried, time.now()))) {
       return retried;

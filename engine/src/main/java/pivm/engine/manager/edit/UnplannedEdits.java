@@ -14,6 +14,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.datacenter.ClusterCollections;
+import pivm.engine.kinds.guest.compare.CreationOnlyFields;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.model.firewall.FirewallParts;
 import pivm.engine.model.inventory.RawLines;
@@ -36,7 +37,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * The edits between two versions of the manifests that no plan shows, because they change nothing
- * in Proxmox: deleted declarations, and weaker safeguards.
+ * in Proxmox: deleted declarations, weaker safeguards, the settings of scheduled jobs, and fields
+ * that only count at a creation.
  */
 public final class UnplannedEdits {
   private static final String ABSENT = "declare it with \"state\": \"absent\"";
@@ -93,6 +95,7 @@ public final class UnplannedEdits {
     var before = new DeclaredResources(earlier);
     var after = new DeclaredResources(later);
     List<String> notes = new ArrayList<>(droppedPromises(earlier, later));
+    notes.addAll(JobSettingEdits.between(earlier, later));
     DesiredFirewall firewall = after.of(ResourceKinds.FIREWALL);
     before
         .ifValid(ResourceKinds.FIREWALL)
@@ -228,6 +231,8 @@ public final class UnplannedEdits {
         && !unapplied.introduces(GuestConfig.RAW)) {
       notes.add(stays(GuestConfig.RAW, NULL));
     }
+    CreationOnlyFields.changed(old, entry)
+        .forEach(field -> notes.add("the new " + field + " only counts when the guest is created"));
     notes.addAll(weakerSafeguards(old, entry));
     return notes;
   }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import pivm.engine.install.InstalledTimers;
+import pivm.engine.install.JobSchedules;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.model.manifest.ContainerUpdates;
@@ -116,7 +117,7 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
     return needed(kinds).entrySet().stream()
         .filter(one ->
             !timers.isOn(one.getKey())
-                || !timers.calendar(one.getKey()).equals(one.getValue().strip()))
+                || !timers.calendar(one.getKey()).equals(JobSchedules.checked(one.getValue())))
         .map(one -> timer(one.getKey()))
         .toList();
   }
@@ -140,7 +141,7 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
       } else if (timers.isOn(one.getKey())) {
         String calendar = timers.calendar(one.getKey());
         on.add(timer(one.getKey()) + " (" + PrintableText.line(calendar) + ")");
-        outdated |= !calendar.equals(one.getValue().strip());
+        outdated |= !calendar.equals(JobSchedules.checked(one.getValue()));
       } else {
         off.add(timer(one.getKey()));
       }
@@ -150,9 +151,11 @@ public record ScheduleNotes(Workspace workspace, DeclaredResources declared) {
           "Enabled on this machine: "
               + String.join(", ", on)
               + "."
-              + (outdated || !timersUse(workspace)
-                  ? " A changed schedule takes effect when root runs: pivm setup"
-                  : ""));
+              + (timers.hasAgent()
+                  ? " The git agent gives them the schedule of each commit."
+                  : outdated || !timersUse(workspace)
+                      ? " A changed schedule takes effect when root runs: pivm setup"
+                      : ""));
     }
     if (!off.isEmpty()) {
       lines.add(

@@ -1,5 +1,6 @@
 package pivm.engine.model.manifest.read;
 
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.schema.ImageFields;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.text.JsonTree;
+import pivm.engine.text.calendar.CalendarExpression;
 
 /** Reads image manifests. All errors are reported at once. */
 public final class ImageReader {
@@ -70,6 +72,7 @@ public final class ImageReader {
     var reader = new FieldReader(found, ImageFields.SETTINGS, "");
     String storage = reader.text(members.get("storage"));
     String schedule = reader.text(members.get("schedule"));
+    checkSchedule(members.get("schedule"), schedule);
     boolean deletes = "delete".equals(reader.choice(members.get("obsolete")));
     boolean strict = Boolean.TRUE.equals(reader.flag(members.get("strict")));
     settings = new DesiredImages(List.of(), storage, schedule, deletes, strict);
@@ -81,6 +84,17 @@ public final class ImageReader {
     } else {
       found.error(
           list.value().start(), "images is " + list.value().describe() + "; it must be a list");
+    }
+  }
+
+  /** This is only a warning, since the images can be applied all the same. */
+  private void checkSchedule(JsonTree.@Nullable Member member, @Nullable String schedule) {
+    if (member != null && schedule != null) {
+      try {
+        var _ = CalendarExpression.parse(schedule, ZoneOffset.UTC).forSystemd();
+      } catch (IllegalArgumentException wrong) {
+        found.warning(member.value().start(), "schedule: " + wrong.getMessage());
+      }
     }
   }
 

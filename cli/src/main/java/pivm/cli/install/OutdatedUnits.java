@@ -1,0 +1,121 @@
+package pivm.cli.install;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import pivm.cli.terminal.CommandCall;
+import pivm.engine.PivmException;
+import pivm.engine.install.InstallLayout;
+import pivm.engine.install.InstallPart;
+import pivm.engine.install.InstalledTimers;
+import pivm.engine.install.ScheduledJob;
+import pivm.engine.install.TimerPart;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.SettingSource;
+import pivm.engine.workspace.Workspace;
+
+/**
+ * Compares what only {@code pivm setup} puts into effect with this machine's units. It compares
+ * their whole texts, so a new setting needs nothing here.
+ */
+public final class OutdatedUnits {
+  private static final String CURE = "; to change that, as root: pivm setup";
+
+  /**
+   * A unit that differs.
+   *
+   * @param field {@code schedule}; empty for anything else
+   */
+  public record Difference(
+      String unit, String field, String actual, String declared, String sentence) {
+    private static Difference of(String unit, String problem) {
+      return new Difference(unit, "", "", "", unit + " " + problem + CURE);
+    }
+  }
+
+  private OutdatedUnits() {}
+
+  /** Returns nothing unless this machine's timers use the call's manifests. */
+  public static List<Difference> of(CommandCall call) {
+    Workspace workspace = call.workspace();
+    var timers = new InstalledTimers(workspace);
+    if (timers.folder().isEmpty() || !usesTheirFolder(workspace, timers)) {
+      return List.of();
+    }
+    try {
+      return compare(call, timers);
+    } catch (IOException | UncheckedIOException | PivmException unreadable) {
+      String reason = String.valueOf(unreadable.getMessage()).lines().findFirst().orElse("");
+      return List.of(
+          new Difference(
+              "timers",
+              "",
+              "not known",
+              "",
+              "The timers can't be compared: " + reason.replaceFirst("\\.$", "")));
+    }
+  }
+
+  private static boolean usesTheirFolder(Workspace workspace, InstalledTimers timers) {
+    Path manifests = workspace.selectedManifests();
+    return timers.use(manifests)
+        || (workspace.settings().all().stream()
+                .anyMatch(one ->
+                    one.key().equals(SettingKeys.STATE_DIR)
+                        && one.source() instanceof SettingSource.File)
+            && timers.workIn(manifests));
+  }
+
+  private static List<Difference> compare(CommandCall call, InstalledTimers timers)
+      throws IOException {
+    Machine found = Machine.unchecked(call);
+    Machine machine =
+        call.settings().text(SettingKeys.INSTALL_DIR) == null ? found.in(timers.folder()) : found;
+    InstallLayout layout = machine.layout();
+    List<ScheduledJob> jobs = Jobs.of(call, layout);
+    List<Difference> differences = new ArrayList<>();
+    Set<String> skipped = new HashSet<>();
+    for (ScheduledJob job : jobs) {
+      skipped.add(layout.unit(job.timer()));
+      if (TimerPart.isOn(layout, job)) {
+        String calendar = timers.calendar(job.timer());
+        if (!calendar.equals(job.calendar())) {
+          differences.add(
+              new Difference(
+                  job.timer(),
+                  "schedule",
+                  calendar,
+                  job.calendar(),
+                  InstalledTimers.differs(job.timer(), calendar, job.calendar())
+                      + (timers.hasOwnCalendar(job.timer())
+                          ? "; a drop-in sets that: systemctl cat " + job.timer()
+                          : CURE)));
+        }
+        continue;
+      }
+      skipped.add(layout.unit(job.service()));
+      if (Files.notExists(layout.at(layout.unit(job.timer()))) && isAskedFor(job)) {
+        differences.add(Difference.of(job.timer(), "isn't installed"));
+      }
+    }
+    for (InstallPart part : new SetupParts(call, machine, jobs).written()) {
+      if (!skipped.contains(part.name()) && part.inspect().state() == InstallPart.State.OTHER) {
+        differences.add(
+            Difference.of(
+                part.name().replace(InstallLayout.UNITS + "/", ""), "doesn't match the settings"));
+      }
+    }
+    return differences;
+  }
+
+  /** A timer that is off by default, and that only a newer version has, isn't missed. */
+  private static boolean isAskedFor(ScheduledJob job) {
+    return !job.changes()
+        || SettingKeys.ALL.stream().noneMatch(key -> job.unit().equals(key.otherwise()));
+  }
+}
