@@ -80,7 +80,7 @@ class CreationOnlyFieldsTest {
     SAMPLES.forEach((field, value) -> {
       DesiredState was = read(field, "");
       DesiredState now = read(field, ", '%s': %s".formatted(field.replace("[n]", "0"), value));
-      boolean compared = !GuestValues.between(was, now).isEmpty();
+      boolean compared = !GuestValues.between(was, now).ofGuest(310).isEmpty();
       boolean named =
           !CreationOnlyFields.changed(
                   Objects.requireNonNull(was.guest(310)), Objects.requireNonNull(now.guest(310)))
