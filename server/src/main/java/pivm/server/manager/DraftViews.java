@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.manager.query.Visibility;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.report.ConnectionPicture;
 import pivm.engine.report.plan.PlanComment;
@@ -24,8 +23,7 @@ record DraftViews(ClusterCache.View view, AccessRights rights) {
    */
   DraftView of(
       List<String> diff, @Nullable PlanningResult planned, @Nullable PivmException failure) {
-    // The lines around a change in the manifest belong to other objects.
-    List<String> lines = new Visibility(rights).seesEverything() ? diff : List.of();
+    List<String> lines = PlanFilter.manifestLines(diff, rights);
     if (planned == null) {
       return new DraftView(
           failure == null ? List.of() : PlanFilter.errors(failure, view.planned(), rights),

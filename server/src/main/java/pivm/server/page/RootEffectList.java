@@ -16,7 +16,7 @@ final class RootEffectList {
 
   private static Html effect(RootEffect effect) {
     return Html.of(
-        "<li><div><p>{}</p>{}{}</div></li>",
+        "<li><p>{}</p>{}{}</li>",
         effect.title(),
         Html.when(
             !effect.values().isEmpty(),

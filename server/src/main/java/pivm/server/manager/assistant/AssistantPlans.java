@@ -227,7 +227,7 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
         consequences,
         prepared.stream().map(one -> PlanPicture.of(one.planned(), person.rights())).toList(),
         asRoot,
-        lines,
+        PlanFilter.manifestLines(lines, person.rights()),
         PlanNotes.permanent(draft),
         notes,
         LoginNeed.of(manager, prepared).sendsChanges()

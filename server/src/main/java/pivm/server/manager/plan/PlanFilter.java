@@ -33,6 +33,7 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.report.plan.ConsequenceLine;
 import pivm.engine.report.plan.PlanGroup;
 import pivm.engine.report.root.RootEffect;
+import pivm.proxmox.config.RedactedValue;
 import pivm.server.service.AccessRefused;
 
 /**
@@ -67,6 +68,9 @@ public final class PlanFilter {
           "[-+~] IP set "
               + MaintainedSet.PREFIX
               + ".* # (?:guest (?<vmid>\\d{3,9})|node (?<node>[\\w.-]+)).*");
+
+  private static final Pattern FILE_TEXT =
+      Pattern.compile("(\"text\"\\s*:\\s*)\"(?:[^\"\\\\]++|\\\\.)*+\"");
 
   private final Visibility visibility;
   private final Set<Integer> hidden = new HashSet<>();
@@ -209,6 +213,21 @@ public final class PlanFilter {
   /** Files and values may hold passwords, so only root, who has to approve them, sees them. */
   public List<RootEffect> rootEffects(PlanningResult planned) {
     return visibility.rights().everything() ? planned.rootEffects(true) : List.of();
+  }
+
+  /**
+   * Returns what a user may read of a manifest's changed lines. They may name any guest. The text
+   * of a node's file may be private, which a single line doesn't tell, so only root gets it.
+   */
+  public static List<String> manifestLines(List<String> lines, AccessRights rights) {
+    if (!new Visibility(rights).seesEverything()) {
+      return List.of();
+    }
+    return rights.everything()
+        ? lines
+        : lines.stream()
+            .map(line -> FILE_TEXT.matcher(line).replaceAll("$1" + RedactedValue.HIDDEN))
+            .toList();
   }
 
   /** Returns the line with the note added, unless the note is empty. */

@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.manager.edit.TextUndo;
-import pivm.engine.manager.query.Visibility;
 import pivm.engine.memory.observed.ObservedChange;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.AccessRights;
@@ -95,9 +94,8 @@ public record PlanViews(
         "",
         PlanView.Trial.NONE,
         new PlanView.Edited(
-            new Visibility(rights).seesEverything()
-                ? edit.lines().stream().map(ManifestPatch::masked).toList()
-                : List.of(),
+            PlanFilter.manifestLines(
+                edit.lines().stream().map(ManifestPatch::masked).toList(), rights),
             edit.asked() == null ? "Merge" : userPlan.report().steps().isEmpty() ? "Save" : "Apply",
             obstacle));
   }
