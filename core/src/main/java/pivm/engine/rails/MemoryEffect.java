@@ -50,6 +50,14 @@ public record MemoryEffect(String node, @Nullable Long bytes, long total, @Nulla
     };
   }
 
+  /** True if the step's memory is a limit for a guest that stays on its node. */
+  public static boolean grants(Step step) {
+    return switch (step.operation()) {
+      case Operation.Start _, Operation.SetHa _, Operation.Configure _, Operation.Reboot _ -> true;
+      default -> false;
+    };
+  }
+
   /** True if the step stops a guest that runs. */
   public static boolean stops(Step step) {
     return step.operation().stopsGuest() || step.operation() instanceof Operation.Rollback;

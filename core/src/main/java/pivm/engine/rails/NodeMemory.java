@@ -51,13 +51,29 @@ public sealed interface NodeMemory {
           && committed() + added <= formerlyAllocated;
     }
 
-    /** Names the setting behind the refusal of an allocation, as the end of a sentence. */
-    public String setting(long refused, RailPolicy policy) {
-      return holds(used + refused - promised(policy.ramBasis()), policy)
-          ? "; to count only the "
-              + SpelledNumbers.memory(used)
-              + " in use, set rails.ramBasis to 'used'"
-          : " (rails.ramHeadroomPercent, rails.ramBasis)";
+    /**
+     * Variant with memory that the node's figures don't show yet.
+     *
+     * @param mayBeUsed the part of it that may be in use
+     */
+    public long promised(RailPolicy.RamBasis basis, long added, long mayBeUsed) {
+      return basis.promised(used + mayBeUsed, committed() + added);
+    }
+
+    /**
+     * Names the setting that would allow a refused allocation, as the end of a sentence; empty if
+     * none would.
+     *
+     * @param refused all that would count as allocated
+     * @param own the part of it that is asked for now
+     */
+    public String setting(long refused, long own, RailPolicy policy) {
+      if (policy.ramBasis() == RailPolicy.RamBasis.COMMITTED && holds(used + own, policy)) {
+        return "; to count only the "
+            + SpelledNumbers.memory(used)
+            + " in use, set rails.ramBasis to 'used'";
+      }
+      return holds(refused, RailPolicy.defaults()) ? "; or lower rails.ramHeadroomPercent" : "";
     }
 
     /** True if this allocation leaves as much memory free as the policy requires. */

@@ -45,6 +45,9 @@ public final class ProjectedCluster {
   private final Map<String, Long> added = new TreeMap<>();
   private final Map<String, List<Freed>> freed = new TreeMap<>();
 
+  /** The part of {@link #added} that guests may not use, by node and VMID. */
+  private final Map<String, Map<Integer, Long>> unmeasured = new HashMap<>();
+
   private final Map<Integer, Long> kept = new HashMap<>();
   private final PredictedState state;
   private @Nullable AddressUse addresses;
@@ -185,6 +188,17 @@ public final class ProjectedCluster {
     return added.getOrDefault(node, 0L);
   }
 
+  /**
+   * Returns the part of {@link #added} that starts or enlarges other guests. Only a run can tell
+   * how much of it they use.
+   */
+  public long unmeasured(String node, int besides) {
+    return unmeasured.getOrDefault(node, Map.of()).entrySet().stream()
+        .filter(one -> one.getKey() != besides)
+        .mapToLong(Map.Entry::getValue)
+        .sum();
+  }
+
   /** Returns the memory that the steps reviewed so far release on a node. */
   public List<Freed> freed(String node) {
     return freed.getOrDefault(node, List.of());
@@ -228,6 +242,11 @@ public final class ProjectedCluster {
     Long known = memory.bytes();
     long bytes = known == null ? 0 : known;
     added.merge(memory.node(), Math.max(0, bytes), Long::sum);
+    if (bytes > 0 && MemoryEffect.grants(step)) {
+      unmeasured
+          .computeIfAbsent(memory.node(), _ -> new HashMap<>())
+          .merge(step.vmid(), bytes, Long::sum);
+    }
     // The guest is only started so that it can be upgraded. A later step can wait until the guest
     // is stopped
     // again.

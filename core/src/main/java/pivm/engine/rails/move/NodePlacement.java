@@ -86,8 +86,19 @@ public final class NodePlacement {
    * @param promised memory not yet included in the inventory, in bytes by node
    * @param newGuests the number of already placed guests that new guests should be kept apart from,
    *     by node
+   * @param measured true if the run will find out how much of the promised memory is used
    */
-  public record Allocations(Map<String, Long> promised, Map<String, Integer> newGuests) {}
+  public record Allocations(
+      Map<String, Long> promised, Map<String, Integer> newGuests, boolean measured) {
+    public Allocations(Map<String, Long> promised, Map<String, Integer> newGuests) {
+      this(promised, newGuests, false);
+    }
+
+    /** Returns a copy for a guest that may wait until the others' use is measured. */
+    public Allocations onceMeasured() {
+      return new Allocations(promised, newGuests, true);
+    }
+  }
 
   /**
    * Chooses the node with the most free memory among the online nodes on which the guest can start.
@@ -129,17 +140,19 @@ public final class NodePlacement {
         case NodeMemory.Unknown unknown ->
             reasons.add(node.name() + " can't be checked: " + unknown.reason());
         case NodeMemory.Known memory -> {
+          long planned = allocations.promised().getOrDefault(node.name(), 0L);
+          long full = memory.promised(policy.ramBasis()) + planned + requirements.memory();
           long after =
-              memory.promised(policy.ramBasis())
-                  + allocations.promised().getOrDefault(node.name(), 0L)
-                  + requirements.memory();
+              allocations.measured()
+                  ? memory.promised(policy.ramBasis(), planned, 0) + requirements.memory()
+                  : full;
           if (requirements.memory() == 0 || memory.holds(after, policy)) {
             candidates.add(
                 new Candidate(
                     node.name(),
                     allocations.newGuests().getOrDefault(node.name(), 0),
                     node.shortage() != null,
-                    memory.total() - after,
+                    memory.total() - full,
                     memory.total()));
           } else {
             reasons.add(
@@ -149,12 +162,12 @@ public final class NodePlacement {
                     + " % free, but "
                     + policy.ramHeadroomPercent()
                     + " % of its memory must stay free"
-                    + memory.setting(after, policy));
+                    + memory.setting(after, requirements.memory(), policy));
           }
         }
       }
     }
-    return candidates.isEmpty() ? none(reasons) : best(candidates);
+    return candidates.isEmpty() ? none(reasons) : best(candidates, allocations.measured());
   }
 
   private static long free(NodeMemory.Known memory, long after) {
@@ -165,7 +178,7 @@ public final class NodePlacement {
    * An overloaded node is only chosen if it is needed to keep guests apart, or if no other node
    * fits.
    */
-  private static Choice best(List<Candidate> candidates) {
+  private static Choice best(List<Candidate> candidates, boolean measured) {
     List<Candidate> healthy = candidates.stream().filter(one -> !one.struggles()).toList();
     List<Candidate> ranked =
         (healthy.size() > 1 ? healthy : candidates).stream().sorted(Candidate.BEST).toList();
@@ -185,7 +198,7 @@ public final class NodePlacement {
       load = "; avoids " + String.join(", ", struggling) + " (heavy load)";
     }
     long free = Math.max(0, SpelledNumbers.percent(best.free(), best.total()));
-    return new Chosen(best.node(), why + ": " + free + " % free after" + load);
+    return new Chosen(best.node(), why + (measured ? "" : ": " + free + " % free after") + load);
   }
 
   private static Choice none(List<String> reasons) {

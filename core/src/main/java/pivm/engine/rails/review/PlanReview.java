@@ -136,7 +136,10 @@ final class PlanReview {
     var idle = new TreeSet<>(blocked);
     idle.addAll(unconfirmed);
     Plan ordered =
-        EssentialGuestsLast.of(cluster.ordered(plan, idle), new ProjectedCluster(request), idle);
+        EssentialGuestsLast.of(
+            cluster.ordered(MeasuredInTurn.of(plan, verdicts, idle), idle),
+            new ProjectedCluster(request),
+            idle);
     return new ReviewedPlan(
         request,
         ordered,

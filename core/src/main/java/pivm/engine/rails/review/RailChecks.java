@@ -21,6 +21,7 @@ import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.AddressUse;
+import pivm.engine.rails.MemoryEffect;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.ProjectedCluster;
@@ -291,6 +292,11 @@ public final class RailChecks {
 
   /** Reports the memory that remains free on each node where guests need more memory. */
   private void memory() {
+    List<String> measured =
+        reviewed.plan().steps().stream()
+            .filter(step -> MemoryEffect.grants(step) && reviewed.measuresFirst(step))
+            .map(Step::node)
+            .toList();
     List<String> free = new ArrayList<>();
     boolean hidden = false;
     for (String node : request.inventory().nodes().keySet()) {
@@ -299,7 +305,11 @@ public final class RailChecks {
         long freed = after.freed(node).stream().mapToLong(ProjectedCluster.Freed::bytes).sum();
         long promised = known.promised(request.policy().ramBasis()) + after.added(node) - freed;
         long left = Math.max(0, SpelledNumbers.percent(known.total() - promised, known.total()));
-        free.add(node + " " + left + " %");
+        // The run refuses a guest that would leave less.
+        free.add(
+            measured.contains(node)
+                ? node + " at least " + request.policy().ramHeadroomPercent() + " %"
+                : node + " " + left + " %");
       }
       hidden |= known != null && !nodes.test(node);
     }

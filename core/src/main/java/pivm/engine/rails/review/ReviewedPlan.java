@@ -24,6 +24,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.consequence.Consequence;
+import pivm.engine.rails.rule.RamRail;
 
 /**
  * A plan that the safety rails have reviewed. Only such a plan can be applied. It includes steps
@@ -298,6 +299,12 @@ public final class ReviewedPlan {
   /** Returns the steps that can run now: neither blocked nor waiting for approval. */
   public List<Step> runnable() {
     return plan.steps().stream().filter(step -> mayRun(step.id())).toList();
+  }
+
+  /** True if only the run can tell whether a step's memory fits. */
+  public boolean measuresFirst(Step step) {
+    return verdicts.stream()
+        .anyMatch(one -> RamRail.measuresFirst(one) && step.id().equals(one.step()));
   }
 
   /** True if a step can run now. */

@@ -291,7 +291,8 @@ final class StepRecheck {
                 reviewed.request().background().formerMemory(step.vmid(), effect.node())),
             reading,
             facts.begun(),
-            reviewed.request().policy());
+            reviewed.request().policy(),
+            reviewed.measuresFirst(step));
     if (refusal != null) {
       worse.add(Verdict.blocked(Rail.RAM, step.id(), refusal));
     }

@@ -65,6 +65,10 @@ public final class MemoryLedger {
       if (shown != null && begun.isAfter(shown)) {
         return false;
       }
+      return isRecent(begun);
+    }
+
+    boolean isRecent(Instant begun) {
       return done == null || begun.isBefore(done.plus(LAG));
     }
   }
@@ -78,8 +82,17 @@ public final class MemoryLedger {
    * @param begun time at which the reading was requested
    * @return null on success, otherwise the reason
    */
-  public synchronized @Nullable String reserve(
+  public @Nullable String reserve(
       Claim claim, NodeMemory reading, Instant begun, RailPolicy policy) {
+    return reserve(claim, reading, begun, policy, false);
+  }
+
+  /**
+   * @param measures true if the plan didn't have room for all guests in full. A guest then counts
+   *     in full until it has had the time to boot, even if the statistics show it running
+   */
+  public synchronized @Nullable String reserve(
+      Claim claim, NodeMemory reading, Instant begun, RailPolicy policy, boolean measures) {
     release(claim.step());
     NodeMemory.Known known = reading.allocations();
     long inFlight = known == null ? 0 : inFlight(known, begun);
@@ -91,7 +104,11 @@ public final class MemoryLedger {
         .anyMatch(one -> claim.repeats(one.claim) && one.missingIn(known, begun))) {
       return null;
     }
-    long promised = known.promised(policy.ramBasis()) + inFlight;
+    long promised =
+        known.promised(
+            policy.ramBasis(),
+            inFlight,
+            measures ? Math.max(inFlight, unsettled(claim.node(), begun)) : inFlight);
     if (claim.bytes() > 0
         && !claim.isReturn(known, inFlight)
         && !known.holds(promised + claim.bytes(), policy)) {
@@ -107,6 +124,18 @@ public final class MemoryLedger {
       sum += one.missingIn(reading, begun) ? one.claim.bytes() : 0;
     }
     return sum;
+  }
+
+  /**
+   * Returns the memory of the node's guests whose use can't be measured yet, in bytes.
+   *
+   * @param begun time at which the reading was requested
+   */
+  public synchronized long unsettled(String node, Instant begun) {
+    return byNode.getOrDefault(node, List.of()).stream()
+        .filter(one -> one.isRecent(begun))
+        .mapToLong(one -> one.claim.bytes())
+        .sum();
   }
 
   /**

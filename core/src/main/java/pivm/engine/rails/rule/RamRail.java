@@ -19,7 +19,11 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
 
-/** Rail 2: enough memory stays free on each node. */
+/**
+ * Rail 2: enough memory stays free on each node. A guest counts in full until the node's figures
+ * show what it uses. If it only fits once the guests before it are measured, the run measures them,
+ * as a second run would. So repeating a run gains nothing.
+ */
 public final class RamRail implements RailRule {
 
   @Override
@@ -97,18 +101,51 @@ public final class RamRail implements RailRule {
           yield asBefore(step, node);
         }
         long credit = credit(node, before);
-        yield memory.holds(promised - credit + bytes, policy)
-            ? Verdict.allowed(
-                    Rail.RAM,
-                    step.id(),
-                    left(memory, promised - credit + bytes, policy)
-                        + ", once "
-                        + SpelledNumbers.memory(credit)
-                        + " has been freed on that node")
-                .with(new VerdictDetail.Headroom(node))
-            : refusal(step.id(), memory, promised - credit, bytes, policy);
+        if (memory.holds(promised - credit + bytes, policy)) {
+          yield Verdict.allowed(
+                  Rail.RAM,
+                  step.id(),
+                  left(memory, promised - credit + bytes, policy)
+                      + ", once "
+                      + SpelledNumbers.memory(credit)
+                      + " has been freed on that node")
+              .with(new VerdictDetail.Headroom(node));
+        }
+        long added = before.added(node);
+        long unmeasured = canWait(step, before) ? before.unmeasured(node, step.vmid()) : 0;
+        long least = memory.promised(policy.ramBasis(), added, added - unmeasured) - credit;
+        yield memory.holds(least + bytes, policy)
+            ? ifRoomIsLeft(step, node, bytes, before)
+            : refusal(step.id(), memory, least, bytes, policy);
       }
     };
+  }
+
+  /** True if a refusal during the run would leave the guest running, or off as it was. */
+  private static boolean canWait(Step step, ProjectedCluster before) {
+    return MemoryEffect.grants(step)
+        && before.plan().steps().stream()
+            .takeWhile(one -> !one.id().equals(step.id()))
+            .noneMatch(one -> one.vmid() == step.vmid() && MemoryEffect.stops(one));
+  }
+
+  private static Verdict ifRoomIsLeft(Step step, String node, long bytes, ProjectedCluster before) {
+    return Verdict.caveat(
+        Rail.RAM,
+        step.id(),
+        before.subject(step),
+        "only %s if %d %% of %s's memory then stays free; PIVM first measures what the guests before it use, which can take a minute"
+            .formatted(
+                MemoryEffect.starts(step)
+                    ? "starts"
+                    : "gets its " + SpelledNumbers.memory(bytes) + " more",
+                before.request().policy().ramHeadroomPercent(),
+                node));
+  }
+
+  /** True if the verdict leaves it to the run to measure whether its step fits. */
+  public static boolean measuresFirst(Verdict verdict) {
+    return verdict.rail() == Rail.RAM && verdict.detail() instanceof VerdictDetail.Caveat;
   }
 
   /** True if the step only gives a guest the memory back that an earlier run took from it. */
@@ -239,6 +276,6 @@ public final class RamRail implements RailRule {
             "another "
                 + SpelledNumbers.memory(after - limit)
                 + " is needed; give the guest less memory, choose another node, or stop other guests on this node"
-                + memory.setting(after, policy));
+                + memory.setting(after, bytes, policy));
   }
 }

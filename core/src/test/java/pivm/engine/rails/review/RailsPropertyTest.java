@@ -135,7 +135,11 @@ class RailsPropertyTest {
         for (Step step : anyOrder(reviewed, random)) {
           situation.apply(step);
           long now = promised(world, situation);
-          assertThat(now <= limit || now <= before)
+          // The run measures whether such a step fits beside the node's own use.
+          assertThat(
+                  now <= limit
+                      || now <= before
+                      || (reviewed.measuresFirst(step) && allocated(situation) <= limit))
               .as("seed %s, step %s: %s of %s promised", seed, step.id(), now, limit)
               .isTrue();
           before = now;
@@ -145,7 +149,7 @@ class RailsPropertyTest {
   }
 
   /** Computed from the guests, independently of the tested code. */
-  private static long promised(World world, ProjectedCluster situation) {
+  private static long allocated(ProjectedCluster situation) {
     long sum = 0;
     for (ProjectedGuest guest : situation.guests()) {
       Long current = guest.current();
@@ -153,6 +157,11 @@ class RailsPropertyTest {
         sum += current;
       }
     }
+    return sum;
+  }
+
+  private static long promised(World world, ProjectedCluster situation) {
+    long sum = allocated(situation);
     NodeMemory.Known start = NodeMemory.of(world.inventory(), NODE).known();
     long running = start == null ? 0 : start.committed();
     return start == null ? sum : Math.max(start.used(), running) + sum - running;

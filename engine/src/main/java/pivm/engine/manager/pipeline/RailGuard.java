@@ -31,12 +31,14 @@ import pivm.engine.run.StepGuard;
  * Checks the rails again before each step of a run. The cluster as a whole is read at most once
  * every few seconds, and steps that start in the meantime reuse the result. The step's own guest is
  * always read again. If there isn't enough memory, the guard doesn't refuse the step immediately:
- * for a while, it polls the guests that this run has stopped or moved.
+ * for a while, it polls the guests that this run has stopped, moved or started.
  */
 final class RailGuard implements StepGuard {
   private static final Duration MAX_AGE = Duration.ofSeconds(3);
   private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final Duration MEASURING_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration MEASURING_PAUSE = Duration.ofSeconds(10);
 
   private final PipelineContext context;
   private final ReviewedPlan reviewed;
@@ -132,6 +134,9 @@ final class RailGuard implements StepGuard {
       verdicts =
           check(step, node, guest, first, needs.and(PlanningNeeds.room(memoryNodes(step, node))));
     }
+    if (reviewed.measuresFirst(step)) {
+      verdicts = onceMeasured(step, node, guest, first, verdicts);
+    }
     SortedSet<Integer> freed = freed();
     if (freed.isEmpty()) {
       return verdicts;
@@ -142,9 +147,29 @@ final class RailGuard implements StepGuard {
     Instant deadline = context.time().now().plus(MEMORY_TIMEOUT);
     while (onlyMemory(verdicts)) {
       verdicts = check(step, node, guest, reading(Duration.ZERO), now);
-      if (!onlyMemory(verdicts) || !context.time().now().isBefore(deadline) || !pause()) {
+      if (!onlyMemory(verdicts) || !context.time().now().isBefore(deadline) || !pause(PAUSE)) {
         return verdicts;
       }
+    }
+    return verdicts;
+  }
+
+  /** Waits until the guests that this run has started count by what they use. */
+  private List<Verdict> onceMeasured(
+      Step step,
+      String node,
+      @Nullable ObservedGuest guest,
+      Reading first,
+      List<Verdict> refusals) {
+    Instant deadline = context.time().now().plus(MEASURING_TIMEOUT);
+    Reading reading = first;
+    List<Verdict> verdicts = refusals;
+    while (onlyMemory(verdicts)
+        && ledger.unsettled(node, reading.begun()) > 0
+        && reading.begun().isBefore(deadline)
+        && pause(MEASURING_PAUSE)) {
+      reading = newReading();
+      verdicts = check(step, node, guest, reading, PlanningNeeds.nothing());
     }
     return verdicts;
   }
@@ -153,9 +178,9 @@ final class RailGuard implements StepGuard {
     return !verdicts.isEmpty() && verdicts.stream().allMatch(verdict -> verdict.rail() == Rail.RAM);
   }
 
-  private boolean pause() {
+  private boolean pause(Duration duration) {
     try {
-      context.time().sleep(PAUSE);
+      context.time().sleep(duration);
       return true;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

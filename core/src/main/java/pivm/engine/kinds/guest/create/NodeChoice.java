@@ -91,10 +91,12 @@ final class NodeChoice {
             policy,
             allocations,
             name -> preferred.contains(name) ? null : name + " isn't preferred");
-    if (choice instanceof NodePlacement.NoneSuitable) {
-      choice =
-          NodePlacement.choose(
-              requirements, inventory, policy, allocations, name -> limits.excludes(guest, name));
+    for (NodePlacement.Allocations counted : List.of(allocations, allocations.onceMeasured())) {
+      if (choice instanceof NodePlacement.NoneSuitable) {
+        choice =
+            NodePlacement.choose(
+                requirements, inventory, policy, counted, name -> limits.excludes(guest, name));
+      }
     }
     switch (choice) {
       case NodePlacement.Chosen(String chosen, String why) -> {
