@@ -63,7 +63,11 @@ public final class ApplyCommand implements Command {
           new ApplyFlow(call, manager, request.in(RunOptionFlags.of(call)))
               .of(plan == null ? null : plan.id())
               .keeping(keep);
-      String skipped = call.parsed().parameters().isEmpty() ? SkippedNetwork.of(call, manager) : "";
+      String skipped =
+          call.parsed().parameters().isEmpty()
+                  && !request.resources().contains(ResourceKinds.NETWORK)
+              ? SkippedNetwork.of(call, manager)
+              : "";
       boolean dry = call.parsed().has("--dry-run") || call.settings().flag(SettingKeys.DRY_RUN);
       if (dry) {
         flow.show();

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.DryRunEnded;
-import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -67,6 +66,7 @@ public final class ApplyFlow implements ApplyClient {
   private final CommandCall call;
   private final ClusterManager manager;
   private final Request request;
+  private final PrivilegeOffer privileges;
   private @Nullable String awaited;
   private @Nullable AccessApproval approval;
   private @Nullable KeepFlow keep;
@@ -93,9 +93,6 @@ public final class ApplyFlow implements ApplyClient {
 
   private boolean begun;
 
-  /** True once root has added a privilege that leads to a better plan. */
-  private boolean granted;
-
   /** True once the person has said whether some guests were replaced. */
   private boolean identified;
 
@@ -112,6 +109,7 @@ public final class ApplyFlow implements ApplyClient {
     this.call = call;
     this.manager = manager;
     this.request = request;
+    this.privileges = new PrivilegeOffer(call, manager);
   }
 
   /** Declares the options shared by all commands that make changes. */
@@ -210,7 +208,7 @@ public final class ApplyFlow implements ApplyClient {
     }
     new WithoutBackupHint(call, request).print(prepared.planned(), null);
     return left == ExitCode.NOT_PERMITTED
-        && new PrivilegeOffer(call, manager).make(prepared.planned().reviewed())
+        && privileges.make(prepared.planned().reviewed())
         && agreesTo(draft);
   }
 
@@ -291,10 +289,9 @@ public final class ApplyFlow implements ApplyClient {
     if (identified && outcome().run() == null) {
       exit = applied();
     }
-    if (exit == ExitCode.NOT_PERMITTED
+    while (exit == ExitCode.NOT_PERMITTED
         && outcome().run() == null
-        && (granted
-            || new PrivilegeOffer(call, manager).make(outcome().prepared().planned().reviewed()))) {
+        && privileges.make(outcome().prepared().planned().reviewed())) {
       exit = applied();
     }
     if (exit == ExitCode.DONE && begun && request instanceof Request.Reconcile) {
@@ -347,6 +344,10 @@ public final class ApplyFlow implements ApplyClient {
       ends.add(ExitCode.PARTLY_DONE);
     } else if (now != null && approval == null) {
       ends.add(verify(now, run));
+      String reboot = HeldBack.untilReboot(now);
+      if (!reboot.isEmpty()) {
+        call.printProgress(reboot);
+      }
     } else if (approval == null && outcome.prepared().planned().reviewed().blocked()) {
       // What is blocked may have no steps, which would count as not done.
       ends.add(ExitCode.PARTLY_DONE);
@@ -380,7 +381,7 @@ public final class ApplyFlow implements ApplyClient {
 
   @Override
   public @Nullable OwnLogin login(LoginNeed need) {
-    return approval == null ? PersonalLogin.find(call, need) : approval.login();
+    return approval == null ? privileges.login(need) : approval.login();
   }
 
   @Override
@@ -407,6 +408,9 @@ public final class ApplyFlow implements ApplyClient {
       return leave(ExitCode.UNCONFIRMED);
     }
     PlanningResult planned = prepared.planned();
+    if (request instanceof Request.Reconcile && !speltOut && privileges.atStart(planned)) {
+      return leave(ExitCode.NOT_PERMITTED);
+    }
     if (backsUpFirst() && !planned.reviewed().openConfirmations().isEmpty()) {
       PlanningResult backedUp = PlanPrinter.withBackups(planned);
       ReviewedPlan rest = backedUp.reviewed();
@@ -477,10 +481,7 @@ public final class ApplyFlow implements ApplyClient {
     if (atomic && reviewed.blocked()) {
       return blocked(planned, "Nothing was changed, because part of the plan is blocked.");
     }
-    if (!granted
-        && !reviewed.openConfirmations().isEmpty()
-        && new PrivilegeOffer(call, manager).keepReplication(planned)) {
-      granted = true;
+    if (!reviewed.openConfirmations().isEmpty() && privileges.keepReplication(planned)) {
       return leave(ExitCode.NOT_PERMITTED);
     }
     return reviewed.openConfirmations().isEmpty() ? start(planned) : ask(planned, atomic);
@@ -680,11 +681,12 @@ public final class ApplyFlow implements ApplyClient {
     }
     boolean some = !chosen.given().isEmpty() || !reviewed.runnable().isEmpty();
     String left = String.join(", ", declined) + (declined.size() == 1 ? " is" : " are");
-    if (atomic || !some || !prompt.yes(left + " left alone. Apply the rest?")) {
+    String held = HeldBack.by(chosen.leftOut(), planned);
+    if (atomic || !some || !prompt.yes(left + " left alone" + held + ". Apply the rest?")) {
       call.printReason("Declined. Nothing was changed.");
       return leave(ExitCode.UNCONFIRMED);
     }
-    return chosen;
+    return HeldBack.withChangedQuestions(chosen, planned, call);
   }
 
   @Override

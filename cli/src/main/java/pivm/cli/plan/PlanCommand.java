@@ -10,6 +10,7 @@ import pivm.cli.install.NextTimers;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
@@ -187,7 +188,7 @@ public final class PlanCommand implements Command {
       return PlanPrinter.next(
           planned,
           command -> call.parsed().lineOf(KeepFlow.withChoice(call, command)),
-          !call.parsed().parameters().isEmpty());
+          !call.parsed().parameters().isEmpty() || new Prompt(call).present());
     }
     return FollowedCluster.usesRepository(call)
         ? "Next: pivm drift     shows how to resolve the drift"

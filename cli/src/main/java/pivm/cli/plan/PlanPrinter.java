@@ -206,7 +206,7 @@ public final class PlanPrinter {
 
   /**
    * @param line completes the name of a command that applies the plan, so that it covers no more
-   * @param selected true if the user has named what to plan; apply takes a network that is named
+   * @param selected true if apply would take the networks: they are named, or a person is there
    */
   static String next(PlanningResult planned, UnaryOperator<String> line, boolean selected) {
     String apply = line.apply("apply");

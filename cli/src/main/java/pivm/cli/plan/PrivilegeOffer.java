@@ -1,16 +1,21 @@
 package pivm.cli.plan;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.PersonalLogin;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.install.AccessLimitPart;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.LoginNeed;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
-import pivm.engine.manager.connection.NodeAccess;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.access.AccessState;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.ReattachOperation;
@@ -20,42 +25,116 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.PivmRole;
 import pivm.engine.rails.Rail;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.Verdict;
 import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.workspace.SavedLogin;
 import pivm.proxmox.Proxmox;
 
-/** Offers root to add the optional privileges that a plan lacks to PIVM's own role. */
-record PrivilegeOffer(CommandCall call, ClusterManager manager) {
-  /** Returns true if they were added. */
-  boolean make(ReviewedPlan reviewed) {
-    List<String> missing =
-        reviewed.verdicts().stream()
-            .filter(one -> one.isBlocked() && one.rail() == Rail.RIGHTS)
-            .flatMap(one ->
-                one.detail() instanceof VerdictDetail.Missing(var privileges)
-                    ? privileges.stream()
-                    : Stream.empty())
-            .distinct()
-            .sorted()
-            .toList();
+/**
+ * Offers root to add the optional privileges that a plan lacks to PIVM's own role. One apply asks
+ * about each privilege, and for root's password, at most once.
+ */
+final class PrivilegeOffer {
+  private final CommandCall call;
+  private final ClusterManager manager;
+  private final Set<String> asked = new HashSet<>();
+  private boolean hinted;
 
-    boolean suffices =
-        reviewed.verdicts().stream()
-            .noneMatch(one ->
-                one.isBlocked()
-                    && !(one.rail() == Rail.RIGHTS
-                        && one.detail() instanceof VerdictDetail.Missing));
-    if (!missing.isEmpty()
+  /** True if privileges were added, and nothing has been planned with them yet. */
+  private boolean added;
+
+  private @Nullable OwnLogin root;
+
+  PrivilegeOffer(CommandCall call, ClusterManager manager) {
+    this.call = call;
+    this.manager = manager;
+  }
+
+  /**
+   * Makes the offer before a plan is shown, also if other changes could run without it.
+   *
+   * @return true if they were added, so that the plan is out of date
+   */
+  boolean atStart(PlanningResult planned) {
+    ReviewedPlan reviewed = planned.reviewed();
+    List<String> missing =
+        missing(reviewed).stream().filter(PivmRole.OPTIONAL::containsKey).toList();
+    if (reviewed.stopped() || !mayOffer(missing, reviewed)) {
+      return false;
+    }
+    List<String> changes =
+        planned.plan().steps().stream()
+            .filter(step ->
+                reviewed.verdicts().stream()
+                    .anyMatch(one ->
+                        step.id().equals(one.step()) && lacking(one).anyMatch(missing::contains)))
+            .map(planned.request()::subject)
+            .distinct()
+            .toList();
+    hint(reviewed);
+    added =
+        offer(
+            missing,
+            changes.isEmpty() ? "" : "PIVM's token may not change " + HeldBack.some(changes) + ". ",
+            reviewed);
+    return added;
+  }
+
+  /**
+   * Makes the offer for a plan that didn't run.
+   *
+   * @return true if privileges were added since it was made
+   */
+  boolean make(ReviewedPlan reviewed) {
+    if (added) {
+      added = false;
+      return true;
+    }
+    List<String> missing = missing(reviewed);
+    if (!missing.isEmpty()) {
+      hint(reviewed);
+    }
+    return reviewed.verdicts().stream()
+            .noneMatch(one -> one.isBlocked() && lacking(one).findAny().isEmpty())
+        && offer(missing, "", reviewed);
+  }
+
+  /** Returns the login for a plan's personal steps. Root doesn't type the password again. */
+  @Nullable OwnLogin login(LoginNeed need) {
+    return root != null && root.account().equals(AccessState.ROOT) && need.connected() == null
+        ? root
+        : PersonalLogin.find(call, need);
+  }
+
+  private static List<String> missing(ReviewedPlan reviewed) {
+    return reviewed.verdicts().stream()
+        .flatMap(PrivilegeOffer::lacking)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static Stream<String> lacking(Verdict verdict) {
+    return verdict.isBlocked()
+            && verdict.rail() == Rail.RIGHTS
+            && verdict.detail() instanceof VerdictDetail.Missing(var privileges)
+        ? privileges.stream()
+        : Stream.empty();
+  }
+
+  private void hint(ReviewedPlan reviewed) {
+    if (!hinted
         && reviewed.actor() instanceof Actor.Human
         && SavedLogin.supplies(manager.workspace().settings(), SettingKeys.TOKEN)
         && SavedLogin.personalSecret(manager.workspace()) == null) {
+      hinted = true;
       call.printReason(
           "This login only has the role "
               + PivmRole.NAME
               + ". To work with your own privileges from now on: pivm login");
     }
-    return suffices && offer(missing, "", reviewed);
   }
 
   /**
@@ -65,12 +144,14 @@ record PrivilegeOffer(CommandCall call, ClusterManager manager) {
    * @return true if it was added
    */
   boolean keepReplication(PlanningResult planned) {
-    return !planned.reviewed().blocked()
-        && planned.plan().steps().stream().anyMatch(step -> endsReplication(step, planned))
-        && offer(
-            List.of(ReplicationRun.PRIVILEGE),
-            "PIVM lacks a privilege to keep the replication working. ",
-            planned.reviewed());
+    added =
+        !planned.reviewed().blocked()
+            && planned.plan().steps().stream().anyMatch(step -> endsReplication(step, planned))
+            && offer(
+                List.of(ReplicationRun.PRIVILEGE),
+                "PIVM lacks a privilege to keep the replication working. ",
+                planned.reviewed());
+    return added;
   }
 
   private static boolean endsReplication(Step step, PlanningResult planned) {
@@ -87,30 +168,40 @@ record PrivilegeOffer(CommandCall call, ClusterManager manager) {
                 .anyMatch(one -> one.vmid() == vmid && one.operation().makesGuest());
   }
 
+  private boolean mayOffer(List<String> missing, ReviewedPlan reviewed) {
+    return !asked.containsAll(missing)
+        && PivmRole.OPTIONAL.keySet().containsAll(missing)
+        && !reviewed.isReadOnly()
+        && String.valueOf(manager.connection().user()).startsWith(PivmRole.USER + "!")
+        && reviewed.actor() instanceof Actor.Human
+        && !call.parsed().has("--yes")
+        && new Prompt(call).present();
+  }
+
   private boolean offer(List<String> missing, String reason, ReviewedPlan reviewed) {
-    var prompt = new Prompt(call);
-    if (missing.isEmpty()
-        || !PivmRole.OPTIONAL.keySet().containsAll(missing)
-        || reviewed.isReadOnly()
-        || !String.valueOf(manager.connection().user()).startsWith(PivmRole.USER + "!")
-        || !(reviewed.actor() instanceof Actor.Human)
-        || call.parsed().has("--yes")
-        || !prompt.yes(
-            reason
-                + "As root, add "
-                + String.join(" and ", missing)
-                + " to the role "
-                + PivmRole.NAME
-                + "? It applies to the whole cluster, and to everybody with that role, such as timers and commits.")) {
+    if (!mayOffer(missing, reviewed)) {
       return false;
     }
-    NodeAccess node = manager.connection().node();
-    try (Proxmox root =
-        node == null
-            ? new PersonalLogin(call, prompt)
-                .connect(ConfiguredEndpoints.named(manager.workspace()).getFirst())
-            : node.connection().proxmox()) {
-      AccessLimitPart.extend(root, PivmRole.NAME, missing, PivmRole.USER);
+    asked.addAll(missing);
+    var prompt = new Prompt(call);
+    if (!prompt.yes(
+        reason
+            + "As root, add "
+            + SpelledNumbers.list(missing)
+            + " to the role "
+            + PivmRole.NAME
+            + "? It applies to the whole cluster, and to everybody with that role, such as timers and commits.")) {
+      return false;
+    }
+    OwnLogin login = root == null ? OwnLogin.ofRoot(manager.connection()) : root;
+    if (login == null) {
+      login =
+          new PersonalLogin(call, prompt)
+              .logIn(ConfiguredEndpoints.named(manager.workspace()).getFirst());
+    }
+    root = login;
+    try (Proxmox asRoot = login.opener().get()) {
+      AccessLimitPart.extend(asRoot, PivmRole.NAME, missing, PivmRole.USER);
       return true;
     } catch (IOException refused) {
       call.printReason("Nothing was added: " + refused.getMessage() + ".");

@@ -43,13 +43,19 @@ public final class SelectedResources {
 
   /**
    * Returns the selected resources. If the command line names no resources, returns everything
-   * except networks.
+   * except networks, unless {@linkplain SkippedNetwork#takesPart they take part}.
    */
   public static Request.Reconcile toApply(CommandCall call, ClusterManager manager) {
-    if (call.parsed().parameters().isEmpty()) {
+    boolean all = call.parsed().parameters().isEmpty();
+    if (all) {
       var _ = warnOfUnits(call);
     }
-    return named(call, manager, ResourceKinds.applied());
+    return named(
+        call,
+        manager,
+        all && SkippedNetwork.takesPart(call, manager)
+            ? ResourceKinds.planned()
+            : ResourceKinds.applied());
   }
 
   /** Names the declared values that this machine's units lack; returns true if there are any. */

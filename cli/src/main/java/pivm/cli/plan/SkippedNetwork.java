@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.Prompt;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
@@ -13,16 +14,32 @@ import pivm.engine.model.operation.Work;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Actor;
 
 /**
  * {@code pivm plan} compares the nodes' networks, but {@code pivm apply} only changes them if they
- * are named.
+ * are named, or if a person is there to confirm the change.
  */
 final class SkippedNetwork {
   private static final String UNCLEAR =
       "Left out: the nodes' networks, which are blocked or can't be compared.\nNext: pivm network plan";
 
   private SkippedNetwork() {}
+
+  /**
+   * True if an apply that names nothing includes the networks. A script may run in a terminal too,
+   * but has {@code --yes}. An error in their manifest doesn't stop the rest.
+   */
+  static boolean takesPart(CommandCall call, ClusterManager manager) {
+    try {
+      return new Prompt(call).present()
+          && !call.parsed().has("--yes")
+          && manager.context().actor() instanceof Actor.Human
+          && !manager.declared().of(ResourceKinds.NETWORK).isEmpty();
+    } catch (PivmException invalid) {
+      return false;
+    }
+  }
 
   /** Returns what an apply of everything else leaves undone, and how to do it; empty if nothing. */
   static String of(CommandCall call, ClusterManager manager) throws InterruptedException {

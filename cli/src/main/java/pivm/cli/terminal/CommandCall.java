@@ -1,9 +1,6 @@
 package pivm.cli.terminal;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -57,7 +54,7 @@ public final class CommandCall {
   /** A command may read the manifests several times, and says each of their warnings once. */
   private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
-  private @Nullable BufferedReader input;
+  private @Nullable TypedLines input;
   private final @Nullable Consumer<TextTable> tables;
 
   public CommandCall(CommandEnvironment shell, ParsedArguments parsed) {
@@ -121,9 +118,9 @@ public final class CommandCall {
   }
 
   /** All prompts share one reader, because it may have read ahead. */
-  BufferedReader input() {
+  TypedLines typedLines() {
     if (input == null) {
-      input = new BufferedReader(new InputStreamReader(shell.in(), StandardCharsets.UTF_8));
+      input = new TypedLines(shell.in());
     }
     return input;
   }

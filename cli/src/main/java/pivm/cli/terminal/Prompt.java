@@ -416,7 +416,7 @@ public final class Prompt {
     call.shell().err().print(before + question.substring(last));
     call.shell().err().flush();
     try {
-      return call.input().readLine();
+      return call.typedLines().readLine();
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
     }

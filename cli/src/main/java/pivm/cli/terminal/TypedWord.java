@@ -1,22 +1,15 @@
 package pivm.cli.terminal;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.Actor;
 import pivm.engine.workers.network.NetworkConfirmation;
 
 /** Lets the user at the terminal confirm or revert a network change by typing a word. */
 final class TypedWord implements NetworkConfirmation {
-  private final CommandEnvironment shell;
-  private final ConcurrentLinkedQueue<String> typed = new ConcurrentLinkedQueue<>();
-  private boolean listening;
+  private final TypedLines input;
 
-  private TypedWord(CommandEnvironment shell) {
-    this.shell = shell;
+  private TypedWord(TypedLines input) {
+    this.input = input;
   }
 
   /**
@@ -27,7 +20,7 @@ final class TypedWord implements NetworkConfirmation {
     Terminal terminal = call.shell().terminal();
     boolean person = Actors.of(call.shell()) instanceof Actor.Human;
     return person && terminal.in() && terminal.err() && !call.output().json()
-        ? new TypedWord(call.shell())
+        ? new TypedWord(call.typedLines())
         : NOBODY;
   }
 
@@ -37,31 +30,15 @@ final class TypedWord implements NetworkConfirmation {
   }
 
   @Override
-  public synchronized @Nullable Decision decision(String node) {
-    if (!listening) {
-      listening = true;
-      // Discards input that was typed before the question.
-      Thread.ofPlatform().daemon().name("terminal").start(this::listen);
-    }
-    for (String line = typed.poll(); line != null; line = typed.poll()) {
-      if (line.equals(node)) {
+  public @Nullable Decision decision(String node) {
+    for (String line = input.poll(); line != null; line = input.poll()) {
+      if (line.strip().equals(node)) {
         return Decision.KEEP;
       }
-      if (line.equals("back")) {
+      if (line.strip().equals("back")) {
         return Decision.TAKE_BACK;
       }
     }
     return null;
-  }
-
-  private void listen() {
-    var reader = new BufferedReader(new InputStreamReader(shell.in(), StandardCharsets.UTF_8));
-    try {
-      for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-        typed.add(line.strip());
-      }
-    } catch (IOException closed) {
-      // The terminal has been closed, but the user can still answer in other ways.
-    }
   }
 }

@@ -64,14 +64,11 @@ class ExampleFoldersTest {
   }
 
   @Test
-  void theHomeLabOvercommitsASmallNodeInTwoRuns() throws IOException {
+  void theHomeLabOvercommitsASmallNodeInOneRun() throws IOException {
     try (var lab = new Example("home-lab", folder)) {
       lab.cluster().change(cluster -> cluster.node("pve-1").memory(16 * Sizes.GIB));
-      assertThat(lab.run("pivm apply --skip-blocked").exit()).isEqualTo(ExitCode.PARTLY_DONE);
-      // New guests are idle.
-      lab.cluster().change(cluster -> cluster.guests().forEach(guest -> guest.memoryPercent(20)));
-      lab.succeed("pivm apply");
 
+      assertThat(lab.succeed("pivm apply")).contains("only starts if 20 %");
       assertThat(lab.running()).hasSize(5);
     }
   }

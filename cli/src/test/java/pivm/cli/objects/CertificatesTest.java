@@ -51,7 +51,7 @@ class CertificatesTest extends CollectionsFixture {
         ACCOUNT
             + "'plugins': [{'id': 'cf', 'type': 'dns', 'api': 'cf', 'data': {'secret': 'file:dns'}}], ",
         "['B.example.org', 'plugin=cf,domain=a.example.org']");
-    assertThat(pivm("plan")).contains("Only root@pam").doesNotContain("declare it");
+    assertThat(pivm("plan")).contains("Only root@pam").doesNotContain("declare it", "--via");
 
     InProcess root = here().with(InProcess.onNode(simulation, folder));
     InProcess.Result applied = root.confirmed("apply", "--yes");

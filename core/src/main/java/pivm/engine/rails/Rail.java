@@ -48,7 +48,9 @@ public enum Rail {
   FOREIGN("foreign"),
   BLAST_RADIUS("blast-radius"),
   MAINTENANCE("maintenance", true),
-  WINDOW("window", true);
+  WINDOW("window", true),
+  /** A node has to reboot before it has what a step needs. */
+  REBOOT("reboot", true);
 
   private final String word;
   private final boolean defers;

@@ -9,6 +9,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.outage.PathCheck;
 import pivm.engine.model.outage.StartNeeds;
+import pivm.engine.model.plan.Prerequisites;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.prediction.PredictedState;
 import pivm.proxmox.GuestType;
@@ -24,7 +25,7 @@ final class NewGuestPaths {
         steps.stream()
             .filter(step -> step.operation().makesGuest() && inventory.guest(step.vmid()) == null)
             .toList();
-    if (making.isEmpty() || steps.stream().anyMatch(PathReading::mayMakePaths)) {
+    if (making.isEmpty()) {
       return inventory;
     }
     List<ObservedGuest> sources =
@@ -50,7 +51,8 @@ final class NewGuestPaths {
       }
     }
     Inventory chosen = observer.withPaths(read, guests, List.of());
-    return guests.stream().anyMatch(guest -> lacksPath(guest, chosen))
+    Inventory then = Prerequisites.provided(chosen, steps);
+    return guests.stream().anyMatch(guest -> lacksPath(guest, then))
         ? observer.withPaths(chosen, guests, chosen.nodes().keySet())
         : chosen;
   }

@@ -23,10 +23,7 @@ import pivm.engine.model.inventory.PathFacts.Place;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeUses;
-import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.outage.StartNeeds;
-import pivm.engine.model.plan.ChangeAction;
-import pivm.engine.model.plan.Step;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.NodeShell;
@@ -50,13 +47,6 @@ public final class PathReading {
                 || one.byHa()
                 || !StartNeeds.of(one, inventory).files().isEmpty())
         .toList();
-  }
-
-  /** True if a step adds a storage, which may bring folders along. */
-  public static boolean mayMakePaths(Step step) {
-    return step.operation() instanceof ObjectOperation write
-        && write.isOfStorage()
-        && write.action() == ChangeAction.CREATE;
   }
 
   /** Adds the raw lines of containers, which the API only gives in a call of their own. */

@@ -18,6 +18,7 @@ import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -118,7 +119,11 @@ final class WorkRunner {
               List.of());
     }
     recorder.intent(step, tries, node, null);
-    WorkContext around = CallRunner.workContext(step, unmet, context, parts, recorder);
+    Proxmox root = work instanceof ObjectOperation ? context.guard().rootSender(step) : null;
+    RunContext run = root == null ? context : context.asRoot(root);
+    WorkContext around =
+        CallRunner.workContext(
+            step, unmet, run, root == null ? parts : RunParts.of(run, waits), recorder);
     try {
       WorkEnd end = worker.work(step.on(node), around);
       return new StepAttempt.End(

@@ -43,6 +43,8 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.Prerequisites;
+import pivm.engine.model.plan.Provision;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
@@ -295,7 +297,9 @@ public final class CollectionPlanner implements KindPlanner {
   public Inventory provide(Inventory inventory) {
     Inventory then = row.guestEnd().anticipate(declared, guests, requested(), inventory);
     var objects = new TreeMap<>(seen);
-    for (Step step : among(inventory, List.of()).steps()) {
+    Fragment own = among(inventory, List.of());
+    then = Prerequisites.assumed(then, own.provisions());
+    for (Step step : own.steps()) {
       if (step.operation() instanceof ObjectOperation write
           && write.action() != ChangeAction.DESTROY) {
         SortedMap<String, String> before = seen.getOrDefault(write.id(), new TreeMap<>());
@@ -353,6 +357,11 @@ public final class CollectionPlanner implements KindPlanner {
     return needed.computeIfAbsent(other.operation(), this::neededBy).contains(write.id());
   }
 
+  @Override
+  public List<Provision.Need> needsOf(List<Step> steps, Inventory inventory) {
+    return ObjectProvisions.needs(row, steps.getFirst());
+  }
+
   private Set<String> neededBy(Operation operation) {
     if (!(operation instanceof ObjectOperation user)) {
       // A staged object can only be used after its commit, which orders the guests itself.
@@ -387,6 +396,7 @@ public final class CollectionPlanner implements KindPlanner {
     List<String> uncommittable =
         differences.isEmpty() || !commit.covers(row) ? List.of() : commit.obstacles(reader);
     var waiting = new ArrayDeque<>(differences);
+    var provisions = new ObjectProvisions(row, now);
     var blocked = new LinkedHashMap<ObjectDifference, Obstacle>();
     while (!waiting.isEmpty()) {
       ObjectDifference difference = waiting.remove();
@@ -409,6 +419,7 @@ public final class CollectionPlanner implements KindPlanner {
             .forEach(earlier -> review.after().add(earlier.id()));
       }
       steps.add(step(difference, review, then));
+      provisions.planned(difference, steps.getLast());
       planned.add(difference);
       then.assume(difference);
       if (row.rules().waitsForRoom()) {
@@ -419,7 +430,8 @@ public final class CollectionPlanner implements KindPlanner {
       blocked.replaceAll((difference, obstacle) -> afterRemovals(difference, obstacle, now, then));
     }
     List<Change> changes = changes(planned, then);
-    changes.addAll(pending(wanted.keySet(), differences, now));
+    changes.addAll(pending(wanted.keySet(), differences, now, provisions));
+    blocked.keySet().forEach(provisions::blocked);
     List<Obstacle> obstacles = new ArrayList<>(blocked.values());
     if (!fields.hasAll(kind())) {
       addManualChanges(changes, now);
@@ -460,7 +472,8 @@ public final class CollectionPlanner implements KindPlanner {
           }
         });
     return new Fragment(changes, steps, obstacles, List.of(), unknown, new TreeMap<>(), List.of())
-        .with(comparison(wanted, now));
+        .with(comparison(wanted, now))
+        .providing(provisions.all());
   }
 
   private ComparedObject compared(DesiredObject entry) {
@@ -500,13 +513,19 @@ public final class CollectionPlanner implements KindPlanner {
   }
 
   private List<Change> pending(
-      Set<String> ids, List<ObjectDifference> differences, ObjectFacts now) {
+      Set<String> ids,
+      List<ObjectDifference> differences,
+      ObjectFacts now,
+      ObjectProvisions provisions) {
     Set<String> changing =
         differences.stream().map(ObjectDifference::id).collect(Collectors.toSet());
     List<Change> changes = new ArrayList<>();
     for (String id : ids) {
       FieldChange waits =
           changing.contains(id) || isHidden(id) ? null : row.rules().pending(id, now);
+      if (waits != null) {
+        provisions.pending(id, seen.getOrDefault(id, new TreeMap<>()));
+      }
       if (waits != null && !requested().asked(id).isEmpty()) {
         changes.add(
             new Change(

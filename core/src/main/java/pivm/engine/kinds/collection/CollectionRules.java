@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredNetwork;
@@ -151,6 +152,21 @@ public interface CollectionRules {
    */
   default Inventory provide(ObjectDifference change, Inventory inventory) {
     return inventory;
+  }
+
+  /**
+   * Returns what other kinds find on the nodes once a change is made, such as a mount's path. See
+   * {@link pivm.engine.model.plan.Provision#what}.
+   *
+   * @param change has the action {@code PENDING} if it was made earlier, and isn't in effect yet
+   */
+  default List<Address> provides(ObjectDifference change) {
+    return List.of();
+  }
+
+  /** True if a change only gives what it {@link #provides} after its node's next reboot. */
+  default boolean awaitsReboot(ObjectDifference change, ObjectFacts facts) {
+    return false;
   }
 
   /** Returns the places where the network manifest declares such objects, by id. */

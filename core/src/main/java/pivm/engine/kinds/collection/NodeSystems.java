@@ -1,7 +1,10 @@
 package pivm.engine.kinds.collection;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.NodeSystem;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
 
 /** The part of an {@link ObjectReader} that has a shell behind it. It reads each node once. */
 public interface NodeSystems {
@@ -9,6 +12,9 @@ public interface NodeSystems {
    * @throws pivm.proxmox.ProxmoxException if the node can't be read
    */
   NodeSystem of(String node);
+
+  /** Reads from the API as root; null if no shell on these nodes has answered. */
+  @Nullable Json asRoot(ApiCall read, List<String> nodes);
 
   /** Returns the {@link DeclaredContent} with this version; null if no entry has it. */
   @Nullable String content(String version);

@@ -31,6 +31,11 @@ public interface ObjectReader {
   /** Returns the answer to a call that only reads. */
   Json call(ApiCall call);
 
+  /** Variant for a read that Proxmox only allows root@pam. It uses a root shell if there is one. */
+  default Json callAsRoot(ApiCall call) {
+    return call(call);
+  }
+
   /**
    * Returns the answer with the members beside its data, which a command on a node doesn't show.
    */

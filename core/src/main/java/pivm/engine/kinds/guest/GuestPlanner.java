@@ -50,6 +50,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.Provision;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.config.GuestConfig;
 
@@ -66,6 +67,11 @@ public final class GuestPlanner implements KindPlanner {
   @Override
   public boolean buildsOnOthers() {
     return true;
+  }
+
+  @Override
+  public List<Provision.Need> needsOf(List<Step> steps, Inventory inventory) {
+    return steps.getFirst().onGuest() ? GuestNeeds.of(steps, inventory) : List.of();
   }
 
   @Override

@@ -33,6 +33,7 @@ import pivm.engine.model.plan.IncomingImages;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ObjectValues;
 import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Provision;
 import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.space.StorageSpace;
@@ -56,6 +57,8 @@ final class ImageDraft {
   private final List<ImageState> states = new ArrayList<>();
   private final List<IncomingImages.File> incoming = new ArrayList<>();
   private final SortedMap<String, String> awaited = new TreeMap<>();
+
+  private final List<Provision> blocked = new ArrayList<>();
 
   /** What the files planned so far leave free. */
   private final StorageSpace space;
@@ -107,7 +110,8 @@ final class ImageDraft {
         new TreeMap<>(),
         List.copyOf(rested),
         new IncomingImages(incoming, awaited),
-        new Comparison(compared, List.of()));
+        new Comparison(compared, List.of()),
+        blocked);
   }
 
   Set<ImagePlace> placesAtRisk() {
@@ -170,7 +174,7 @@ final class ImageDraft {
 
   /** The files on a storage; null if the storage can't be read. */
   private @Nullable PlaceFiles files(ImagePlace place) {
-    return switch (observation.places().get(place)) {
+    return switch (observation.content(place)) {
       case ImageObservation.StorageContent.Files(var volumes) ->
           files.computeIfAbsent(
               place, _ -> new PlaceFiles(place, volumes, observation, declared.strict()));
@@ -178,7 +182,6 @@ final class ImageDraft {
         unknown.add(new UnreadPart("images of storage " + place, reason));
         yield null;
       }
-      case null -> null;
     };
   }
 
@@ -282,6 +285,12 @@ final class ImageDraft {
     String problem = found == null ? null : fetching.problem(found, space);
     if (problem != null) {
       impossible(image, fetching.volume(), place, problem);
+      blocked.add(
+          new Provision(
+              new Address(Address.IMAGES, place.owner(), fetching.volume()),
+              image.asSubject(),
+              null,
+              Provision.State.BLOCKED));
       return;
     }
     space.take(fetching.claims());

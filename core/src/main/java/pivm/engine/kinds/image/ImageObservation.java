@@ -76,6 +76,11 @@ public record ImageObservation(
     return new ImageObservation(cluster, sources, places, records, read);
   }
 
+  /** A storage that wasn't listed is one that the plan adds, and counts as empty. */
+  StorageContent content(ImagePlace place) {
+    return places.getOrDefault(place, new StorageContent.Files(new TreeMap<>()));
+  }
+
   /** Returns the record of a file; null if PIVM didn't store it. */
   public @Nullable ImageRecord find(ImagePlace place, String volume) {
     for (ImageRecord imageRecord : records) {

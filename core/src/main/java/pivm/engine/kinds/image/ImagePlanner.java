@@ -14,6 +14,7 @@ import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.Provision;
 import pivm.engine.model.plan.Step;
 
 /** Plans the kind "images": compares declared images with the files on the storages. */
@@ -51,6 +52,13 @@ public final class ImagePlanner implements KindPlanner {
     return new ImageDraft(declared, storage, observation, desired, inventory)
         .with(options.sides())
         .fragment();
+  }
+
+  @Override
+  public List<Provision.Need> needsOf(List<Step> steps, Inventory inventory) {
+    return steps.getFirst().operation() instanceof ImageOperation.Fetch fetch
+        ? List.of(new Provision.Need(fetch.storageAddress(), Provision.Use.NEW))
+        : List.of();
   }
 
   @Override

@@ -72,7 +72,7 @@ record NewestFile(
       List<Found> found,
       List<String> unread,
       List<String> problems) {
-    if (!(observation.places().get(place)
+    if (!(observation.content(place)
         instanceof ImageObservation.StorageContent.Files(var volumes))) {
       unread.add("the storage " + place + " can't be read");
       return;

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -33,6 +34,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.Provision;
 import pivm.engine.model.plan.RequestedFields;
 import pivm.engine.model.plan.Sides;
 import pivm.engine.model.plan.Step;
@@ -44,6 +46,12 @@ import pivm.proxmox.ApiCall;
  */
 public final class NetworkPlanner implements KindPlanner {
   private static final ObjectKind KIND = NetworkOperation.KIND;
+
+  /**
+   * The stage of its steps. A reload or a revert may cut connections, so no other step of the plan
+   * is under way until the change is confirmed.
+   */
+  private static final int FIRST = -1;
 
   private final DesiredNetwork desired;
   private final SortedMap<String, NodeObservation> observations;
@@ -225,6 +233,7 @@ public final class NetworkPlanner implements KindPlanner {
     private final List<Obstacle> obstacles = new ArrayList<>();
     private final List<UnreadPart> unknown = new ArrayList<>();
     private final List<String> declared = new ArrayList<>();
+    private final List<Provision> bridges = new ArrayList<>();
     private @Nullable String last;
 
     FragmentBuilder(NetworkOptions apply, PlanOptions planOptions) {
@@ -235,7 +244,8 @@ public final class NetworkPlanner implements KindPlanner {
 
     Fragment fragment() {
       return new Fragment(changes, steps, obstacles, List.of(), unknown, new TreeMap<>(), declared)
-          .with(new Comparison(compared, List.of()));
+          .with(new Comparison(compared, List.of()))
+          .providing(bridges);
     }
 
     void node(String node, DesiredNetwork.OfNode of) {
@@ -329,6 +339,19 @@ public final class NetworkPlanner implements KindPlanner {
       Step applied = step(node + "/apply", take, new TreeSet<>(List.of(staged.id())));
       steps.add(applied);
       last = applied.id();
+      for (ApiCall call : calls) {
+        String name = call.parameters().get("iface");
+        if (call.method() == ApiCall.Method.POST
+            && name != null
+            && Set.of("bridge", "OVSBridge").contains(call.parameters().getOrDefault("type", ""))) {
+          bridges.add(
+              new Provision(
+                  Address.network(node, name),
+                  take.asSubject(),
+                  applied.id(),
+                  Provision.State.MADE));
+        }
+      }
     }
 
     private void takeBack(String node, ObservedNetwork network) {
@@ -358,13 +381,14 @@ public final class NetworkPlanner implements KindPlanner {
 
     private Step step(String id, NetworkOperation operation, SortedSet<String> before) {
       return new Step(
-          KIND + "/" + id,
-          before,
-          operation,
-          operation.node(),
-          ChangeEffect.LIVE,
-          0,
-          new TreeSet<>(List.of("network of " + operation.node())));
+              KIND + "/" + id,
+              before,
+              operation,
+              operation.node(),
+              ChangeEffect.LIVE,
+              0,
+              new TreeSet<>(List.of("network of " + operation.node())))
+          .inStage(FIRST);
     }
   }
 

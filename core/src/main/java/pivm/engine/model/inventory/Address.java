@@ -20,6 +20,12 @@ public record Address(String kind, String scope, String id) {
   public static final String VOLUMES = "volumes";
   public static final String PLANS = "plans";
 
+  /** A node's folders, files and device files. Links lead to them, but no manifest lists them. */
+  public static final String PATHS = "paths";
+
+  /** The same for the PCI devices that a node can pass to VMs. */
+  public static final String PCI_DEVICES = "pci-devices";
+
   /** The id of a rehearsal is the VMID of the rehearsed guest. */
   public static final String REHEARSALS = "rehearsals";
 

@@ -269,6 +269,25 @@ public record HostingFacts(
         read);
   }
 
+  /** Returns a copy in which a node's IOMMU is unread. */
+  public HostingFacts withoutIommuOf(String node) {
+    var others = new HashMap<>(iommu);
+    others.remove(node);
+    return new HostingFacts(
+        votes,
+        ha,
+        files,
+        mappings,
+        machines,
+        versions,
+        unlistedBridges,
+        unread,
+        sharers,
+        lost,
+        others,
+        paths);
+  }
+
   public boolean isLost(String volume, String node) {
     return lost.contains(new VolumeName(volume, node)) || lost.contains(new VolumeName(volume, ""));
   }

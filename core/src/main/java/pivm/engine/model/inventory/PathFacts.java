@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.config.GuestConfig;
 
@@ -64,6 +65,18 @@ public record PathFacts(Map<Place, NodePath> found, Map<Integer, Reading<List<St
     var all = new HashMap<>(rawLines);
     all.compute(vmid, (_, _) -> lines);
     return new PathFacts(found, all);
+  }
+
+  /** Returns a copy in which some of the missing paths are as if nobody had asked for them. */
+  public PathFacts withoutMissing(Predicate<Address> selected) {
+    var all = new HashMap<>(found);
+    all.entrySet()
+        .removeIf(one ->
+            one.getValue().type() == NodePath.Type.MISSING
+                && one.getKey().name().startsWith("/")
+                && selected.test(
+                    new Address(Address.PATHS, one.getKey().node(), one.getKey().name())));
+    return new PathFacts(all, rawLines);
   }
 
   /** See {@link HostingFacts#withFile}. */

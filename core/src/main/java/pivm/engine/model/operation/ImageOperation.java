@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.manifest.ImageSource;
 import pivm.engine.model.plan.DestructiveAction;
@@ -36,6 +37,10 @@ public sealed interface ImageOperation extends Work {
 
   /** The storage of the file. */
   String storage();
+
+  default Address storageAddress() {
+    return Address.of("storages", storage());
+  }
 
   /** The volume: {@code local:iso/debian.iso}. */
   String volume();

@@ -156,16 +156,19 @@ public record ObjectOperation(
             subject(),
             "it stays as it is",
             "revert its entry, then run: pivm apply " + kind.word());
+    // Proxmox takes no token for an account (pve-manager, PVE/API2/ACMEAccount.pm).
+    Set<WorkDescription.Trait> traits =
+        kind.word().equals("acme-accounts") ? Set.of(WorkDescription.Trait.ONLY_ROOT) : Set.of();
     return switch (action) {
       case CREATE ->
           new WorkDescription(
-              "being created", "created", asked("create", "creating"), remainder, Set.of());
+              "being created", "created", asked("create", "creating"), remainder, traits);
       case DESTROY ->
           new WorkDescription(
-              "being removed", "removed", asked("remove", "removing"), remainder, Set.of());
+              "being removed", "removed", asked("remove", "removing"), remainder, traits);
       default ->
           new WorkDescription(
-              "being changed", "changed", asked("change", "changing"), remainder, Set.of());
+              "being changed", "changed", asked("change", "changing"), remainder, traits);
     };
   }
 

@@ -63,6 +63,16 @@ public interface KindPlanner {
     return all;
   }
 
+  /**
+   * Returns what some steps need of the other kinds' {@link Provision}s; nothing unless the steps
+   * are of this kind.
+   *
+   * @param steps all steps of a guest, or one other step
+   */
+  default List<Provision.Need> needsOf(List<Step> steps, Inventory inventory) {
+    return List.of();
+  }
+
   /** True if a step of another kind has to wait for one of this kind's steps. */
   default boolean precedes(Step own, Step other) {
     return false;
@@ -93,6 +103,7 @@ public interface KindPlanner {
    * @param unknown declared objects that could not be compared
    * @param declared normalized text of the declared entries that have steps, for the plan's id
    * @param incoming images that its steps download, for other kinds
+   * @param provisions what its objects give to other kinds, besides their names
    */
   record Fragment(
       List<Change> changes,
@@ -103,7 +114,8 @@ public interface KindPlanner {
       SortedMap<Integer, PlanBasis> basis,
       List<String> declared,
       IncomingImages incoming,
-      Comparison comparison) {
+      Comparison comparison,
+      List<Provision> provisions) {
 
     public Fragment(
         List<Change> changes,
@@ -122,17 +134,50 @@ public interface KindPlanner {
           basis,
           declared,
           IncomingImages.NOTHING,
-          Comparison.NONE);
+          Comparison.NONE,
+          List.of());
     }
 
     Fragment withSteps(List<Step> others) {
       return new Fragment(
-          changes, others, obstacles, foreign, unknown, basis, declared, incoming, comparison);
+          changes,
+          others,
+          obstacles,
+          foreign,
+          unknown,
+          basis,
+          declared,
+          incoming,
+          comparison,
+          provisions);
     }
 
     public Fragment with(Comparison found) {
       return new Fragment(
-          changes, steps, obstacles, foreign, unknown, basis, declared, incoming, found);
+          changes,
+          steps,
+          obstacles,
+          foreign,
+          unknown,
+          basis,
+          declared,
+          incoming,
+          found,
+          provisions);
+    }
+
+    public Fragment providing(List<Provision> others) {
+      return new Fragment(
+          changes,
+          steps,
+          obstacles,
+          foreign,
+          unknown,
+          basis,
+          declared,
+          incoming,
+          comparison,
+          others);
     }
 
     public Fragment {
@@ -143,6 +188,7 @@ public interface KindPlanner {
       unknown = List.copyOf(unknown);
       basis = Collections.unmodifiableSortedMap(new TreeMap<>(basis));
       declared = List.copyOf(declared);
+      provisions = List.copyOf(provisions);
     }
   }
 }

@@ -20,6 +20,7 @@ import pivm.engine.model.identity.GuestMatches;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Subject;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.operation.NetworkOperation;
 import pivm.engine.model.operation.SystemChange;
 import pivm.engine.model.operation.Transaction;
 import pivm.engine.model.operation.Work;
@@ -155,6 +156,7 @@ public record Plan(
     steps.stream()
         .filter(step -> step.has(WorkDescription.Trait.PART) && begun.contains(step.unit()))
         .forEach(step -> gone.remove(step.id()));
+    keepNetworksWhole(gone);
     var guests = new HashSet<>(others);
     SortedMap<Integer, String> first = new TreeMap<>();
     steps.stream()
@@ -193,6 +195,17 @@ public record Plan(
         coverage,
         basis,
         this.guests);
+  }
+
+  /** Changes that are only staged would become active at a reboot, without a way back. */
+  private void keepNetworksWhole(Set<String> gone) {
+    Set<String> units =
+        steps.stream()
+            .filter(step -> step.operation() instanceof NetworkOperation.Apply)
+            .filter(step -> gone.contains(step.id()))
+            .map(Step::unit)
+            .collect(Collectors.toSet());
+    steps.stream().filter(step -> units.contains(step.unit())).forEach(step -> gone.add(step.id()));
   }
 
   /** A commit writes all objects of its transaction, so it is only kept if all their steps are. */
@@ -258,13 +271,24 @@ public record Plan(
   }
 
   private Obstacle waiting(int vmid, String step) {
-    Subject subject =
-        changes.stream()
-            .map(Change::about)
-            .filter(one -> one.address().vmid() == vmid)
+    String name =
+        steps.stream()
+            .filter(one -> one.id().equals(step))
+            .map(one ->
+                one.operation() instanceof Work work && !one.onGuest()
+                    ? work.subject()
+                    : guest(one.vmid()).text())
             .findFirst()
-            .orElse(Subject.guest(vmid));
-    return new Obstacle(subject, "it depends on " + step + ", which is left out of the plan");
+            .orElse(step);
+    return new Obstacle(guest(vmid), "it depends on " + name + ", which is left out of the plan");
+  }
+
+  private Subject guest(int vmid) {
+    return changes.stream()
+        .map(Change::about)
+        .filter(one -> one.address().vmid() == vmid)
+        .findFirst()
+        .orElse(Subject.guest(vmid));
   }
 
   /**

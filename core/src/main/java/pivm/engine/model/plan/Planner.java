@@ -2,6 +2,7 @@ package pivm.engine.model.plan;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,19 +58,23 @@ public final class Planner {
 
   private List<KindPlanner.Fragment> fragments(
       DesiredState desired, Inventory inventory, PlanOptions options) {
-    Map<KindPlanner, KindPlanner.Fragment> planned = new HashMap<>();
-    IncomingImages incoming = IncomingImages.NOTHING;
-    for (KindPlanner kind : kinds) {
-      if (!kind.buildsOnOthers()) {
-        KindPlanner.Fragment fragment = kind.plan(desired, inventory, options);
-        planned.put(kind, fragment);
-        incoming = incoming.and(fragment.incoming());
-      }
+    Map<KindPlanner, KindPlanner.Fragment> planned = first(desired, inventory, options);
+    Inventory then = inventory;
+    for (KindPlanner.Fragment fragment : planned.values()) {
+      then = Prerequisites.assumed(then, fragment.provisions());
     }
-    Inventory then = incoming.in(inventory);
     for (KindPlanner kind : kinds) {
       then = kind.provide(then);
     }
+    if (!planned.isEmpty() && !then.storages().equals(inventory.storages())) {
+      // An image may go to a storage that the plan adds.
+      planned = first(desired, inventory.withStorages(then.storages()), options);
+    }
+    IncomingImages incoming = IncomingImages.NOTHING;
+    for (KindPlanner.Fragment fragment : planned.values()) {
+      incoming = incoming.and(fragment.incoming());
+    }
+    then = incoming.in(then);
     PlanOptions building = options.with(incoming);
     List<KindPlanner.Fragment> drafts = new ArrayList<>();
     for (KindPlanner kind : kinds) {
@@ -82,6 +87,18 @@ public final class Planner {
       drafts.set(i, kinds.get(i).revise(drafts.get(i), then, stepsBesides(i, drafts)));
     }
     return IntStream.range(0, kinds.size()).mapToObj(i -> waiting(i, drafts)).toList();
+  }
+
+  /** Plans the kinds that the others build on. */
+  private Map<KindPlanner, KindPlanner.Fragment> first(
+      DesiredState desired, Inventory inventory, PlanOptions options) {
+    Map<KindPlanner, KindPlanner.Fragment> planned = new LinkedHashMap<>();
+    for (KindPlanner kind : kinds) {
+      if (!kind.buildsOnOthers()) {
+        planned.put(kind, kind.plan(desired, inventory, options));
+      }
+    }
+    return planned;
   }
 
   private static List<Step> stepsBesides(int kind, List<KindPlanner.Fragment> fragments) {
@@ -127,7 +144,13 @@ public final class Planner {
     }
     List<UnreadPart> unknown = new ArrayList<>(inventory.unknown());
     unknown.addAll(unseen);
-    List<Step> ordered = ordered(arranged(kinds, steps));
+    List<Step> ordered =
+        ordered(
+            Prerequisites.joined(
+                arranged(kinds, steps),
+                fragments.stream().flatMap(one -> one.provisions().stream()).toList(),
+                own -> kinds.stream().flatMap(one -> one.needsOf(own, inventory).stream()).toList(),
+                inventory));
     return new Plan(
         id(declared, ordered, basis),
         changes,

@@ -26,6 +26,7 @@ import pivm.engine.model.operation.WorkDescription;
  *     Unlike with {@link #after}, it doesn't matter whether the earlier steps succeed
  * @param despite those of the steps in {@code after} that only have to end, whether or not they
  *     succeed
+ * @param reliance what it needs from the plan's other objects, besides their names
  */
 public record Step(
     String id,
@@ -36,7 +37,8 @@ public record Step(
     long memory,
     SortedSet<String> lanes,
     int stage,
-    Set<String> despite) {
+    Set<String> despite,
+    Provision.Reliance reliance) {
   /** The name of the step that has Proxmox look for a container's devices, and changes nothing. */
   public static final String DEVICE_CHECK = "check-devices";
 
@@ -59,6 +61,21 @@ public record Step(
     lanes = Collections.unmodifiableSortedSet(new TreeSet<>(lanes));
   }
 
+  /** Variant for a step that relies on nothing but its predecessors. */
+  public Step(
+      String id,
+      SortedSet<String> after,
+      Operation operation,
+      String node,
+      ChangeEffect effect,
+      long memory,
+      SortedSet<String> lanes,
+      int stage,
+      Set<String> despite) {
+    this(
+        id, after, operation, node, effect, memory, lanes, stage, despite, Provision.Reliance.NONE);
+  }
+
   /** Variant for a step of the first stage. */
   public Step(
       String id,
@@ -77,7 +94,7 @@ public record Step(
     all.addAll(steps);
     var optional = new TreeSet<>(despite);
     optional.addAll(steps);
-    return new Step(id, all, operation, node, effect, memory, lanes, stage, optional);
+    return new Step(id, all, operation, node, effect, memory, lanes, stage, optional, reliance);
   }
 
   /** Returns a copy that only runs if the given steps succeed too. */
@@ -86,7 +103,7 @@ public record Step(
     all.addAll(steps);
     var optional = new TreeSet<>(despite);
     optional.removeAll(steps);
-    return new Step(id, all, operation, node, effect, memory, lanes, stage, optional);
+    return new Step(id, all, operation, node, effect, memory, lanes, stage, optional, reliance);
   }
 
   /** True if the step's operation is work with the given trait. */
@@ -149,28 +166,32 @@ public record Step(
 
   /** Returns a copy that runs on the given node. */
   public Step on(String other) {
-    return new Step(id, after, operation, other, effect, memory, lanes, stage, despite);
+    return new Step(id, after, operation, other, effect, memory, lanes, stage, despite, reliance);
   }
 
   /** Returns a copy with the operation replaced. */
   public Step with(Operation other) {
-    return new Step(id, after, other, node, effect, memory, lanes, stage, despite);
+    return new Step(id, after, other, node, effect, memory, lanes, stage, despite, reliance);
   }
 
   /** Returns a copy that runs in the given stage. */
   public Step inStage(int other) {
-    return new Step(id, after, operation, node, effect, memory, lanes, other, despite);
+    return new Step(id, after, operation, node, effect, memory, lanes, other, despite, reliance);
+  }
+
+  Step relyingOn(Provision.Reliance other) {
+    return new Step(id, after, operation, node, effect, memory, lanes, stage, despite, other);
   }
 
   public Step withAfter(SortedSet<String> others) {
-    return new Step(id, others, operation, node, effect, memory, lanes, stage, despite);
+    return new Step(id, others, operation, node, effect, memory, lanes, stage, despite, reliance);
   }
 
   /** Returns a copy that is blocked and approved together with the other steps of a transaction. */
   public Step inTransaction(String name) {
     var more = new TreeSet<>(lanes);
     more.add(TRANSACTION + name);
-    return new Step(id, after, operation, node, effect, memory, more, stage, despite);
+    return new Step(id, after, operation, node, effect, memory, more, stage, despite, reliance);
   }
 
   /** Returns null if the step is in no transaction. */
@@ -179,7 +200,7 @@ public record Step(
   }
 
   public Step withEffect(ChangeEffect other) {
-    return new Step(id, after, operation, node, other, memory, lanes, stage, despite);
+    return new Step(id, after, operation, node, other, memory, lanes, stage, despite, reliance);
   }
 
   /**

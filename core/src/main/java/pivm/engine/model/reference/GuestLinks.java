@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.HostingFacts;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
@@ -18,11 +19,15 @@ import pivm.engine.model.operation.ImageOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.SetupHandOver;
 import pivm.engine.model.outage.CpuTypes;
+import pivm.engine.model.outage.StartNeeds;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.WordList;
 
 /** The objects that a guest's settings name. */
 public final class GuestLinks {
   private static final Pattern VOLUME = Pattern.compile("(?:^|[=,])([A-Za-z][\\w.-]*):");
+  private static final Pattern IMAGE =
+      Pattern.compile("(?:^|[=,])([A-Za-z][\\w.-]*:(?:vztmpl|iso|import)/[^,/]+)");
   private static final String POOL = "pool";
   private static final String STORAGE = "storage";
   private static final String TEMPLATE = "template";
@@ -75,6 +80,34 @@ public final class GuestLinks {
             guest.place(),
             OF_ENTRY,
             Map.of(TEMPLATE, template, "needs", String.join(",", guest.needs().names()))));
+  }
+
+  /**
+   * Returns the links of settings to what a guest finds on its node. They lead to whichever object
+   * provides that.
+   */
+  public static List<Link> onNode(GuestType type, String node, HostingFacts hosting) {
+    return List.of(
+        Link.loose(Address.NETWORK, "net").by((_, values) -> numbered(values, "net", "bridge")),
+        Link.loose(Address.PATHS, "mp")
+            .by((_, values) ->
+                StartNeeds.of(type, values).items().stream()
+                    .flatMap(item ->
+                        item.isPath()
+                            ? Stream.of(item.name())
+                            : hosting.mappedFolders(item.name(), node).stream())
+                    .toList()),
+        Link.loose(Address.PCI_DEVICES, "hostpci")
+            .by((_, values) ->
+                StartNeeds.of(type, values).items().stream()
+                    .filter(item -> item.key().startsWith("hostpci"))
+                    .map(StartNeeds.Item::name)
+                    .toList()),
+        Link.loose(Address.IMAGES, TEMPLATE)
+            .by((_, values) ->
+                values.values().stream()
+                    .flatMap(value -> IMAGE.matcher(value).results().map(one -> one.group(1)))
+                    .toList()));
   }
 
   /** Returns the objects of one kind that a step for a guest or an image begins to use. */

@@ -43,6 +43,7 @@ import pivm.engine.rails.rule.DrainLockRail;
 import pivm.engine.rails.rule.MissedVolumeRail;
 import pivm.engine.rails.rule.OtherManagersRail;
 import pivm.engine.rails.rule.PciRail;
+import pivm.engine.rails.rule.PrerequisiteRail;
 import pivm.engine.rails.rule.RamRail;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.rails.rule.RootSteps;
@@ -328,8 +329,15 @@ final class PlanReview {
   }
 
   private Step reviewStep(Step step, ProjectedCluster situation, SpaceRail space) {
-    if (blocked.contains(step.id()) || step.after().stream().anyMatch(blocked::contains)) {
+    boolean follows = step.after().stream().anyMatch(blocked::contains);
+    List<Verdict> unmet =
+        follows || blocked.contains(step.id())
+            ? List.of()
+            : new PrerequisiteRail().check(step, situation);
+    verdicts.addAll(unmet);
+    if (blocked.contains(step.id()) || follows || !unmet.isEmpty()) {
       if (!blocked.contains(step.id())
+          && unmet.stream().noneMatch(Verdict::stopsRun)
           && step.after().stream().filter(blocked::contains).allMatch(deferred::contains)) {
         deferred.add(step.id());
       }

@@ -3,6 +3,7 @@ package pivm.engine.rails.rule;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.Work;
 import pivm.engine.model.operation.WorkDescription;
@@ -34,7 +35,10 @@ public final class RootSteps {
         return List.of(PrivilegedCommands.REASON);
       }
       return work.has(WorkDescription.Trait.ONLY_ROOT)
-          ? List.of("only root may do this, because it amounts to root on the node")
+          ? List.of(
+              work instanceof ObjectOperation
+                  ? "only root@pam may do this, and no API token"
+                  : "only root may do this, because it amounts to root on the node")
           : List.of();
     }
     return step.id().endsWith(RESTORE)

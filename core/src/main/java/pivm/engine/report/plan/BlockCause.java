@@ -19,7 +19,7 @@ public enum BlockCause {
   ADDRESS("address"),
   /** The declared guest no longer exists. */
   GONE("gone"),
-  /** This change depends on another change, which is blocked. */
+  /** This change depends on another change, which is blocked or not in effect yet. */
   DEPENDENCY("waits"),
   UNREADABLE("unknown"),
   /** Any other reason, explained in the notes. */
@@ -46,6 +46,7 @@ public enum BlockCause {
       case DECISION -> DECISION;
       case MAINTENANCE -> OUT_OF_SERVICE;
       case WINDOW -> WINDOW;
+      case REBOOT -> DEPENDENCY;
       case FOREIGN -> NOT_IN_GIT;
       case ADDRESSES -> ADDRESS;
       case PLAN,

@@ -65,7 +65,8 @@ class LinksTest {
   void aLinkLeadsFromAFieldToAKindThatIsPlannedFirst(ClusterCollection row) {
     for (Link link : row.links()) {
       assertThat(link.field().split("\\.", 2)[0]).isIn(CollectionSchema.fields(row).names());
-      if (!List.of(Address.GUESTS, Address.NODES, Address.NETWORK).contains(link.kind())) {
+      if (!List.of(Address.GUESTS, Address.NODES, Address.NETWORK, Address.PATHS)
+          .contains(link.kind())) {
         assertThat(
                 ClusterCollections.ALL.subList(
                     0, link.orders() ? rows().indexOf(row) + 1 : rows().size()))

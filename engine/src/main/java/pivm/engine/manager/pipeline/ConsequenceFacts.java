@@ -9,13 +9,12 @@ import java.util.stream.Collectors;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.operation.ConntrackState;
-import pivm.engine.model.operation.Operation;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.Prerequisites;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.AccessReader;
 import pivm.engine.observe.NodeDefaultsReading;
 import pivm.engine.observe.Observer;
-import pivm.engine.observe.PathReading;
 import pivm.engine.observe.VersionReading;
 import pivm.engine.observe.backupserver.BackupServers;
 import pivm.engine.rails.consequence.AccessComparison;
@@ -69,30 +68,18 @@ final class ConsequenceFacts {
       inventory = VersionReading.completed(context.proxmox(), context.observer(), inventory);
     }
     List<ObservedGuest> hosted = needs.hosted();
-    return hosted.isEmpty()
-        ? inventory
-        : observer.withPaths(
-            observer.withListings(inventory, hosted, List.of()), withFinalPaths(hosted), List.of());
+    return Prerequisites.provided(
+        hosted.isEmpty()
+            ? inventory
+            : observer.withPaths(
+                observer.withListings(inventory, hosted, List.of()), judged(hosted), List.of()),
+        steps);
   }
 
-  /**
-   * Returns the changed guests whose paths can be judged now. The plan itself may make a folder,
-   * but no guest is stopped or destroyed in that hope.
-   */
-  private List<ObservedGuest> withFinalPaths(List<ObservedGuest> guests) {
-    boolean made = steps.stream().anyMatch(PathReading::mayMakePaths);
-    Set<Integer> judged =
-        steps.stream()
-            .filter(step ->
-                !made
-                    || step.operation().stopsGuest()
-                    || step.operation().destroysGuest()
-                    || step.operation() instanceof Operation.Reboot)
-            .map(Step::vmid)
-            .collect(Collectors.toSet());
-    return guests.stream()
-        .filter(guest -> judged.contains(guest.vmid()) || (!made && guest.byHa()))
-        .toList();
+  /** Returns the guests whose paths matter to the plan. */
+  private List<ObservedGuest> judged(List<ObservedGuest> guests) {
+    Set<Integer> changed = steps.stream().map(Step::vmid).collect(Collectors.toSet());
+    return guests.stream().filter(guest -> changed.contains(guest.vmid()) || guest.byHa()).toList();
   }
 
   private void use(Inventory read) {

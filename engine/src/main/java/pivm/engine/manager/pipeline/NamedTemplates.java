@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.datacenter.storage.StorageRows;
 import pivm.engine.kinds.guest.create.TemplateNames;
 import pivm.engine.kinds.image.ImagePlanner;
 import pivm.engine.kinds.image.NamedImage;
@@ -63,19 +64,30 @@ public record NamedTemplates(
       return all;
     }
     Map<NamedImage, ImagePlanner> stored = new HashMap<>();
+    Inventory planned =
+        all.guests().stream().anyMatch(created) ? withStorages(inventory, planners) : inventory;
     return new TemplateNames(all, images.get(), inventory.guests())
         .resolved(
             created,
             (image, node) -> {
               for (KindPlanner planner : planners) {
                 if (planner instanceof ImagePlanner downloads && downloads.covers(image)) {
-                  return downloads.newest(image, node, true, inventory);
+                  return downloads.newest(image, node, true, planned);
                 }
               }
               return stored
                   .computeIfAbsent(image, _ -> read(image, inventory))
                   .newest(image, node, false, inventory);
             });
+  }
+
+  /** An image may go to a storage that the same plan adds. */
+  private static Inventory withStorages(Inventory inventory, List<KindPlanner> planners) {
+    return planners.stream()
+        .filter(planner -> planner.kind().equals(StorageRows.STORAGES.kind()))
+        .findFirst()
+        .map(storages -> storages.provide(inventory))
+        .orElse(inventory);
   }
 
   private ImagePlanner read(NamedImage image, Inventory inventory) {

@@ -3,6 +3,7 @@ package pivm.engine.workers.collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,6 +35,7 @@ public final class CollectionReading implements ObjectReader {
   private final Proxmox proxmox;
   private final Supplier<Inventory> observation;
   private final Map<ApiCall, Answer> answers = new ConcurrentHashMap<>();
+  private final Map<ApiCall, Optional<Json>> ofRoot = new ConcurrentHashMap<>();
   private @Nullable Inventory inventory;
   private final Map<ClusterCollection, SortedMap<String, SortedMap<String, String>>> values =
       new ConcurrentHashMap<>();
@@ -145,6 +147,19 @@ public final class CollectionReading implements ObjectReader {
   public Json call(ApiCall call) {
     Json known = call.isRead() && call.parameters().isEmpty() ? observed.get(call.path()) : null;
     return known == null ? response(call).data() : known;
+  }
+
+  @Override
+  public Json callAsRoot(ApiCall call) {
+    NodeSystems nodes = systems;
+    if (nodes == null || inventory().rights().everything()) {
+      return call(call);
+    }
+    List<String> online =
+        inventory().nodes().keySet().stream().filter(inventory()::online).toList();
+    return ofRoot
+        .computeIfAbsent(call, _ -> Optional.ofNullable(nodes.asRoot(call, online)))
+        .orElseGet(() -> call(call));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package pivm.engine.workers.image;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -181,14 +180,14 @@ public final class ImageKind implements KindObserver {
     @Override
     public boolean settled(DesiredImage image, OfferedFile offer) {
       ImageFile file = file(image, offer);
-      List<ImagePlace> where =
-          new ArrayList<>(ImagePlaces.of(image, declared, storage, inventory).places());
-      for (ImagePlace place : where) {
+      ImagePlaces where = ImagePlaces.of(image, declared, storage, inventory);
+      for (ImagePlace place : where.places()) {
         if (file == null || !settled(place, place.storage() + ":" + file.volume(), image, offer)) {
           return false;
         }
       }
-      return true;
+      // The plan may add the storage.
+      return where.problems().isEmpty();
     }
 
     private @Nullable ImageFile file(DesiredImage image, OfferedFile offer) {

@@ -14,6 +14,7 @@ import pivm.engine.run.work.WorkEnd;
  * the compressed one.
  */
 public final class ImageWorker implements OperationWorker {
+  private final StoredImages stored;
   private final ImageDeletion deletions;
   private final ImageUpload uploads;
   private final NodeDownloads downloads;
@@ -21,7 +22,7 @@ public final class ImageWorker implements OperationWorker {
   private final InterruptedTransfer settling;
 
   public ImageWorker(ImageRecords records, ImageTransfer transfers) {
-    var stored = new StoredImages(records);
+    stored = new StoredImages(records);
     var nodes = new NodeFetcher(stored);
     deletions = new ImageDeletion(stored);
     uploads = new ImageUpload(stored, deletions, transfers);
@@ -36,6 +37,9 @@ public final class ImageWorker implements OperationWorker {
       return WorkEnd.failed("not an image operation");
     }
     String node = step.node();
+    if (isOnNewStorage(step, operation) && stored.size(operation.volume(), node, context) != null) {
+      return WorkEnd.done(operation.volume() + " was on its storage already, and stays as it is");
+    }
     try {
       return switch (operation) {
         case ImageOperation.Delete delete -> deletions.delete(delete, node, context);
@@ -48,6 +52,12 @@ public final class ImageWorker implements OperationWorker {
       Thread.currentThread().interrupt();
       return WorkEnd.failed("interrupted; the partial download is kept for the next run");
     }
+  }
+
+  /** True if the plan couldn't see whether the file exists, because it opens the storage itself. */
+  private static boolean isOnNewStorage(Step step, ImageOperation operation) {
+    return step.reliance().provided().contains(operation.storageAddress())
+        && !(operation instanceof ImageOperation.Transfer transfer && transfer.replaces());
   }
 
   @Override

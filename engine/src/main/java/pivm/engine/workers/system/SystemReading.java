@@ -1,6 +1,7 @@
 package pivm.engine.workers.system;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,8 +28,11 @@ import pivm.engine.model.manifest.read.ManifestContext;
 import pivm.engine.model.manifest.read.ScriptDigests;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.rails.rule.RightsRail;
+import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
 
 /** Reads each node once, with one call for all that is declared. Thread-safe, once it is set up. */
 public final class SystemReading implements NodeSystems {
@@ -96,6 +100,27 @@ public final class SystemReading implements NodeSystems {
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw unread("interrupted");
+    }
+  }
+
+  @Override
+  public @Nullable Json asRoot(ApiCall read, List<String> online) {
+    String node = online.stream().filter(shell::reaches).findFirst().orElse(null);
+    if (node == null) {
+      return null;
+    }
+    try {
+      NodeShell.Result result =
+          shell.run(
+              node,
+              NodeShell.Task.of("pvesh", "get", read.path(), "--output-format", "json")
+                  .within(Duration.ofSeconds(30)));
+      return result.ok() ? JsonText.read(result.output()) : null;
+    } catch (IOException | JsonText.Malformed unanswered) {
+      return null;
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      return null;
     }
   }
 

@@ -23,10 +23,6 @@ final class AccountRules implements CollectionRules {
 
   @Override
   public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
-    if (!facts.inventory().rights().everything()) {
-      review.block(
-          "only root@pam may change ACME accounts, and no API token; run as root on a node: pivm apply acme --via cli");
-    }
     String directory = change.after().getOrDefault("directory", LETS_ENCRYPT);
     if (change.removes()) {
 

@@ -3,6 +3,7 @@ package pivm.engine.kinds.datacenter.acme;
 import java.util.List;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.rails.rule.RightsRail;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -16,13 +17,15 @@ final class AccountShape extends KeyedShape {
   @Override
   public Json.Obj complete(String path, String key, Json.Obj listed, ObjectReader reader) {
     ApiCall call = call(ApiCall.Method.GET, path, key);
-    if (!reader.inventory().rights().everything()) {
+    Json.Obj account;
+    try {
+      account = reader.callAsRoot(call).asObject();
+    } catch (ProxmoxException.Forbidden refused) {
       throw new ProxmoxException.Forbidden(
           call,
-          "only root@pam may read an ACME account, and no API token; run PIVM with --via cli, on a node or over ssh",
+          "only root@pam may read an ACME account, and no API token; " + RightsRail.AS_ROOT,
           true);
     }
-    Json.Obj account = reader.call(call).asObject();
     List<String> contacts =
         account.get("account").asObject().list("contact").stream()
             .map(one -> String.valueOf(one.asText()).replaceFirst("^mailto:", ""))

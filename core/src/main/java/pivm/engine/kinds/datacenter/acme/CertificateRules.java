@@ -143,7 +143,7 @@ final class CertificateRules implements CollectionRules {
       review.block(
           row.notCreated(id)
               + (row.equals(AcmeRows.ACCOUNTS)
-                  ? "; only root on a node can register the accounts in "
+                  ? "; only root can register the accounts in "
                   : "; plugins are declared in ")
               + row.manifest());
     }

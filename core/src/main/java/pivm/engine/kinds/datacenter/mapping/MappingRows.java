@@ -4,6 +4,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.Family;
 import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.reference.Link;
 
 /**
@@ -82,7 +83,9 @@ public final class MappingRows {
         .format("description", FieldFormat.COMMENT)
         .alwaysSet("map")
         .alwaysSent("map")
-        .links(Link.toNodes("map.node").optional())
+        .links(
+            Link.toNodes("map.node").optional(),
+            Link.loose(Address.PATHS, "map.path").when(_ -> type.equals("dir")))
         .rules(new MappingRules(type));
   }
 }

@@ -9,6 +9,7 @@ import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.kinds.datacenter.ceph.CephRows;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.reference.Link;
 
 /** Storages. */
@@ -82,6 +83,11 @@ public final class StorageRows {
           .links(
               Link.toNodes("nodes"),
               Link.to("storages", "base").optional().each("([^:]+):.*"),
+              Link.loose(Address.PATHS, "path"),
+              Link.loose(Address.PATHS, "vgname").each(group -> "/dev/" + group),
+              Link.loose(Address.PATHS, "pool")
+                  .each(dataset -> "/dev/zvol/" + dataset)
+                  .when(values -> "zfspool".equals(values.get("type"))),
               CephRows.link("pool", "rbd"),
               CephRows.link("data-pool", ""))
           .rules(new StorageRules());

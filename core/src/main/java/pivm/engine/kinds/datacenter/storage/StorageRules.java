@@ -1,5 +1,6 @@
 package pivm.engine.kinds.datacenter.storage;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +20,7 @@ import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.kinds.datacenter.access.DeletedPermissions;
 import pivm.engine.kinds.datacenter.ceph.CephRows;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StorageDefinition;
@@ -26,6 +28,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.Operation;
 import pivm.engine.model.operation.RequiredPrivileges;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Provision;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.rule.MissingGuestRail;
 import pivm.proxmox.ApiCall;
@@ -318,6 +321,24 @@ final class StorageRules implements CollectionRules {
         StorageDefinition.applied(
             change.id(), definition(change, known), known, inventory.nodes().keySet()));
     return inventory.withStorages(storages);
+  }
+
+  /** Images may go to it, and Proxmox mounts or creates a new storage's folder. */
+  @Override
+  public List<Address> provides(ObjectDifference change) {
+    List<Address> all = new ArrayList<>();
+    if (change.action() == ChangeAction.CREATE
+        || Stream.of("content", "nodes", "disable").anyMatch(change::changes)) {
+      all.add(Address.of(StorageRows.STORAGES.word(), change.id()));
+    }
+    String path =
+        change.action() == ChangeAction.CREATE ? definition(change, null).get("path") : null;
+    if (path != null) {
+      Set<String> nodes = CollectionField.words(change.after().get("nodes"));
+      (nodes.isEmpty() ? Set.of("") : nodes)
+          .forEach(node -> all.add(new Address(Address.PATHS, node, path + Provision.CONTENTS)));
+    }
+    return change.removes() ? List.of() : all;
   }
 
   /** Returns the fields that Proxmox will show, including those that it adds itself. */

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.ChangeEffect;
@@ -30,6 +32,12 @@ final class KernelArgs extends SystemShape {
   private static final String CMDLINE = "/etc/kernel/cmdline";
   private static final String GRUB = "/etc/default/grub.d/zz-pivm.cfg";
   private static final Pattern WORD = Pattern.compile("(?:[^\\s\"]++|\"[^\"]*+\")++");
+
+  /** The arguments that decide which devices a node has, and whether it can pass them on. */
+  private static final Pattern FOR_DEVICES =
+      Pattern.compile(
+          ".*(iommu|vfio|blacklist).*|pci|pcie_acs_override|video|nomodeset|(i915|xe|amdgpu|nvidia\\w*)\\..*");
+
   private static final Set<String> FORBIDDEN =
       Set.of(
           "root",
@@ -179,14 +187,30 @@ final class KernelArgs extends SystemShape {
   }
 
   @Override
+  public List<Address> provides(ObjectDifference change) {
+    return FOR_DEVICES.matcher(name(row().key(change.id()))).matches()
+        ? anything(change)
+        : List.of();
+  }
+
+  @Override
+  public boolean awaitsReboot(ObjectDifference change, ObjectFacts facts) {
+    String key = row().key(change.id());
+    NodeSystem system = system(row().owner(change.id()), facts.reader());
+    return !only(key, words(system.value("/proc/cmdline"))).equals(wordsAfter(key, change));
+  }
+
+  private static List<String> wordsAfter(String key, ObjectDifference change) {
+    String value = change.after().get("value");
+    return change.removes()
+        ? List.of()
+        : value == null ? List.of(key) : words(value).stream().map(one -> key + "=" + one).toList();
+  }
+
+  @Override
   void write(String key, ObjectDifference change, SystemDraft draft) {
     String value = change.after().get("value");
-    List<String> wanted =
-        change.removes()
-            ? List.of()
-            : value == null
-                ? List.of(key)
-                : words(value).stream().map(one -> key + "=" + one).toList();
+    List<String> wanted = wordsAfter(key, change);
     NodeSystem system = draft.after();
     if (isGrub(system)) {
       boolean asBase = only(key, words(system.fact("node", "grub-base"))).equals(wanted);

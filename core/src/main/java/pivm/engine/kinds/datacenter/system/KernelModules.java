@@ -14,9 +14,11 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DesiredObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.SpelledNumbers;
@@ -48,6 +50,21 @@ final class KernelModules extends SystemShape {
   @Override
   ClusterCollection row() {
     return SystemRows.MODULES;
+  }
+
+  /** ZFS's options are the usual ones that have nothing to do with devices. */
+  @Override
+  public List<Address> provides(ObjectDifference change) {
+    return List.of("zfs", "spl").contains(row().key(change.id())) ? List.of() : anything(change);
+  }
+
+  @Override
+  public boolean awaitsReboot(ObjectDifference change, ObjectFacts facts) {
+    String key = row().key(change.id());
+    NodeSystem system = system(row().owner(change.id()), facts.reader());
+    return change.action() == ChangeAction.PENDING
+        ? SystemDraft.isChangedSinceBoot(system, key, probing(key, system))
+        : SystemDraft.planned(row(), change, facts).awaitsReboot();
   }
 
   /** The kernel makes no difference between dashes and underscores. */

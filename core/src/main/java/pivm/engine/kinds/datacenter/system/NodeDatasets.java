@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.CollectionField;
@@ -33,6 +34,12 @@ final class NodeDatasets extends PathShape {
 
   /** What the installer makes (pve-installer, Proxmox/Install.pm). */
   private static final String INSTALLED = "rpool(/data|/var-lib-vz|/ROOT(/.*)?)?";
+
+  /** A storage names a dataset by the folder of its volumes, whatever its mount point is. */
+  @Override
+  Stream<String> paths(String key, Map<String, String> values) {
+    return Stream.concat(super.paths(key, values), Stream.of("/dev/zvol/" + key));
+  }
 
   @Override
   ClusterCollection row() {

@@ -17,6 +17,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectRunChanges;
 import pivm.engine.kinds.collection.SecretForm;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredState;
@@ -60,6 +61,11 @@ final class NodeFiles extends SystemShape {
           ? Comparison.SAME
           : Comparison.DIFFERENT;
     }
+  }
+
+  @Override
+  public List<Address> provides(ObjectDifference change) {
+    return change.removes() ? List.of() : anything(change);
   }
 
   @Override

@@ -22,6 +22,7 @@ import pivm.engine.model.manifest.Shown;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Comparison;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Provision;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.json.Json;
 
@@ -63,6 +64,11 @@ final class NodeMounts extends PathShape {
     public @Nullable String problem(String secret) {
       return sent(secret).lines().count() > 1 ? "it has several lines" : null;
     }
+  }
+
+  @Override
+  Stream<String> paths(String key, Map<String, String> values) {
+    return super.paths(key, values).map(path -> path + Provision.CONTENTS);
   }
 
   @Override

@@ -12,6 +12,7 @@ import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.UndoRemainder;
@@ -32,6 +33,11 @@ final class NodePackages extends SystemShape {
       new TreeMap<>(Map.of("apt-adds", "install", "apt-upgrades", "upgrade"));
 
   private static final int MOST_NAMED = 6;
+
+  @Override
+  public List<Address> provides(ObjectDifference change) {
+    return change.removes() ? List.of() : anything(change);
+  }
 
   @Override
   ClusterCollection row() {

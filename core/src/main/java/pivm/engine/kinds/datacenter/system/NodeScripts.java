@@ -9,6 +9,7 @@ import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.json.Json;
@@ -16,6 +17,11 @@ import pivm.proxmox.json.Json;
 /** A script exists once it has ended well on a node. Only the node's record tells that. */
 final class NodeScripts extends SystemShape {
   static final String RAN = "script:";
+
+  @Override
+  public List<Address> provides(ObjectDifference change) {
+    return change.removes() ? List.of() : anything(change);
+  }
 
   @Override
   ClusterCollection row() {

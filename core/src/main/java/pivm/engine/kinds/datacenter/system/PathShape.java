@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectRunChanges;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.plan.ChangeEffect;
@@ -24,6 +26,20 @@ abstract class PathShape extends SystemShape {
 
   /** Returns the folder that an object with these fields provides; null if it has none. */
   abstract @Nullable String folder(String key, Map<String, String> values);
+
+  @Override
+  public List<Address> provides(ObjectDifference change) {
+    return change.removes()
+        ? List.of()
+        : paths(row().key(change.id()), change.after())
+            .map(path -> new Address(Address.PATHS, row().owner(change.id()), path))
+            .toList();
+  }
+
+  /** Returns the paths that guests and storages find once the object exists. */
+  Stream<String> paths(String key, Map<String, String> values) {
+    return Stream.ofNullable(folder(key, values));
+  }
 
   /** People write a path with its first slash, and often with a last one. */
   @Override

@@ -73,6 +73,7 @@ public final class SystemDraft {
   private final Set<String> refusals = new LinkedHashSet<>();
   private final Set<String> notes = new LinkedHashSet<>();
   private final Set<String> lost = new LinkedHashSet<>();
+  private boolean reboot;
 
   /**
    * @param contents returns the text for a version, or for the id of a file that holds a secret
@@ -241,6 +242,11 @@ public final class SystemDraft {
       remember("boot:" + name, before.boot() + " " + TextDigest.of(booted, 4));
     }
     note("takes effect after a reboot, and a failed boot has no automatic way back");
+    reboot = true;
+  }
+
+  boolean awaitsReboot() {
+    return reboot;
   }
 
   static boolean isChangedSinceBoot(NodeSystem system, String name, String now) {

@@ -14,6 +14,7 @@ import pivm.engine.kinds.collection.ObjectFacts;
 import pivm.engine.kinds.collection.ObjectReader;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.kinds.collection.ObjectShape;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.inventory.Reading;
@@ -77,6 +78,13 @@ public abstract class SystemShape extends ObjectShape implements CollectionRules
 
   final @Nullable String wanted(NodeSystem system, String key, String field) {
     return asked(system).getOrDefault(key, Map.of()).get(field);
+  }
+
+  /** Returns what an object provides if it may bring any path or device to its node. */
+  final List<Address> anything(ObjectDifference change) {
+    String node = row().owner(change.id());
+    return List.of(
+        new Address(Address.PATHS, node, ""), new Address(Address.PCI_DEVICES, node, ""));
   }
 
   static FieldChange untilReboot(NodeSystem system, String from, String to) {

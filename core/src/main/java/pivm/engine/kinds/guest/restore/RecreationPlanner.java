@@ -535,7 +535,8 @@ public final class RecreationPlanner {
               step.memory(),
               step.lanes(),
               step.stage(),
-              step.despite()));
+              step.despite(),
+              step.reliance()));
       predecessors.add(step.id());
     }
     String node = creationSteps.getLast().node();

@@ -1,0 +1,202 @@
+package pivm.engine.model.plan;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import pivm.engine.model.inventory.Address;
+import pivm.engine.model.inventory.HostingFacts;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.NodePath;
+import pivm.engine.model.operation.Operation;
+import pivm.engine.model.operation.Transaction;
+import pivm.engine.model.plan.Provision.Need;
+import pivm.engine.model.plan.Provision.Reliance;
+import pivm.engine.model.plan.Provision.State;
+import pivm.engine.model.plan.Provision.Use;
+
+/**
+ * Joins what objects need with what the plan's other objects provide. All steps of a guest wait
+ * together, so that none is shut down for a start that can't follow.
+ */
+public final class Prerequisites {
+  /** The stage of a start that doesn't depend on a change, but is better made after it. */
+  private static final int AFTERWARDS = 1;
+
+  private final List<Provision> provisions;
+  private final Inventory inventory;
+  private final Map<String, Step> steps = new LinkedHashMap<>();
+
+  private Prerequisites(List<Step> all, List<Provision> provisions, Inventory inventory) {
+    this.provisions = provisions;
+    this.inventory = inventory;
+    all.forEach(step -> steps.put(step.id(), step));
+  }
+
+  /**
+   * Returns the steps with their dependencies on the provisions.
+   *
+   * @param needs returns what the steps of one guest need, or what one other step does
+   */
+  static List<Step> joined(
+      List<Step> all,
+      List<Provision> provisions,
+      Function<List<Step>, List<Need>> needs,
+      Inventory inventory) {
+    if (provisions.isEmpty() || all.isEmpty()) {
+      return all;
+    }
+    var join = new Prerequisites(all, provisions, inventory);
+    all.stream()
+        .collect(
+            Collectors.groupingBy(
+                step -> step.onGuest() ? step.unit() : step.id(),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .values()
+        .forEach(own -> join.join(own, needs.apply(own)));
+    return List.copyOf(join.steps.values());
+  }
+
+  private void join(List<Step> own, List<Need> needs) {
+    var first = new TreeSet<String>();
+    var perhaps = new TreeSet<String>();
+    var provided = new HashSet<Address>();
+    Provision unmet = null;
+    boolean afterwards = false;
+    for (Need need : needs) {
+      for (Provision one : provisions) {
+        String step = one.step();
+        if (!one.serves(need.what())
+            || one.by().address().kind().equals(own.getFirst().operation().address().kind())
+            || (step != null && follows(step, own))) {
+          continue;
+        }
+        if (holdsBack(one, need)) {
+          unmet = unmet == null || one.state() == State.BLOCKED ? one : unmet;
+        }
+        if (step != null && isRequired(one, need)) {
+          (one.isCertain() ? first : perhaps).add(step);
+          // No guest is stopped or destroyed in the hope of a folder.
+          if (one.makes(need.what())
+              || (one.mayMake(need.what()) && own.stream().noneMatch(Prerequisites::disrupts))) {
+            provided.add(need.what());
+          }
+        } else {
+          afterwards |= step != null && need.use() == Use.STOPPED;
+        }
+      }
+    }
+    // A plan names the step that an object waits for, which shouldn't be an arbitrary package.
+    Set<String> covered = first.stream().map(this::commit).collect(Collectors.toSet());
+    perhaps.stream().map(this::commit).filter(one -> !covered.contains(one)).forEach(first::add);
+    for (Step step : own) {
+      steps.put(step.id(), joined(step, first, new Reliance(provided, unmet), afterwards));
+    }
+  }
+
+  /** Returns the step that commits another one's transaction; that one itself if it is in none. */
+  private String commit(String step) {
+    String transaction = Objects.requireNonNull(steps.get(step)).transaction();
+    return steps.values().stream()
+        .filter(one -> one.operation() instanceof Transaction && one.unit().equals(transaction))
+        .map(Step::id)
+        .findFirst()
+        .orElse(step);
+  }
+
+  private static Step joined(Step step, Set<String> first, Reliance reliance, boolean afterwards) {
+    Step joined = step.requiring(first).relyingOn(reliance);
+    return afterwards ? joined.inStage(Math.max(step.stage(), AFTERWARDS)) : joined;
+  }
+
+  /** A guest that already has something doesn't stay off for a change that it may never notice. */
+  private static boolean isRequired(Provision one, Need need) {
+    return need.use() == Use.NEW || (one.isCertain() && one.state() == State.MADE);
+  }
+
+  private boolean holdsBack(Provision one, Need need) {
+    Address what = need.what();
+    return switch (one.state()) {
+      case MADE, ALTERED -> false;
+      case BLOCKED -> need.use() == Use.NEW || (need.use() == Use.STOPPED && one.isCertain());
+      case AFTER_REBOOT ->
+          need.use() == Use.NEW && (!what.kind().equals(Address.PATHS) || isMissingDevice(what));
+    };
+  }
+
+  private boolean isMissingDevice(Address path) {
+    NodePath found = inventory.hosting().paths().at(path.scope(), path.id());
+    return path.id().startsWith("/dev/") && found != null && found.type() == NodePath.Type.MISSING;
+  }
+
+  private static boolean disrupts(Step step) {
+    return step.operation().stopsGuest()
+        || step.operation().destroysGuest()
+        || step.operation() instanceof Operation.Reboot;
+  }
+
+  /** True if a step already waits for one of the others, which then can't wait for it. */
+  private boolean follows(String step, List<Step> others) {
+    var seen = new HashSet<>(List.of(step));
+    var open = new ArrayDeque<>(seen);
+    while (!open.isEmpty()) {
+      Step next = steps.get(open.pop());
+      if (next != null) {
+        next.after().stream().filter(seen::add).forEach(open::push);
+      }
+    }
+    return others.stream().anyMatch(one -> seen.contains(one.id()));
+  }
+
+  /**
+   * Returns the inventory that guests are planned with. It has the new bridges, and doesn't know of
+   * a missing path or IOMMU that may be provided.
+   */
+  public static Inventory assumed(Inventory inventory, List<Provision> provisions) {
+    if (provisions.isEmpty()) {
+      return inventory;
+    }
+    var nodes = new TreeMap<>(inventory.nodes());
+    HostingFacts hosting = inventory.hosting();
+    for (Provision one : provisions) {
+      Address what = one.what();
+      if (what.kind().equals(Address.NETWORK)) {
+        nodes.computeIfPresent(
+            what.scope(),
+            (name, node) -> node.withBridgesOn(new TreeMap<>(Map.of(what.id(), List.of(name)))));
+      } else if (what.kind().equals(Address.PCI_DEVICES) && one.state() == State.AFTER_REBOOT) {
+        hosting = hosting.withoutIommuOf(what.scope());
+      }
+    }
+    return inventory
+        .withNodes(nodes)
+        .withHosting(
+            hosting.withPaths(
+                hosting
+                    .paths()
+                    .withoutMissing(
+                        path -> provisions.stream().anyMatch(one -> one.mayMake(path)))));
+  }
+
+  /**
+   * Returns the inventory that steps are judged with: the paths that they provide aren't missing.
+   */
+  public static Inventory provided(Inventory inventory, Collection<Step> steps) {
+    Set<Address> provided = new HashSet<>();
+    steps.forEach(step -> provided.addAll(step.reliance().provided()));
+    HostingFacts hosting = inventory.hosting();
+    return provided.isEmpty()
+        ? inventory
+        : inventory.withHosting(
+            hosting.withPaths(hosting.paths().withoutMissing(provided::contains)));
+  }
+}
