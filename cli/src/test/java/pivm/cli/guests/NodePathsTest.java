@@ -211,7 +211,7 @@ class NodePathsTest extends GuestFilesScene {
   }
 
   @Test
-  void aMissingFolderDoesNotBlockTheScriptThatMakesIt() throws IOException {
+  void aContainerWaitsForTheScriptThatMakesItsFolder() throws IOException {
     container("'options': {'mp0': '/srv/docs,mp=/docs'}");
     done("node-script", "add", "pve-1/docs", "text=mkdir -p /srv/docs");
     assertThat(
@@ -219,10 +219,16 @@ class NodePathsTest extends GuestFilesScene {
                 .with(environment)
                 .confirmed("apply", "--yes", "--via", "cli")
                 .out())
-        .contains("/srv/docs doesn't exist")
-        .doesNotContain("failed");
-    done("apply", "--yes", "--via", "cli");
+        .contains("Verified");
     assertInSync();
+  }
+
+  @Test
+  void aNewStorageDoesNotHideAMissingDevice() throws IOException {
+    container("'options': {'dev0': '/dev/dri/card7'}");
+    done("storage", "add", "spare", "type=dir", "path=/srv/spare", "content=iso");
+    assertThat(InProcess.in(folder).with(environment).run("plan", "--via", "cli").out())
+        .contains("/dev/dri/card7 doesn't exist");
   }
 
   @ParameterizedTest

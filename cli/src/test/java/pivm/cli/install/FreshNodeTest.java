@@ -63,14 +63,14 @@ class FreshNodeTest extends LoginFixture {
         {'package_sources': [{'id': '*/no-subscription', 'enabled': true}],
          'packages': [{'id': '*/nfs-common'}],
          'datasets': [{'id': 'pve-1/rpool/files'}],
-         'mounts': [{'id': 'pve-1/mnt/photos', 'share': 'nas:/photos'}],
+         'mounts': [{'id': 'pve-1/mnt/photos', 'share': 'nas.lan:/photos'}],
          'folders': [{'id': 'pve-1/srv/shared'}],
          'scripts': [{'id': '*/once', 'text': 'true'}]}\
         """);
     declare(
         "cluster/storages.json",
         """
-        {'storages': [{'id': 'files', 'type': 'dir', 'path': '/rpool/files', 'content': 'vztmpl,backup'}]}\
+        {'storages': [{'id': 'files', 'type': 'dir', 'path': '/rpool/files', 'content': 'vztmpl,iso'}]}\
         """);
     declare(
         ResourceKinds.IMAGES.path(),
@@ -80,7 +80,7 @@ class FreshNodeTest extends LoginFixture {
     declare("cluster/pools.json", "{'pools': [{'id': 'lab'}]}");
     declare(
         "cluster/backup-jobs.json",
-        "{'backup_jobs': [{'id': 'nightly', 'schedule': '02:00', 'pool': 'lab', 'storage': 'files'}]}");
+        "{'backup_jobs': [{'id': 'nightly', 'schedule': '02:00', 'pool': 'lab', 'storage': 'local'}]}");
     declare(
         "cluster/mappings.json",
         "{'directories': [{'id': 'shared', 'map': [{'node': 'pve-1', 'path': '/srv/shared'}]}]}");
@@ -101,10 +101,13 @@ class FreshNodeTest extends LoginFixture {
         "{'accounts': [{'id': 'default', 'contact': 'a@example.org', 'tos_url': 'https://example.org'}]}");
     guests(
         """
+        {'vmid': 100, 'hostname': 'nas', 'type': 'vm', 'storage': 'local-lvm:4',
+         'net0': 'virtio,bridge=vmbr0', 'firewall': ['IN ACCEPT -source @photos']},
         {'vmid': 900, 'hostname': 'base', 'state': 'template', 'template': 'debian', 'storage': 'local-lvm:4'},
         {'vmid': 101, 'hostname': 'web', 'template': 'base', 'pool': 'lab', 'net0': 'name=eth0,bridge=shop'},
         {'vmid': 102, 'hostname': 'photos', 'template': 'debian', 'storage': 'local-lvm:4',
-         'net0': 'name=eth0,bridge=vmbr1', 'options': {'mp0': '/mnt/photos,mp=/photos'}},
+         'net0': 'name=eth0,bridge=vmbr1,ip=10.1.0.2/24', 'firewall': ['IN SSH(ACCEPT)'],
+         'options': {'mp0': '/mnt/photos,mp=/photos'}},
         {'vmid': 103, 'hostname': 'files', 'type': 'vm', 'storage': 'local-lvm:4',
          'net0': 'virtio,bridge=vmbr0', 'options': {'virtiofs0': 'shared'}}\
         """);
@@ -138,8 +141,9 @@ class FreshNodeTest extends LoginFixture {
 
     assertThat(apply(ExitCode.DONE, GRANTS, APPROVES, KEEPS_NETWORK))
         .contains("Verified: no differences")
+        .containsSubsequence("✓ network/pve-1/apply", "✓ 100/start", "✓ node-system/pve-1/apply")
         .doesNotContain("pveum", "--via");
-    assertThat(running()).containsExactly("web", "photos", "files");
+    assertThat(running()).containsExactly("nas", "web", "photos", "files");
     assertThat(apply(ExitCode.DONE)).contains("are in sync with the manifests");
   }
 
@@ -156,8 +160,7 @@ class FreshNodeTest extends LoginFixture {
 
     assertThat(apply(ExitCode.PARTLY_DONE, lines.toArray(Typist.Line[]::new)))
         .containsPattern("left alone, which holds back [^?]*lxc 102 photos");
-    assertThat(fact(Cluster::guests)).isEmpty();
-    assertThat(fact(Cluster::backupJobs)).isEmpty();
+    assertThat(fact(Cluster::guests)).extracting(Guest::name).containsExactly("nas");
     assertThat(node().network().pending()).isNull();
     assertThat(fact(Cluster::access).users()).containsKey("ben@pve");
   }

@@ -24,15 +24,18 @@ final class ObjectProvisions {
     this.facts = facts;
   }
 
-  /** Returns the paths that a step's object links to, if the step is of this collection. */
+  /**
+   * Returns the paths and servers that a step's object links to, if the step is of this collection.
+   */
   static List<Provision.Need> needs(ClusterCollection row, Step step) {
     if (!(step.operation() instanceof ObjectOperation write) || !write.kind().equals(row.kind())) {
       return List.of();
     }
     return row.links().stream()
-        .filter(link -> link.kind().equals(Address.PATHS))
-        .flatMap(link -> link.names().in(write.id(), write.fields(Map.of())).stream())
-        .map(path -> new Provision.Need(Address.of(Address.PATHS, path), Provision.Use.NEW))
+        .filter(link -> List.of(Address.PATHS, Address.SERVERS).contains(link.kind()))
+        .flatMap(link ->
+            link.names().in(write.id(), write.fields(Map.of())).stream()
+                .map(name -> new Provision.Need(Address.of(link.kind(), name), Provision.Use.NEW)))
         .toList();
   }
 

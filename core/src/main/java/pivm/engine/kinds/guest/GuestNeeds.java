@@ -1,30 +1,57 @@
 package pivm.engine.kinds.guest;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.GuestFileOperation;
 import pivm.engine.model.operation.Operation;
+import pivm.engine.model.plan.Provision;
 import pivm.engine.model.plan.Provision.Need;
 import pivm.engine.model.plan.Provision.Use;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.reference.GuestLinks;
+import pivm.engine.rails.prediction.PredictedState;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
-/** Finds what the steps of one guest need on the node that it ends up on. */
+/** Finds what guests need on their nodes, and what they provide for other objects. */
 final class GuestNeeds {
   private GuestNeeds() {}
 
+  /** Returns the servers that are up once the steps of the guests that were off have ended. */
+  static List<Provision> servers(List<Step> steps, Inventory inventory) {
+    Map<Integer, Step> last = new TreeMap<>();
+    steps.forEach(step -> last.put(step.vmid(), step));
+    // No name or address depends on the time.
+    Inventory after = PredictedState.after(inventory, steps, Instant.EPOCH);
+    List<Provision> servers = new ArrayList<>();
+    last.forEach((vmid, step) -> {
+      ObservedGuest was = inventory.guest(vmid);
+      ObservedGuest will = after.guest(vmid);
+      if (will != null && will.running() && (was == null || !was.running())) {
+        Dependencies.namesOf(will)
+            .map(name -> Address.of(Address.SERVERS, name))
+            .forEach(name ->
+                servers.add(
+                    new Provision(name, will.asSubject(), step.id(), Provision.State.MADE)));
+      }
+    });
+    return servers;
+  }
+
+  /** Returns what the steps of one guest need on the node that it ends up on. */
   static List<Need> of(List<Step> steps, Inventory inventory) {
     ObservedGuest guest = inventory.guest(steps.getFirst().vmid());
     GuestType type = guest == null ? null : guest.type();

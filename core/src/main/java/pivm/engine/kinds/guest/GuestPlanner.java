@@ -37,6 +37,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.Base;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ComparedObject;
@@ -67,6 +68,14 @@ public final class GuestPlanner implements KindPlanner {
   @Override
   public boolean buildsOnOthers() {
     return true;
+  }
+
+  @Override
+  public Fragment revise(Fragment draft, Inventory inventory, List<Step> others) {
+    return draft.steps().isEmpty()
+            || others.stream().noneMatch(step -> step.operation() instanceof ObjectOperation)
+        ? draft
+        : draft.providing(GuestNeeds.servers(draft.steps(), inventory));
   }
 
   @Override

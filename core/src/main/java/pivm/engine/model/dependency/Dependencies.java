@@ -61,6 +61,19 @@ public record Dependencies(Inventory inventory, Map<Integer, Set<String>> hosts)
         && (wanted.equals(name) || wanted.startsWith(name + ".") || name.startsWith(wanted + "."));
   }
 
+  /** Returns a guest's name and static addresses, as {@link #shortHost} has them. */
+  public static Stream<String> namesOf(ObservedGuest guest) {
+    return Stream.concat(Stream.of(shortHost(guest.name())), staticAddresses(guest))
+        .filter(name -> !name.isEmpty());
+  }
+
+  /** Returns a server's address in its normal form, or its name without a domain. */
+  public static String shortHost(String server) {
+    String host = WITH_PORT.matcher(server.toLowerCase(Locale.ROOT)).replaceFirst("$1");
+    String address = Subnet.address(host.replace("[", "").replace("]", ""));
+    return address == null ? host.replaceFirst("\\..*", "") : address;
+  }
+
   /**
    * Returns the hosts that serve a storage: a file or backup server, an iSCSI portal, or external
    * Ceph monitors. LVM on top of an iSCSI storage has that storage's hosts.

@@ -26,6 +26,9 @@ public record Address(String kind, String scope, String id) {
   /** The same for the PCI devices that a node can pass to VMs. */
   public static final String PCI_DEVICES = "pci-devices";
 
+  /** The same for the servers of storages and shares, which may be guests. */
+  public static final String SERVERS = "servers";
+
   /** The id of a rehearsal is the VMID of the rehearsed guest. */
   public static final String REHEARSALS = "rehearsals";
 

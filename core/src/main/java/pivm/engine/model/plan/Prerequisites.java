@@ -66,7 +66,13 @@ public final class Prerequisites {
     return List.copyOf(join.steps.values());
   }
 
-  private void join(List<Step> own, List<Need> needs) {
+  private void join(List<Step> object, List<Need> needs) {
+    if (needs.isEmpty()) {
+      return;
+    }
+    // A transaction's objects are written by its commit.
+    List<Step> own =
+        object.stream().map(step -> Objects.requireNonNull(steps.get(commit(step.id())))).toList();
     var first = new TreeSet<String>();
     var perhaps = new TreeSet<String>();
     var provided = new HashSet<Address>();
@@ -106,11 +112,13 @@ public final class Prerequisites {
   /** Returns the step that commits another one's transaction; that one itself if it is in none. */
   private String commit(String step) {
     String transaction = Objects.requireNonNull(steps.get(step)).transaction();
-    return steps.values().stream()
-        .filter(one -> one.operation() instanceof Transaction && one.unit().equals(transaction))
-        .map(Step::id)
-        .findFirst()
-        .orElse(step);
+    return transaction == null
+        ? step
+        : steps.values().stream()
+            .filter(one -> one.operation() instanceof Transaction && one.unit().equals(transaction))
+            .map(Step::id)
+            .findFirst()
+            .orElse(step);
   }
 
   private static Step joined(Step step, Set<String> first, Reliance reliance, boolean afterwards) {

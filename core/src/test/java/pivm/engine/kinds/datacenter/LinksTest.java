@@ -65,7 +65,7 @@ class LinksTest {
   void aLinkLeadsFromAFieldToAKindThatIsPlannedFirst(ClusterCollection row) {
     for (Link link : row.links()) {
       assertThat(link.field().split("\\.", 2)[0]).isIn(CollectionSchema.fields(row).names());
-      if (!List.of(Address.GUESTS, Address.NODES, Address.NETWORK, Address.PATHS)
+      if (!List.of(Address.GUESTS, Address.NODES, Address.NETWORK, Address.PATHS, Address.SERVERS)
           .contains(link.kind())) {
         assertThat(
                 ClusterCollections.ALL.subList(

@@ -9,6 +9,7 @@ import pivm.engine.kinds.collection.FieldFormat;
 import pivm.engine.kinds.collection.KeyedShape;
 import pivm.engine.kinds.collection.SecretForm;
 import pivm.engine.kinds.datacenter.ceph.CephRows;
+import pivm.engine.model.dependency.Dependencies;
 import pivm.engine.model.inventory.Address;
 import pivm.engine.model.reference.Link;
 
@@ -83,6 +84,8 @@ public final class StorageRows {
           .links(
               Link.toNodes("nodes"),
               Link.to("storages", "base").optional().each("([^:]+):.*"),
+              Link.loose(Address.SERVERS, "server").each(Dependencies::shortHost),
+              Link.loose(Address.SERVERS, "portal").each(Dependencies::shortHost),
               Link.loose(Address.PATHS, "path"),
               Link.loose(Address.PATHS, "vgname").each(group -> "/dev/" + group),
               Link.loose(Address.PATHS, "pool")

@@ -8,11 +8,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.FieldFormat;
+import pivm.engine.model.dependency.Dependencies;
+import pivm.engine.model.inventory.Address;
 import pivm.engine.model.inventory.NodeSystem;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.operation.CommitOperation;
 import pivm.engine.model.operation.ObjectOperation;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.reference.Link;
 import pivm.proxmox.schema.ValueKind;
 
 /**
@@ -63,6 +66,10 @@ public final class SystemRows {
                       "((\\w[\\w.-]*|\\[[\\p{XDigit}:]+]):/|//\\w[\\w.:-]*/(?=.))[\\p{L}\\w@+=.&()$/ -]*",
                       "nas:/export/photos for NFS, or //nas/photos for CIFS")
                   .normalized(NodeMounts::normalShare))
+          .links(
+              Link.loose(Address.SERVERS, NodeMounts.SHARE)
+                  .each("(?://)?([^/]+?):?/.*")
+                  .each(Dependencies::shortHost))
           .needed(NodeMounts.SHARE)
           .alwaysSet(NodeMounts.SHARE)
           .ownField(
