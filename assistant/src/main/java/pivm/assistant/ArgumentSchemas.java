@@ -2,6 +2,7 @@ package pivm.assistant;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.order.FileTexts;
 import pivm.proxmox.json.Json;
 
 /** Validates arguments against the schemas of the tools. Unknown arguments are refused. */
@@ -77,8 +78,17 @@ final class ArgumentSchemas {
       return name + " must be text.";
     }
     String text = String.valueOf(value.asText());
-    if (text.length() > LONGEST || text.codePoints().anyMatch(ArgumentSchemas::isHidden)) {
-      return name + " is too long or contains invisible characters.";
+    boolean lines = name.equals("an item of set") && FileTexts.takesLines(text);
+    int longest = lines ? FileTexts.LONGEST : LONGEST;
+    if (text.length() > longest) {
+      return name + " is longer than " + longest + " characters.";
+    }
+    if ((lines ? text.replaceAll("\r?\n|\t", "") : text)
+        .codePoints()
+        .anyMatch(ArgumentSchemas::isHidden)) {
+      return name
+          + " contains invisible characters."
+          + (lines || !text.contains("\n") ? "" : " Only files' texts and notes take line breaks.");
     }
     List<Json> words = schema.list("enum");
     return words.isEmpty() || words.contains(value)

@@ -131,14 +131,21 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
         new ManagerCaller(
             new Actor.Assistant(UntrustedText.name(client)), version, NetworkConfirmation.NOBODY);
     try (var context =
-        COMPARING.contains(tool) || servesSharedCluster()
+        COMPARING.contains(tool) || "file".equals(arguments.text("source")) || servesSharedCluster()
             ? ToolContext.counting(workspace, caller, time.now())
             : new ToolContext(workspace, caller)) {
       ToolAnswer answer;
       try {
         var plans = new PlanTools(context, caller, runs, time, callerRights, begun);
         answer =
-            call(context, plans, new Visibility(callerRights.user().rights()), tool, arguments);
+            tool.equals("read_untrusted")
+                ? new UntrustedTool(context, caller, callerRights.user())
+                    .answer(
+                        arguments.text("source", ""),
+                        arguments.text("id", ""),
+                        arguments.text("cursor", ""))
+                : call(
+                    context, plans, new Visibility(callerRights.user().rights()), tool, arguments);
       } catch (PivmException | ProxmoxException | UncheckedIOException refused) {
         answer = refusal(refused);
       } catch (InterruptedException cancelled) {
@@ -222,9 +229,6 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
                   .answer(arguments.text("since", ""), arguments.text("find", ""), cursor)
               : new ChangesTool(context)
                   .reason(arguments.text("find", ""), arguments.text("field", ""));
-      case "read_untrusted" ->
-          new UntrustedTool(context)
-              .answer(arguments.text("source", ""), arguments.text("id", ""), cursor);
       default -> throw new IllegalArgumentException(tool + " has no code");
     };
   }

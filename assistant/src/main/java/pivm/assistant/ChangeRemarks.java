@@ -17,6 +17,7 @@ import pivm.engine.model.boot.Logins;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Reading;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.edit.GuestLikeness;
@@ -64,8 +65,10 @@ record ChangeRemarks(PlanningResult planned) {
           || steps.stream().anyMatch(ChangeRemarks::makesGuest)) {
         remarks.addAll(change.notes());
         remarks.addAll(keys(vmid));
-      } else if (change.fields().stream().anyMatch(FirewallDiff::has)) {
-        // These say why rules have no effect.
+      } else if (change.fields().stream()
+          .anyMatch(
+              one -> FirewallDiff.has(one) || one.path().startsWith(FileRole.CLOUD_INIT_KEY))) {
+        // These say why rules or cloud-init files have no effect.
         change
             .notes()
             .forEach(note -> remarks.add(UntrustedText.withNames(note, planned.inventory())));

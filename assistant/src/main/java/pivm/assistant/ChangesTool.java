@@ -1,16 +1,10 @@
 package pivm.assistant;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneId;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.kind.ObjectName;
 import pivm.engine.manager.observed.Timeline;
 import pivm.engine.manager.observed.TimelineRow;
@@ -37,7 +31,7 @@ record ChangesTool(ToolContext context) {
   private static final int MOST_DIFFS = 20;
 
   ToolAnswer answer(String since, String find, String cursor) throws InterruptedException {
-    Instant from = moment(since.isEmpty() ? "24h" : since);
+    Instant from = context.dates().parse(since.isEmpty() ? "24h" : since);
     if (from == null) {
       return ToolAnswer.error("since must be 24h, 7d or a date such as 2026-12-17.");
     }
@@ -122,31 +116,5 @@ record ChangesTool(ToolContext context) {
             Json.object()
                 .put("reasons", Json.array(lines.stream().map(Json::of).toList()))
                 .build());
-  }
-
-  private @Nullable Instant moment(String words) {
-    Instant now = context.manager().context().time().now();
-    if (words.matches("\\d{1,4}[hd]")) {
-      long number = Long.parseLong(words.substring(0, words.length() - 1));
-      return now.minus(words.endsWith("h") ? Duration.ofHours(number) : Duration.ofDays(number));
-    }
-    if (words.matches("\\d{1,3}w")) {
-      return now.minus(Duration.ofDays(7 * Long.parseLong(words.substring(0, words.length() - 1))));
-    }
-    if (words.matches("\\d{1,4}m")) {
-      return now.minus(Duration.ofMinutes(Long.parseLong(words.substring(0, words.length() - 1))));
-    }
-    LocalDate today = now.atZone(ZoneId.systemDefault()).toLocalDate();
-    try {
-      LocalDate day =
-          switch (words.toLowerCase(Locale.ROOT)) {
-            case "today" -> today;
-            case "yesterday" -> today.minusDays(1);
-            default -> LocalDate.parse(words);
-          };
-      return day.atStartOfDay(ZoneId.systemDefault()).toInstant();
-    } catch (DateTimeParseException wrong) {
-      return null;
-    }
   }
 }

@@ -41,9 +41,13 @@ final class DocsTool {
 
   static ToolAnswer answer(String topic, String find, String cursor) {
     if (topic.equals(LIMITS)) {
-      List<String> found = Capabilities.about(find);
-      return ToolAnswer.of(
-          AnswerPages.of(found.isEmpty() ? Capabilities.unavailable() : found, cursor));
+      List<String> found = find.isBlank() ? Capabilities.unavailable() : Capabilities.search(find);
+      return found.isEmpty()
+          ? ToolAnswer.of(
+              "No limit and no command mentions "
+                  + UntrustedText.value(find)
+                  + ". Try another word, or leave out find to see all limits.")
+          : ToolAnswer.of(AnswerPages.of(found, cursor));
     }
     ResourceKind<?> kind = ResourceKinds.ofEntry(topic);
     List<String> lines =

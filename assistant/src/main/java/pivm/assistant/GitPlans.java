@@ -13,6 +13,7 @@ import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manager.order.UnmetChanges;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.SyncStatus;
@@ -63,7 +64,7 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
               PlanData.with(
                   data(proposed.planRecord(), "proposed", Needs.PERSON),
                   proposed.planned() == null ? List.of() : List.of(proposed.planned()),
-                  proposed.lines()));
+                  WrittenFiles.omitted(proposed.lines(), resolved)));
     } catch (PivmException refused) {
       if (refused.exit() == ExitCode.NOT_PERMITTED) {
         return PlanTools.right(String.join("\n", refused.lines()));
@@ -98,6 +99,9 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
       time.sleep(POLL_INTERVAL);
       state = git.merged(storedPlan);
     }
+    if (state != null && applied(state)) {
+      return compared(storedPlan);
+    }
     return state == null
         ? ToolAnswer.of(
                 head + " needs: person\nIt isn't merged yet. " + ToolPlanText.merging(storedPlan))
@@ -105,7 +109,24 @@ record GitPlans(ToolContext context, ManagerCaller caller, PlanRecords records, 
         : new ToolAnswer(
             head + ": merged" + words(state),
             state == SyncStatus.State.FAILED,
-            data(storedPlan, applied(state) ? "done" : "merged", needs(state)));
+            data(storedPlan, "merged", needs(state)));
+  }
+
+  /** The agent counts a commit as applied even if a part of it waits, or isn't compared. */
+  private ToolAnswer compared(PlanRecord storedPlan) throws InterruptedException {
+    try (var applied = ToolContext.counting(context.workspace(), caller, time.now())) {
+      List<String> lines = new ArrayList<>();
+      UnmetChanges.now(storedPlan.order(), applied.manager())
+          .forEach(one -> lines.add(UntrustedText.sentence(one, applied.seen())));
+      boolean inEffect = lines.isEmpty();
+      lines.addFirst(
+          "Plan "
+              + storedPlan.id()
+              + ": merged"
+              + (inEffect ? words(SyncStatus.State.APPLIED) : ", but " + PlanStatus.UNMET));
+      return ToolAnswer.of(lines)
+          .with(PlanData.inEffect(data(storedPlan, "done", Needs.NOTHING), inEffect));
+    }
   }
 
   private static boolean applied(SyncStatus.State state) {

@@ -92,7 +92,7 @@ record GuestTools(ToolContext context) {
         lines.addAll(summary(known, guest.config()));
       }
     }
-    return ToolAnswer.of(AnswerPages.of(lines, ""))
+    return ToolAnswer.of(lines)
         .with(data(known, state, guest.config()).with("load", LoadJson.of(load, text)));
   }
 

@@ -51,6 +51,7 @@ record InfrastructureTool(ToolContext context, Visibility reader) {
                   : id.isEmpty()
                       ? new BackupsText(context).all(data)
                       : new BackupsText(context).each(context.manager().guest(id));
+          case "hardware" -> recorded(new HardwareText(context).devices(id, reader.rights()), data);
           case "host_updates" -> hosts(id, data);
           default -> objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), name, data);
         };

@@ -69,12 +69,20 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
   /** Returns the changes that create the guest and fetch its image. */
   List<Edit> created(Edit change) {
     SequencedMap<String, String> set = new LinkedHashMap<>();
+    // The firewall's fields are operations, which may repeat and whose order counts.
+    List<String> moreRules = new ArrayList<>();
     for (String text : change.set()) {
       int equals = text.indexOf('=');
       if (equals < 1) {
         throw Order.refused(UntrustedText.value(text) + " is not FIELD=VALUE.");
       }
-      set.put(text.substring(0, equals), text.substring(equals + 1));
+      String field = text.substring(0, equals);
+      if (field.startsWith(DeclaredFirewall.FIELD + ".")
+          && (set.containsKey(field) || !moreRules.isEmpty())) {
+        moreRules.add(text);
+      } else {
+        set.put(field, text.substring(equals + 1));
+      }
     }
     String called = set.remove("options.name");
     if (called != null && called.matches("auto-.+-\\d{3,}")) {
@@ -161,6 +169,7 @@ record NewGuestCompletion(ToolContext context, Set<Integer> planned, boolean isO
     partsLast(set);
     List<String> words = new ArrayList<>();
     set.forEach((name, value) -> words.add(name + "=" + value));
+    words.addAll(moreRules);
     String name = PACKAGES.get(service);
     List<String> packages =
         name != null

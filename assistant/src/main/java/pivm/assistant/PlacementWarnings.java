@@ -50,14 +50,22 @@ record PlacementWarnings(ToolContext context) {
         lines.add(
             "warning: "
                 + load.node()
-                + (shortage == null
-                        && health.broken().stream().anyMatch(one -> load.node().equals(one.node()))
-                    ? " is at risk: "
-                    : " is overloaded: ")
+                + (shortage != null || isStrained(health, load.node())
+                    ? " is overloaded: "
+                    : " is at risk: ")
                 + UntrustedText.sentence(String.join("; ", problems), seen)
-                + ". Tell the user; cluster_status shows the other nodes.");
+                + ". Tell the user"
+                + (seen.nodes().size() > 1 ? "; cluster_status shows the other nodes." : "."));
       }
     }
     return lines;
+  }
+
+  private static boolean isStrained(ClusterHealth health, String node) {
+    return health.risks().stream()
+        .filter(risk -> node.equals(risk.node()))
+        .anyMatch(risk ->
+            risk.cause() == ClusterHealth.Cause.CPU
+                || risk.cause() == ClusterHealth.Cause.MEMORY_USED);
   }
 }

@@ -45,6 +45,11 @@ final class PlanData {
     return data.build();
   }
 
+  /** Adds whether the cluster was found to have all that a finished plan asked for. */
+  static Json.Obj inEffect(Json.Obj plan, boolean inEffect) {
+    return plan.with("in_effect", Json.of(inEffect));
+  }
+
   /**
    * Adds the effect of a plan.
    *

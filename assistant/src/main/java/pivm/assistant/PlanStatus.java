@@ -19,6 +19,7 @@ import pivm.engine.manager.order.PlanRecord.State;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.manager.order.PlanRuns;
 import pivm.engine.manager.order.ScheduleOutlook;
+import pivm.engine.manager.order.UnmetChanges;
 import pivm.engine.memory.JournalRecord;
 import pivm.engine.memory.Run;
 import pivm.engine.memory.RunChanges;
@@ -30,6 +31,9 @@ import pivm.proxmox.json.Json;
 
 /** Reports the state of stored plans for all tools that create or apply plans. */
 final class PlanStatus {
+  /** Takes the place of "done". */
+  static final String UNMET = "not all of it is in effect";
+
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final int SHORTEST_RUN = 4;
   private static final int MOST_CHANGES = 25;
@@ -84,14 +88,20 @@ final class PlanStatus {
       case DONE ->
           ToolAnswer.of(
                   head
-                      + "done\n"
+                      + (UnmetChanges.areIn(storedPlan.resultText())
+                          ? "saved, but " + UNMET
+                          : "done")
+                      + "\n"
                       + storedPlan.resultText()
                       + new NextSteps(context)
                           .done(storedPlan.orders()).stream()
                               .map(line -> "\n" + line)
                               .collect(Collectors.joining())
                       + (canUndo(storedPlan) ? "\nUndo: plan_task undo " + storedPlan.id() : ""))
-              .with(data(storedPlan, Needs.NOTHING));
+              .with(
+                  PlanData.inEffect(
+                      data(storedPlan, Needs.NOTHING),
+                      !UnmetChanges.areIn(storedPlan.resultText())));
       case FAILED ->
           ToolAnswer.error(
                   head
@@ -291,7 +301,9 @@ final class PlanStatus {
         PlanData.with(
             data(storedPlan, verdict.needs()),
             draft.prepared().stream().map(PreparedPlan::planned).toList(),
-            draft.orders().stream().flatMap(order -> order.lines().stream()).toList()));
+            draft.orders().stream()
+                .flatMap(order -> WrittenFiles.omitted(order.lines(), order.order()).stream())
+                .toList()));
   }
 
   private List<String> notes(OrderDraft draft, PlanRecord storedPlan) {

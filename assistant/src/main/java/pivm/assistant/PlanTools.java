@@ -42,6 +42,7 @@ import pivm.engine.run.history.History;
 import pivm.engine.store.observed.ChangeLog;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeCommand;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /** The tools for planning. */
@@ -218,6 +219,14 @@ final class PlanTools {
       }
     }
     List<Order> before = before(arguments);
+    if (task.action() == Action.RESTART
+        && before.stream()
+            .flatMap(one -> one.edits().stream())
+            .anyMatch(edit ->
+                edit.verb() == Edit.Verb.CHANGE && edit.fields().contains(GuestConfig.RAW))) {
+      throw Order.refused(
+          "after: this restart wouldn't write the raw lines. Apply that plan first, then plan the restart.");
+    }
     String at = arguments.text("at");
     if (at != null) {
       asked = LaterStart.schedule(asked, at, now());

@@ -15,6 +15,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.EditCompletion;
+import pivm.engine.manager.order.FileTexts;
 import pivm.engine.manager.order.FreeAddresses;
 import pivm.engine.manager.order.NewGuestFields;
 import pivm.engine.manager.order.Order;
@@ -26,6 +27,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.CurrentValues;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.FirewallEditor;
+import pivm.engine.model.manifest.edit.RepeatedFields;
 import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.observe.LoadReader;
@@ -73,6 +75,7 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
         edits.add(resolveTargets(edit));
       }
     }
+    edits.replaceAll(new FileTexts(context.manager(), before)::of);
     return asked.with(
         NewGuestFields.inEdits(context.manager(), FreeAddresses.inEdits(context.manager(), edits)));
   }
@@ -195,12 +198,13 @@ record RequestCompletion(ToolContext context, Set<Integer> planned) {
    */
   private static Edit named(Edit change) {
     return change.with(
-        change.set().stream()
-            .map(word ->
-                change.createsGuest() && word.matches("(?s)(image|(options[.])?name)=.*")
-                    ? word.replaceFirst("^name=", "options.name=")
-                    : FieldNames.assignment(word))
-            .toList());
+        RepeatedFields.ofGuest(
+            change.set().stream()
+                .map(word ->
+                    change.createsGuest() && word.matches("(?s)(image|(options[.])?name)=.*")
+                        ? word.replaceFirst("^name=", "options.name=")
+                        : FieldNames.assignment(word))
+                .toList()));
   }
 
   /**

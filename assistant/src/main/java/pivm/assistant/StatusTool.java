@@ -96,6 +96,10 @@ record StatusTool(ToolContext context) {
                 (risk.cause().isBroken() ? "Broken: " : "At risk: ")
                     + risk(risk, seen)
                     + (next(risk).isEmpty() ? "" : ". Next: " + next(risk))));
+    if (health.risks().stream()
+        .anyMatch(risk -> risk.cause() == ClusterHealth.Cause.SERVICE_FAILED)) {
+      lines.add("Why a service failed: read_untrusted node_log, NODE unit=SERVICE.");
+    }
     seen.guests().values().stream()
         .flatMap(one -> GuestJobs.of(seen, one).failing().entrySet().stream())
         .distinct()
@@ -401,6 +405,9 @@ record StatusTool(ToolContext context) {
       Node node, ClusterHealth health, Inventory seen, Map<String, NodeLoad> load) {
     List<String> lines = new ArrayList<>(table(health, seen, List.of(node), load));
     lines.add("");
+    if (node.online()) {
+      lines.addAll(new HardwareText(context).versions(node.name()));
+    }
     NodeMemory.Known memory = NodeMemory.of(seen, node.name()).known();
     if (memory != null) {
       lines.add(

@@ -95,7 +95,10 @@ final class ToolContext implements AutoCloseable {
 
   /** Reads the state of each node, and returns the risks that it finds. */
   ClusterHealth health(Inventory inventory) {
-    return new ClusterQueries(manager).troubles().health(inventory, TroubleReader.Depth.FULL);
+    return new ClusterQueries(manager)
+        .troubles()
+        .health(inventory, TroubleReader.Depth.FULL)
+        .pressing(workspace.settings().railPolicy());
   }
 
   /** Compares the guests with their manifest entries. */

@@ -21,10 +21,12 @@ import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecord.Needs;
 import pivm.engine.manager.order.PlanTopic;
 import pivm.engine.manager.order.RequestedChanges;
+import pivm.engine.manager.order.UnmetChanges;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.action.Action;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.FileRole;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -68,7 +70,7 @@ final class ToolPlanText {
       PreparedPlan prepared = one.prepared();
       if (!one.order().edits().isEmpty()
           && (prepared == null || prepared.planned().plan().isEmpty())) {
-        lines.addAll(settings(one.lines()));
+        lines.addAll(settings(WrittenFiles.omitted(one.lines(), one.order())));
       } else if (prepared != null) {
         lines.addAll(
             changes(
@@ -82,6 +84,7 @@ final class ToolPlanText {
                 ? verdict.why()
                 : UntrustedText.sentence(verdict.why(), prepared.planned().inventory()));
       }
+      lines.addAll(WrittenFiles.lines(one.order(), id));
       lines.addAll(notes.apply(one));
     }
     lines.add(
@@ -104,6 +107,16 @@ final class ToolPlanText {
   /** Explains why there is nothing to plan. */
   static String nothing(OrderDraft draft) {
     PreparedPlan prepared = draft.prepared();
+    List<String> unmet = UnmetChanges.of(draft);
+    if (prepared != null && !unmet.isEmpty()) {
+      Inventory seen = prepared.planned().inventory();
+      List<String> lines =
+          new ArrayList<>(List.of("Nothing was planned, since no step would help."));
+      Stream.concat(unmet.stream(), prepared.settled().stream())
+          .forEach(one -> lines.add(UntrustedText.sentence(one, seen)));
+      lines.addAll(remains(prepared, seen));
+      return String.join("\n", lines);
+    }
     if (draft.order().is(Action.FETCH_IMAGES)) {
       return draft.hasImages()
           ? "Nothing to do: all declared images are present in their newest versions."
@@ -165,10 +178,17 @@ final class ToolPlanText {
     List<String> lines = new ArrayList<>();
     lines.add("Plan " + proposed.planRecord().id() + " needs: person");
     PlanningResult planned = proposed.planned();
+    Order order = proposed.planRecord().order();
     lines.addAll(
         planned == null || planned.plan().isEmpty()
-            ? settings(proposed.lines())
-            : changes(planned, proposed.planRecord().order(), EMPTY, List.of()));
+            ? settings(WrittenFiles.omitted(proposed.lines(), order))
+            : changes(planned, order, EMPTY, List.of()));
+    lines.addAll(WrittenFiles.lines(order, proposed.planRecord().id()));
+    if (planned != null) {
+      new UnmetChanges(order, planned)
+          .despitePlan()
+          .forEach(one -> lines.add(UntrustedText.sentence(one, planned.inventory())));
+    }
     lines.add(merging(proposed.planRecord()));
     return lines;
   }
@@ -346,7 +366,10 @@ final class ToolPlanText {
   private static boolean isEmpty(Change change, PlanningResult planned) {
     Integer vmid = change.vmid();
     DesiredGuest guest = vmid == null ? null : planned.desired().guest(vmid);
-    return guest != null && guest.setup() == null && !(guest.origin() instanceof Origin.Clone);
+    return guest != null
+        && guest.setup() == null
+        && guest.files().all().stream().allMatch(file -> file.role() == FileRole.HOOK)
+        && !(guest.origin() instanceof Origin.Clone);
   }
 
   private static String fields(List<FieldChange> all) {

@@ -11,7 +11,9 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
 import pivm.engine.memory.JournalRecord;
@@ -30,23 +32,45 @@ import pivm.proxmox.json.Json;
  * {@code read_untrusted}: the only tool that returns untrusted text. Each call to this tool is
  * recorded.
  */
-record UntrustedTool(ToolContext context) {
+record UntrustedTool(ToolContext context, ManagerCaller caller, UserRights user) {
   private static final int SHORTEST_COMMIT = 4;
   private static final String TASK =
       "UPID:([A-Za-z0-9-]+):[0-9A-Fa-f:]+:[A-Za-z0-9_-]*:[^:/?#&%\\s]*:[^:/?#&%\\s]+:";
 
+  /**
+   * @param notes PIVM's own sentences about the text
+   */
+  record Found(String text, List<String> notes) {}
+
   ToolAnswer answer(String source, String id, String cursor) throws InterruptedException {
+    var files = new FolderFileText(context, caller, user);
+    List<String> own = source.equals("file") ? files.own(id) : null;
+    if (own != null) {
+      return ToolAnswer.of(AnswerPages.of(own, cursor));
+    }
+    // These two refuse in PIVM's own words, so nothing has been read then.
+    Found found =
+        switch (source) {
+          case "file" -> files.read(id);
+          case "node_log" -> new NodeLogText(context, user).read(id);
+          default -> null;
+        };
     // The call is recorded first, because the text may have been read even if an error occurs.
     AssistantPolicy.read(context.store(), true);
     String text =
-        switch (source) {
-          case "description" -> description(id);
-          case "task_log" -> log(id);
-          case "output" -> output(id);
-          case "manifest" -> manifest(id);
-          default -> commit(id);
-        };
+        found != null
+            ? found.text()
+            : switch (source) {
+              case "description" -> description(id);
+              case "task_log" -> log(id);
+              case "output" -> output(id);
+              case "manifest" -> manifest(id);
+              default -> commit(id);
+            };
     List<String> lines = new ArrayList<>();
+    if (found != null && cursor.isEmpty()) {
+      lines.addAll(found.notes());
+    }
     lines.add(
         source.replace('_', ' ')
             + " of "

@@ -20,10 +20,13 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.assistant.AssistantPolicy;
+import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.OrderForm;
 import pivm.engine.manager.order.PlanDraft;
 import pivm.engine.manager.order.PlanRecord;
 import pivm.engine.manager.order.PlanRecords;
+import pivm.engine.manager.order.PlanRun;
+import pivm.engine.manager.order.RunObserver;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.store.Store;
@@ -238,15 +241,32 @@ final class Place implements AutoCloseable {
       if (draft.whyChanged(kept) != null) {
         return false;
       }
-      List<Answer> answers =
-          draft.prepared().stream()
-              .flatMap(one -> PlanApprovals.questions(one.planned()).stream())
-              .map(one -> Answer.typed(one, Answer.When.NOW, one.word()).withBackup(backup))
-              .toList();
-      return draft.approve(kept, person.actor(), answers);
+      return draft.approve(kept, person.actor(), answers(draft, backup));
     } catch (PivmException impossible) {
       return false;
     }
+  }
+
+  /** Root approves a plan and applies it, as {@code pivm approve} does. */
+  void runAsRoot(String plan) throws InterruptedException {
+    var root = new ManagerCaller(new Actor.Human("root@pam"), "test", NetworkConfirmation.NOBODY);
+    try (ClusterManager manager = ClusterManager.open(workspace, root)) {
+      PlanRecord kept = Objects.requireNonNull(new PlanRecords(store()).findAssistantPlan(plan));
+      try (PlanDraft draft = PlanDraft.toApprove(manager, kept)) {
+        draft.approve(kept, root.actor(), answers(draft, false));
+      }
+      new PlanRun(manager, RunObserver.none())
+          .runInPerson(
+              new PlanRecords(store()).current(kept),
+              Objects.requireNonNull(OwnLogin.ofRoot(manager.connection())));
+    }
+  }
+
+  private static List<Answer> answers(PlanDraft draft, boolean backup) {
+    return draft.prepared().stream()
+        .flatMap(one -> PlanApprovals.questions(one.planned()).stream())
+        .map(one -> Answer.typed(one, Answer.When.NOW, one.word()).withBackup(backup))
+        .toList();
   }
 
   /** Stores a plan for a complete request, and returns its id. */

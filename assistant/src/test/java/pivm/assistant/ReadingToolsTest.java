@@ -144,6 +144,11 @@ class ReadingToolsTest {
                   "plan_change",
                   "{'changes': [{'action': 'create', 'kind': 'guest', 'set': ['nat=1']}]}"))
           .contains(nat);
+      assertThat(text(place, "read_docs", "{'topic': 'limits', 'find': 'log'}"))
+          .contains("read_untrusted node_log")
+          .doesNotContain(nat);
+      assertThat(text(place, "read_docs", "{'topic': 'limits', 'find': 'dance'}"))
+          .startsWith("No limit");
       assertThat(text(place, "plan_task", "{'task': 'hold', 'targets': ['100']}"))
           .contains("No tool offers pivm guest hold");
       assertThat(text(place, "plan_task", "{'task': 'dance', 'targets': ['100']}"))

@@ -27,6 +27,7 @@ import pivm.engine.manager.order.Edit;
 import pivm.engine.manager.order.FreeAddresses;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.manifest.edit.RepeatedFields;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.schema.FieldNames;
 import pivm.engine.workspace.AllManifests;
@@ -217,7 +218,7 @@ public final class GuestAddCommand implements Command {
             .usage(other + " and " + Edit.field(word) + " are the same field; give only one");
       }
     }
-    return fields;
+    return RepeatedFields.ofGuest(fields);
   }
 
   private List<ManifestChange> changes(

@@ -110,6 +110,17 @@ public final class InspectionCommands {
             "pivm node show pve-1",
             "one node"),
         CommandEntry.of(
+            "node log",
+            "the end of a node's system log",
+            "Needs Sys.Syslog, which PIVM's own tokens have. Hides what looks like a secret.",
+            NodeLogCommand::new,
+            "pivm node log pve-1 --previous-boot",
+            "the last lines before it went down, and whether it shut down in order",
+            "pivm node log pve-1 --unit pveproxy --since 2h",
+            "why a service failed",
+            "pivm node log pve-1 --find 'out of memory|i/o error'",
+            "search all of it"),
+        CommandEntry.of(
             "storages",
             "free space and contents of storages",
             "",

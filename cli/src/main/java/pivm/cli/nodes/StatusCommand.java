@@ -36,7 +36,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.settings.GitKeys;
-import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.notice.NoticeSender;
 import pivm.engine.observe.trouble.TroubleReader;
 import pivm.engine.procedures.maintenance.OutOfService;
@@ -176,13 +175,7 @@ public final class StatusCommand implements Command {
     CommandOutput output = call.output();
     Inventory seen = planned.inventory();
     PlanReport report = PlanPrinter.report(planned);
-    // Memory that is only promised is standing advice, which pivm health gives.
-    List<ClusterHealth.Risk> risks =
-        health.risks().stream()
-            .filter(one ->
-                one.cause() != ClusterHealth.Cause.MEMORY_PROMISED
-                    || call.settings().railPolicy().ramBasis() == RailPolicy.RamBasis.COMMITTED)
-            .toList();
+    List<ClusterHealth.Risk> risks = health.pressing(call.settings().railPolicy()).risks();
     var text = new TroubleText(output.dates());
     var rows = new StatusRows(output.screen(), planned, commit, followed.declaredIn(call));
     rows.offline(seen);

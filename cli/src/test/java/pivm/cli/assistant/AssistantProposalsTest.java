@@ -110,6 +110,15 @@ class AssistantProposalsTest {
     assertThat(call("show_plan", "{'plan': '" + id + "'}")).contains("merged and applied");
     assertThat(memory(100)).isEqualTo("768");
     assertThat(call("cluster_status", "{}")).contains("5 not in git").doesNotContain("differs");
+
+    String script = change(more.replace("memory=768", "setup.script=echo 1\\necho 2"));
+    String own = found("merge (pivm/\\S+)", script);
+    assertThat(git.run("show", own + ":" + found("writes (\\S+): 2 lines", script)))
+        .isEqualTo("echo 1\necho 2\n");
+    git.run("merge", "-q", own);
+    pivm("gitops", "run", "--once");
+    assertThat(call("show_plan", "{'plan': '" + found("Plan ([0-9a-f]{12})", script) + "'}"))
+        .contains("merged, but not all of it is in effect", "only runs in a new guest");
   }
 
   private String memory(int vmid) {

@@ -161,6 +161,18 @@ class TroublesTest {
   }
 
   @Test
+  void aFailedServiceLeadsToItsLog() throws IOException {
+    String command = "node log pve-1 --unit pvescheduler";
+    scene.run("sim fault failed-service pve-1");
+    isNamed("pivm " + command);
+    assertThat(scene.run(command)).contains("requires Sys.Syslog", "--tokens 'ops@pve!t'");
+    scene.becomeRoot();
+    assertThat(scene.run(command))
+        .contains("pvescheduler.service: Failed with result", "1 line from")
+        .doesNotContain("kernel");
+  }
+
+  @Test
   void spinningDisksAreWokenOnceAndNeverByAPlan() {
     change(cluster -> cluster.node("pve-1").disks().all().getLast().lifeLeft = null);
     var readings = new AtomicInteger();

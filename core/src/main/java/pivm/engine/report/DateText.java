@@ -1,14 +1,19 @@
 package pivm.engine.report;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats times for display in the user's time zone. Dates are absolute, since output is often
@@ -19,6 +24,9 @@ import java.util.regex.Pattern;
  * @param exact true for output read by programs: includes the year, seconds and time zone
  */
 public record DateText(Supplier<ZoneId> zones, Instant now, boolean exact) {
+  private static final Pattern DAY_AND_TIME =
+      Pattern.compile("(today|yesterday|\\d{4}-\\d\\d-\\d\\d|)[ t]?(\\d\\d?:\\d\\d(?::\\d\\d)?)?");
+
   /** After a slash, it is part of a name, such as that of a backup on a backup server. */
   private static final Pattern INSTANT =
       Pattern.compile("(?<!/)\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(?:\\.\\d+)?Z");
@@ -36,6 +44,47 @@ public record DateText(Supplier<ZoneId> zones, Instant now, boolean exact) {
 
   public ZoneId zone() {
     return zones.get();
+  }
+
+  /**
+   * Reads a moment in the past: {@code 30m}, {@code 2h}, {@code 7d}, {@code 1w}, or a day, a time
+   * or both, such as {@code yesterday 03:15} and {@code 2026-12-17}. Returns null for anything
+   * else.
+   */
+  public @Nullable Instant parse(String words) {
+    String plain = words.strip().toLowerCase(Locale.ROOT);
+    if (plain.matches("\\d{1,4}[mhdw]")) {
+      long number = Long.parseLong(plain.substring(0, plain.length() - 1));
+      return now.minus(
+          switch (plain.charAt(plain.length() - 1)) {
+            case 'm' -> Duration.ofMinutes(number);
+            case 'h' -> Duration.ofHours(number);
+            case 'd' -> Duration.ofDays(number);
+            default -> Duration.ofDays(7 * number);
+          });
+    }
+    Matcher parts = DAY_AND_TIME.matcher(plain);
+    if (plain.isEmpty() || !parts.matches()) {
+      return null;
+    }
+    LocalDate today = now.atZone(zone()).toLocalDate();
+    try {
+      String time = parts.group(2) == null ? "00:00" : parts.group(2);
+      LocalTime at = LocalTime.parse(time.indexOf(':') == 1 ? "0" + time : time);
+      LocalDate day =
+          switch (parts.group(1)) {
+            case "" ->
+                today.atTime(at).atZone(zone()).toInstant().isAfter(now)
+                    ? today.minusDays(1)
+                    : today;
+            case "today" -> today;
+            case "yesterday" -> today.minusDays(1);
+            default -> LocalDate.parse(parts.group(1));
+          };
+      return day.atTime(at).atZone(zone()).toInstant();
+    } catch (DateTimeParseException wrong) {
+      return null;
+    }
   }
 
   private static DateTimeFormatter pattern(String pattern) {

@@ -57,15 +57,22 @@ public record WaitingEdits(ClusterManager manager) {
    * @param attended true if somebody can answer a question that the action alone wouldn't raise
    */
   public Request with(Request.Act act, boolean attended) throws InterruptedException {
+    return manager.context().actor() instanceof Actor.Human ? including(act, attended) : act;
+  }
+
+  /** Variant for an assistant's stored plan, whose restart a person has to approve as shown. */
+  public Request inPlan(Request.Act act) throws InterruptedException {
+    return including(act, false);
+  }
+
+  private Request including(Request.Act act, boolean attended) throws InterruptedException {
     boolean starts = act.action() instanceof GuestActionPlanner.Start;
     if (!starts && !(act.action() instanceof GuestActionPlanner.Reboot)) {
       return act;
     }
     var declaring = new TreeSet<>(act.vmids());
     declaring.removeIf(vmid -> WaitingLines.declared(manager.declared().guests(), vmid) == null);
-    if (declaring.isEmpty()
-        || manager.source() != null
-        || !(manager.context().actor() instanceof Actor.Human)) {
+    if (declaring.isEmpty() || manager.source() != null) {
       return act;
     }
     PlanningResult plain = manager.plan(act).planned();

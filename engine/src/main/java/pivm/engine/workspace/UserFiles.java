@@ -3,7 +3,10 @@ package pivm.engine.workspace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.text.UserText;
 
 /**
@@ -54,8 +57,40 @@ public final class UserFiles {
   }
 
   /** Returns the text of a file as it is stored, so that writing it gives the same bytes. */
-  String exactText(String path) throws IOException {
+  public String exactText(String path) throws IOException {
     return Files.readString(checked(path));
+  }
+
+  /** True if anything has this path, even a link that leads nowhere. */
+  public boolean has(String path) {
+    return Files.exists(folder.resolve(path), LinkOption.NOFOLLOW_LINKS);
+  }
+
+  /**
+   * True for a file that can only be an entry's own: it is no link, isn't hidden, and lies neither
+   * among the manifests nor at the top of the folder, where settings and guides are.
+   */
+  public boolean isReplaceable(String path) throws IOException {
+    Path file = folder.resolve(path);
+    return path.matches("[^./][^/]*(/[^./][^/]*)+")
+        && !ResourceKinds.folders().contains(path.substring(0, path.indexOf('/')))
+        && Files.isRegularFile(file)
+        && file.toRealPath().equals(folder.toRealPath().resolve(path));
+  }
+
+  /**
+   * @throws IOException if writing to the path would leave the folder
+   */
+  public void requireInside(String path) throws IOException {
+    Path existing = folder.resolve(path).normalize();
+    while (existing != null && !Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
+      existing = existing.getParent();
+    }
+    if (existing == null
+        || !Files.exists(existing)
+        || !existing.toRealPath().startsWith(folder.toRealPath())) {
+      throw new IOException(path + " is outside the manifest folder");
+    }
   }
 
   private Path checked(String path) throws IOException {
@@ -64,7 +99,11 @@ public final class UserFiles {
       throw new IOException(
           Files.isSymbolicLink(file)
               ? workspace.relative(file) + " is a link, but not to a file in the manifest folder"
-              : "there is no file " + workspace.relative(file));
+              : "there is no file "
+                  + workspace.relative(file)
+                  + (workspace.settings().text(GitKeys.URL) == null
+                      ? ""
+                      : " (links in commits don't count)"));
     }
     // Rejects links to other folders. Otherwise, any file that root can read could be run as a
     // script in a guest and end up in a log.

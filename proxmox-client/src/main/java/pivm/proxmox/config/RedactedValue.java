@@ -1,7 +1,10 @@
 package pivm.proxmox.config;
 
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Masks secrets in config values before they are shown. Some keys contain text for other programs,
@@ -39,7 +42,43 @@ public final class RedactedValue {
 
   private static final Pattern LOGIN = Pattern.compile("(//[^/@\\s:]*:)[^/@\\s]+(?=@)");
 
+  /** How logs, scripts and YAML write secrets. The first group of each stays. */
+  private static final List<Pattern> IN_LINES =
+      Stream.of(
+              "(?i)((?:pass(?:w(?:or)?d|phrase)?|secret|token|credentials?|key|_pwd?)[\"']?\\s*=\\s*)(?:\"[^\"]*\"|'[^']*')",
+              "(?i)(" + NAME + "[\"']?:\\s+)\\S.*",
+              "(?i)(\\b(?:bearer|authorization: basic)\\s+)\\S{8,}",
+              "(\\s(?:-u|-U|--user)\\s*[\"']?[^\\s:%]+[:%])\\S+",
+              "(https?://\\S*?[/=])(?:bot\\d+:)?(?=[\\w-]*\\d)\\w[\\w-]{23,}(?![\\w.-])",
+              "(\\bPVE(?:AuthCookie|APIToken)?[:=][^\\s:=]+@[^\\s:=]+[:=])\\S+",
+              "()\\$(?:[156y]|2[aby])\\$\\S{20,}",
+              "()AGE-SECRET-KEY-\\S+")
+          .map(Pattern::compile)
+          .toList();
+
+  private static final Pattern PRIVATE_KEY =
+      Pattern.compile("(?s)(-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----).*?(-----END |\\z)");
+
   private RedactedValue() {}
+
+  /** Masks possible secrets in a line of a log, a script or a configuration file. */
+  public static String ofLine(String line) {
+    String shown = line;
+    for (Pattern secret : IN_LINES) {
+      shown = secret.matcher(shown).replaceAll("$1" + HIDDEN);
+    }
+    return ofText(OPTION.matcher(shown).replaceAll("$1" + HIDDEN));
+  }
+
+  /** The same for a whole file. */
+  public static String ofLines(String text) {
+    return PRIVATE_KEY
+        .matcher(text)
+        .replaceAll("$1" + HIDDEN + "$2")
+        .lines()
+        .map(RedactedValue::ofLine)
+        .collect(Collectors.joining("\n"));
+  }
 
   /**
    * Returns the value with possible secrets masked.

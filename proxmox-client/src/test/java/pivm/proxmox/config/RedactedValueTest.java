@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RedactedValueTest {
 
@@ -27,5 +28,34 @@ class RedactedValueTest {
           """)
   void whatIsHandedOnShowsNoPassword(String key, String value, String shown) {
     assertThat(RedactedValue.of(key, value)).isEqualTo(shown);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "mount.cifs: //nas/a -o username=me,password=s3cret,vers=3",
+        "DB_PASSWORD=\"two s3cret words\"",
+        "  password: s3cret",
+        "curl -u me:s3cret https://example.org",
+        "backup --password s3cret",
+        "Authorization: Bearer s3cret0123456789",
+        "CRON[4]: CMD (curl https://api.telegram.org/bot123:s3cret0123456789abcdefghijkl/send)",
+        "root:$6$salt$s3cret0123456789abcdefghijkl:19000",
+        "-----BEGIN OPENSSH PRIVATE KEY-----\ns3cret\n-----END OPENSSH PRIVATE KEY-----"
+      })
+  void secretsInLogsAndFilesAreMasked(String text) {
+    assertThat(RedactedValue.ofLines(text)).doesNotContain("s3cret").contains(RedactedValue.HIDDEN);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "sshd[9]: Failed password for root from 10.0.0.9 port 50000 ssh2",
+        "kernel: Out of memory: Killed process 1234 (kvm) total-vm:4194304kB",
+        "deb https://download.docker.com/linux/debian trixie stable",
+        "PasswordAuthentication no"
+      })
+  void ordinaryLinesStay(String line) {
+    assertThat(RedactedValue.ofLine(line)).isEqualTo(line);
   }
 }

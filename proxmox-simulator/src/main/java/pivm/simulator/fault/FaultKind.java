@@ -144,6 +144,12 @@ public enum FaultKind {
     Runnable begin(Cluster cluster, String on) {
       var failed = cluster.node(on).failedServices();
       failed.add("pvescheduler");
+      cluster
+          .node(on)
+          .log(
+              cluster.time().seconds(),
+              "pvescheduler",
+              "systemd[1]: pvescheduler.service: Failed with result 'exit-code'.");
       return () -> failed.remove("pvescheduler");
     }
   },

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
@@ -38,6 +39,7 @@ public final class Node {
   private boolean kvm = true;
   private int lastPid = 1000;
   private int boots = 1;
+  private final List<JournalLine> journal = new CopyOnWriteArrayList<>();
   private final HostSystem host = new HostSystem();
   private boolean maintenance;
   private final ContainerSystem system = new ContainerSystem(0, "debian");
@@ -71,6 +73,27 @@ public final class Node {
     network = new NodeNetwork(name, address);
     dns.put("search", "lab.example");
     dns.put("dns1", "10.213.7.1");
+    logBoot();
+  }
+
+  /**
+   * A line of the system log.
+   *
+   * @param unit empty for the kernel
+   * @param text with its sender: {@code systemd[1]: Started cron.service}
+   */
+  public record JournalLine(long seconds, int boot, String unit, String text) {}
+
+  public List<JournalLine> journal() {
+    return List.copyOf(journal);
+  }
+
+  public void log(long seconds, String unit, String text) {
+    journal.add(new JournalLine(seconds, boots, unit, text));
+  }
+
+  private void logBoot() {
+    log(bootedMillis / 1000, "", "kernel: Linux version " + RUNNING_KERNEL);
   }
 
   /** The version of the running kernel. */
@@ -183,6 +206,7 @@ public final class Node {
   public void booted(long nowMillis) {
     bootedMillis = nowMillis;
     boots++;
+    logBoot();
     system.started();
     host.boot();
     online(true);

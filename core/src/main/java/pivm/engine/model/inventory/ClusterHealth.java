@@ -235,6 +235,16 @@ public record ClusterHealth(
   }
 
   /**
+   * Leaves out memory that is only promised, unless the rail counts it. That is standing advice,
+   * which {@code pivm health} gives.
+   */
+  public ClusterHealth pressing(RailPolicy rails) {
+    return rails.ramBasis() == RailPolicy.RamBasis.COMMITTED
+        ? this
+        : with(risks.stream().filter(one -> one.cause != Cause.MEMORY_PROMISED).toList());
+  }
+
+  /**
    * Returns what has stopped working, apart from whole nodes and the quorum, which headlines name.
    */
   public List<Risk> broken() {
@@ -394,7 +404,10 @@ public record ClusterHealth(
               (failed.size() == 1 ? "a service has" : "services have")
                   + " failed: "
                   + String.join(", ", failed)
-                  + "; run systemctl status on the node"));
+                  + "; see pivm node log "
+                  + node
+                  + " --unit "
+                  + failed.getFirst()));
     }
     String kernel = conditions.waitingKernels().get(node);
     if (kernel != null) {

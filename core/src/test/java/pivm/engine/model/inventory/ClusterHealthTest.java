@@ -156,6 +156,9 @@ final class ClusterHealthTest {
             ClusterHealth.of(inventory, read -> read, limits, NodeConditions.none(), NOW).risks())
         .extracting(ClusterHealth.Risk::message)
         .containsExactly("200 % of its memory allocated (200.0 GiB of 100.0 GiB)");
+    var health = ClusterHealth.of(inventory, read -> read, limits, NodeConditions.none(), NOW);
+    assertThat(health.pressing(byUse).nodesAtRisk()).isEmpty();
+    assertThat(health.pressing(RailPolicy.defaults()).nodesAtRisk()).isNotEmpty();
   }
 
   @Test
@@ -190,7 +193,7 @@ final class ClusterHealthTest {
     assertThat(health.risks())
         .extracting(ClusterHealth.Risk::message)
         .containsExactly(
-            "a service has failed: pvestatd; run systemctl status on the node",
+            "a service has failed: pvestatd; see pivm node log pve-a --unit pvestatd",
             "a reboot is pending: kernel 6.17.4-1-pve is installed, but an older one is"
                 + " running",
             "has been running on pve-a for 13 h, started by root@pam; check its log");

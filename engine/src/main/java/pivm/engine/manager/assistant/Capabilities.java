@@ -9,6 +9,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -97,14 +100,29 @@ public final class Capabilities {
         .toList();
   }
 
-  /** Returns a sentence for everything that assistants can't do. */
+  /** Returns sentences on everything that assistants can't do. */
   public static List<String> unavailable() {
     List<String> sentences = new ArrayList<>(limits().stream().map(Limit::sentence).toList());
-    offers().stream()
-        .filter(offer -> !offer.hasTool())
-        .map(Offer::sentence)
-        .forEach(sentences::add);
+    sentences.add(
+        offers().stream()
+            .filter(offer -> !offer.hasTool())
+            .map(Offer::command)
+            .collect(
+                Collectors.joining(
+                    ", ", "Only a person runs these commands of pivm (find says why): ", ".")));
     return sentences;
+  }
+
+  /** Like {@link #about}, followed by the sentences that contain the text as a word. */
+  public static List<String> search(String text) {
+    Pattern word = Pattern.compile("(?i)\\b" + Pattern.quote(text.strip()) + "s?\\b");
+    return Stream.concat(
+            about(text).stream(),
+            Stream.concat(
+                    limits().stream().map(Limit::sentence), offers().stream().map(Offer::sentence))
+                .filter(word.asPredicate()))
+        .distinct()
+        .toList();
   }
 
   /**

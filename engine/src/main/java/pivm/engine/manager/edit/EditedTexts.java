@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.read.ScriptDigests;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.Workspace;
 
@@ -87,6 +88,19 @@ final class EditedTexts {
           workspace.relative(file)
               + " exists with another text; declare it as a source, or move it");
     }
+  }
+
+  /**
+   * @param replaces the digest of the text that the file must have; empty if it must be new
+   * @throws IllegalArgumentException if it has neither that text nor the new one
+   */
+  void rewrite(Path file, String text, String replaces) throws IOException {
+    String read = Files.exists(file) ? Files.readString(file) : null;
+    if (!text.equals(read) && !replaces.equals(read == null ? "" : ScriptDigests.of(read))) {
+      throw new IllegalArgumentException(
+          workspace.relative(file) + " has been edited since the plan was made");
+    }
+    edited.put(file, new Edited(read, text, text, null));
   }
 
   /**

@@ -232,6 +232,8 @@ public final class ManifestTexts {
         }
         case ManifestChange.AddFile(String path, String text) ->
             texts.add(kinds.folder().resolve(path), text);
+        case ManifestChange.WriteFile(String path, String text, String replaces) ->
+            texts.rewrite(kinds.folder().resolve(path), text, replaces);
         case ManifestChange.SetUpdates(boolean nodes, var fields) -> kinds.updates(nodes, fields);
         case ManifestChange.DeclareObjects(
                 String word,

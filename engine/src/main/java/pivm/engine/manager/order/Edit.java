@@ -11,6 +11,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.manager.kind.ObjectName;
+import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.schema.SchemaFields;
 
 /**
@@ -21,9 +22,16 @@ import pivm.engine.model.manifest.schema.SchemaFields;
  * @param set {@code FIELD=VALUE}, or the names of fields to ignore
  * @param packages the packages for a new guest
  * @param port the port on which a new guest is healthy if it answers; 0 for none
+ * @param files the texts of the files that its fields name, if it writes them
  */
 public record Edit(
-    Verb verb, String kind, String id, List<String> set, List<String> packages, int port) {
+    Verb verb,
+    String kind,
+    String id,
+    List<String> set,
+    List<String> packages,
+    int port,
+    List<ManifestChange.WriteFile> files) {
 
   public static final String GUEST = "guest";
 
@@ -49,6 +57,12 @@ public record Edit(
   public Edit {
     set = List.copyOf(set);
     packages = List.copyOf(packages);
+    files = List.copyOf(files);
+  }
+
+  public Edit(
+      Verb verb, String kind, String id, List<String> set, List<String> packages, int port) {
+    this(verb, kind, id, set, packages, port, List.of());
   }
 
   public Edit(Verb verb, String kind, String id, List<String> set) {
@@ -56,11 +70,15 @@ public record Edit(
   }
 
   public Edit with(Verb other) {
-    return new Edit(other, kind, id, set, packages, port);
+    return new Edit(other, kind, id, set, packages, port, files);
   }
 
   public Edit with(List<String> fields) {
-    return new Edit(verb, kind, id, fields, packages, port);
+    return new Edit(verb, kind, id, fields, packages, port, files);
+  }
+
+  Edit writing(List<ManifestChange.WriteFile> others) {
+    return new Edit(verb, kind, id, set, packages, port, others);
   }
 
   public Edit on(Collection<Integer> vmids) {
@@ -68,7 +86,7 @@ public record Edit(
   }
 
   Edit on(String other) {
-    return new Edit(verb, kind, other, set, packages, port);
+    return new Edit(verb, kind, other, set, packages, port, files);
   }
 
   /**
@@ -123,7 +141,7 @@ public record Edit(
 
   /** Returns the name in {@code FIELD=VALUE}. */
   public static String field(String assignment) {
-    return assignment.replaceFirst("=.*", "");
+    return assignment.replaceFirst("(?s)=.*", "");
   }
 
   /** {@code backup job}. */

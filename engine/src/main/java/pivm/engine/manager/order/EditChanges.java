@@ -28,6 +28,7 @@ public final class EditChanges {
   public static List<ManifestChange> of(List<Edit> edits, ClusterManager manager) {
     List<ManifestChange> changes = new ArrayList<>();
     for (Edit edit : edits) {
+      changes.addAll(edit.files());
       switch (edit.verb()) {
         case RESET_TO_GIT -> {}
         case UPDATE_GIT -> changes.addAll(asItIs(edit.object(), manager));

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
@@ -27,6 +28,7 @@ import pivm.engine.manager.edit.ManifestTexts;
 import pivm.engine.manager.kind.Differences;
 import pivm.engine.manager.query.ObjectListing;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.manifest.edit.RepeatedFields;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.observe.ObservationRequest;
 import pivm.proxmox.GuestType;
@@ -68,7 +70,8 @@ public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
     ClusterCollection row = ClusterCollections.find(kind.word());
     boolean alwaysExists = row == null ? !kind.planned() : row.isPermanent();
     Edit edit =
-        alwaysExists && asked.verb() == Edit.Verb.CREATE ? asked.with(Edit.Verb.CHANGE) : asked;
+        (alwaysExists && asked.verb() == Edit.Verb.CREATE ? asked.with(Edit.Verb.CHANGE) : asked)
+            .with(RepeatedFields.of(asked.set(), name -> isList(kind, row, name)));
     if (!kind.planned()) {
       return edit;
     }
@@ -79,6 +82,18 @@ public record EditCompletion(ClusterManager manager, List<Edit> earlier) {
       return object(kind, row, row.isOnly() ? edit.on(ObjectKind.ONLY) : edit);
     }
     return kind.equals(ResourceKinds.IMAGES) ? image(edit, imageFor) : network(edit);
+  }
+
+  /** The editors of firewalls and of lists of lines join repeated fields themselves. */
+  private static boolean isList(
+      ResourceKind<?> kind, @Nullable ClusterCollection row, String name) {
+    if (row != null) {
+      CollectionField field = row.fields().get(name);
+      return field != null && field.form() == CollectionField.Form.SET;
+    }
+    return name.equals("dns.servers")
+        || (!kind.equals(ResourceKinds.FIREWALL)
+            && RepeatedFields.isList(kind.format().fields(), name));
   }
 
   /** Without any fields, an object ignores those that differ. */

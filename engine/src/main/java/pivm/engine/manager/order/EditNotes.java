@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.DeclaredContent;
 import pivm.engine.kinds.collection.EveryNode;
 import pivm.engine.kinds.collection.Membership;
 import pivm.engine.kinds.datacenter.ClusterCollections;
@@ -20,6 +21,13 @@ public final class EditNotes {
       return List.of();
     }
     List<String> notes = new ArrayList<>();
+    if (row.hasContent()
+        && edit.set().stream()
+            .anyMatch(word ->
+                Edit.field(word).equals(DeclaredContent.TEXT) && FileTexts.hasFalseBreak(word))) {
+      notes.add(
+          "the text has a backslash and an n, which is no line break; for several lines, name a file as its source");
+    }
     if (row.isForEveryNode(edit.id())) {
       declared.of(ResourceKinds.of(row)).objects().values().stream()
           .filter(

@@ -21,6 +21,7 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
 import pivm.engine.workspace.ManifestVersions;
 import pivm.engine.workspace.SafeFile;
+import pivm.engine.workspace.UserFiles;
 import pivm.engine.workspace.Workspace;
 
 /** A copy of the manifests with an order's edits, which can be written back. */
@@ -56,6 +57,11 @@ final class ManifestCopy implements AutoCloseable {
   /** Returns the {@linkplain ManifestTexts#notes notes} about the changes. */
   List<String> edit(List<ManifestChange> changes, Function<ObservationRequest, Inventory> cluster) {
     try {
+      for (ManifestChange change : changes) {
+        if (change instanceof ManifestChange.WriteFile(String path, _, _)) {
+          take(path);
+        }
+      }
       ManifestTexts texts = new ManifestTexts(copy.workspace(), cluster).apply(changes);
       changed.putAll(texts.changed());
       changed.entrySet().removeIf(one -> one.getValue().equals(before.get(one.getKey())));
@@ -66,6 +72,21 @@ final class ManifestCopy implements AutoCloseable {
       return texts.notes();
     } catch (IOException unusable) {
       throw failed(unusable);
+    }
+  }
+
+  /** Adds the present text of a file that is to be written. */
+  private void take(String path) throws IOException {
+    UserFiles files = UserFiles.of(folder.workspace());
+    try {
+      files.requireInside(path);
+    } catch (IOException outside) {
+      throw ManifestTexts.refused(ExitCode.FAILED, outside.getMessage() + ".", "");
+    }
+    if (files.has(path)) {
+      String text = files.exactText(path);
+      before.put(path, text);
+      SafeFile.write(copy.root().resolve(path), text);
     }
   }
 

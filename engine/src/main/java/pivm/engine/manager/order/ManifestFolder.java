@@ -15,16 +15,11 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.DeclaredContent;
-import pivm.engine.kinds.datacenter.ClusterCollections;
 import pivm.engine.manager.connection.NewerKeys;
-import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.GuestSetup;
+import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestFile;
@@ -114,61 +109,41 @@ record ManifestFolder(Workspace workspace, Path root) {
   }
 
   private void copy(Path file, Path into) throws IOException {
+    Path to = into.resolve(root.normalize().relativize(file.normalize()).toString());
+    if (!Files.isRegularFile(file) || Files.exists(to)) {
+      return;
+    }
     // A manifest is never skipped, or its objects would appear to be no longer declared.
-    long largest = file.toString().endsWith(".json") ? ManifestSize.LARGEST : LARGEST;
-    if (Files.isRegularFile(file) && Files.size(file) <= largest) {
-      Path to = into.resolve(root.relativize(file).toString());
-      if (!Files.exists(to)) {
-        Files.createDirectories(to.resolveSibling(""));
-        Files.copy(file, to);
-      }
+    boolean manifest =
+        file.toString().endsWith(".json")
+            && Stream.concat(ResourceKinds.folders().stream(), Stream.of(SETTINGS))
+                .anyMatch(part -> to.startsWith(into.resolve(part)));
+    Path real = file.toRealPath();
+    if (!manifest
+        && (!real.startsWith(root.toRealPath())
+            || real.startsWith(root.toRealPath().resolve(".git")))) {
+      // The copy must refuse it, as the folder does.
+      Files.createDirectories(to.resolveSibling(""));
+      Files.createSymbolicLink(to, real);
+    } else if (Files.size(file) <= (manifest ? ManifestSize.LARGEST : LARGEST)) {
+      Files.createDirectories(to.resolveSibling(""));
+      Files.copy(file, to);
     }
   }
 
   /** Copies the files that entries name, which can be anywhere in the folder. */
   void scripts(Path from) throws IOException {
-    List<String> paths = new ArrayList<>();
-    for (DesiredGuest guest :
-        GuestManifests.of(workspace).read(NewerKeys.of(workspace)).value().guests()) {
-      GuestSetup setup = guest.setup();
-      Stream.ofNullable(setup == null ? null : setup.script()).forEach(paths::add);
-      guest.files().all().forEach(file -> paths.add(file.path()));
-    }
-    ClusterCollections.ALL.stream()
-        .filter(ClusterCollection::hasContent)
-        .flatMap(row ->
-            ManifestFile.of(workspace, ResourceKinds.of(row))
-                .read(NewerKeys.of(workspace))
-                .value()
-                .objects()
-                .values()
-                .stream())
-        .flatMap(entry -> Stream.ofNullable(entry.value(DeclaredContent.SOURCE)))
-        .forEach(paths::add);
-    for (String path : paths) {
-      Path file = inside(from, path);
-      if (file != null) {
+    KnownKeys keys = NewerKeys.of(workspace);
+    for (String path :
+        FileUses.of(
+                GuestManifests.of(workspace).read(keys).value(),
+                row -> ManifestFile.of(workspace, ResourceKinds.of(row)).read(keys).value())
+            .keySet()) {
+      Path file = from.resolve(path).normalize();
+      if (file.startsWith(from.normalize())) {
         new ManifestFolder(workspace, from).copy(file, root);
-      } else if (Files.isSymbolicLink(from.resolve(path))) {
-        deadLink(root.resolve(path).normalize());
       }
     }
-  }
-
-  /** Stands for a link that leads out of the folder, so that the copy's error names the cause. */
-  private void deadLink(Path link) throws IOException {
-    if (link.startsWith(root) && Files.notExists(link, LinkOption.NOFOLLOW_LINKS)) {
-      Files.createDirectories(link.resolveSibling(""));
-      Files.createSymbolicLink(link, link);
-    }
-  }
-
-  /** Resolves a path; returns null if it leads out of the folder. */
-  private static @Nullable Path inside(Path folder, String path) throws IOException {
-    Path file = folder.resolve(path).normalize();
-    return Files.isRegularFile(file) && file.toRealPath().startsWith(folder.toRealPath())
-        ? file
-        : null;
   }
 
   /** Returns the manifests, keyed by path. */
@@ -177,7 +152,7 @@ record ManifestFolder(Workspace workspace, Path root) {
     try (Stream<Path> files = Files.walk(root)) {
       for (Path file : files.toList()) {
         if (file.toString().endsWith(".json")
-            && Files.isRegularFile(file)
+            && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
             && Files.size(file) <= ManifestSize.LARGEST) {
           texts.put(root.relativize(file).toString(), Files.readString(file));
         }

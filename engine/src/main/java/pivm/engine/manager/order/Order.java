@@ -8,6 +8,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.request.RequestWords;
 import pivm.engine.model.action.Action;
+import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.RunOptions;
 import pivm.engine.report.PrintableText;
 import pivm.engine.request.Request;
@@ -90,6 +91,11 @@ public record Order(
   /** True if it destroys guests, whose entries are removed afterwards. */
   public boolean removesGuests() {
     return edits.stream().anyMatch(Edit::removesGuests);
+  }
+
+  /** Returns the files that its edits write. */
+  public List<ManifestChange.WriteFile> files() {
+    return edits.stream().flatMap(edit -> edit.files().stream()).toList();
   }
 
   /** Returns the kinds of object that it edits. */

@@ -16,6 +16,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.WaitingEdits;
 import pivm.engine.manager.assistant.EntryChange;
 import pivm.engine.manager.edit.FirewallAdoption;
 import pivm.engine.manager.edit.ManifestDifference;
@@ -81,6 +82,13 @@ public final class OrderDraft implements AutoCloseable {
     boolean adapts = grant != null && depth == Depth.IDENTITY;
     Request request =
         OrderRequests.of(grant != null && adapts ? onApprovedGuests(grant) : order, manager);
+    // An order that adapts was approved for its guests, not for any values.
+    if (exact
+        && order.is(Action.RESTART)
+        && depth != Depth.IDENTITY
+        && request instanceof Request.Act act) {
+      request = new WaitingEdits(manager).inPlan(act);
+    }
     if (exact && copy != null && request instanceof Request.Reconcile all) {
       request =
           all.only(

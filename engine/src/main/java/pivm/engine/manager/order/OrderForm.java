@@ -77,7 +77,7 @@ public final class OrderForm {
     } else if (order.request() != null) {
       form.put("request", RequestForm.write(order.request()));
     } else {
-      form.put("changes", EDITS.json(order.edits()));
+      form.put("changes", Json.array(order.edits().stream().<Json>map(OrderForm::write).toList()));
     }
     if (order.options().oneByOne()) {
       form.put("one_by_one", true);
@@ -89,6 +89,20 @@ public final class OrderForm {
     if (start != null) {
       form.put("start", start.at().toString()).put("automatic", start.automatic());
     }
+    return form.build();
+  }
+
+  /** A stored plan's id comes from this form, and earlier releases had no files. */
+  private static Json.Obj write(Edit edit) {
+    Json.Builder form = Json.object();
+    EDITS
+        .write(edit)
+        .members()
+        .forEach((name, value) -> {
+          if (!name.equals("files") || !edit.files().isEmpty()) {
+            form.put(name, value);
+          }
+        });
     return form.build();
   }
 

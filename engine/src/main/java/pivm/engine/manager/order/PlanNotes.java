@@ -43,6 +43,9 @@ public final class PlanNotes {
     Stream.concat(draft.newWarnings().stream(), localDisksUnderHa(draft.prepared()))
         .limit(MOST_WARNINGS)
         .forEach(one -> lines.add("warning: " + clean.apply(one)));
+    if (draft.order().request() == null) {
+      UnmetChanges.of(draft).forEach(one -> lines.add(clean.apply(one)));
+    }
     if (draft.isDeferred()) {
       lines.add(
           "It is planned once the guest exists, and only runs if it needs no further approval.");

@@ -291,7 +291,10 @@ public final class PlanRun {
       } else if (request instanceof Request.Restore restore) {
         declareRestored(ActionFollowUp.of(own, restore, outcome), own);
       }
-      RunWords words = RunWords.of(outcome, watched).leavingOut(draft.leftOut());
+      RunWords words =
+          RunWords.of(draft.order(), outcome, watched)
+              .leavingOut(draft.leftOut())
+              .with(UnmetChanges.rawLines(outcome.prepared(), own));
       return request instanceof Request.Rehearse rehearsal
           ? words.withRehearsals(rehearsal, own.context().store(), began)
           : words.with(UpdateWords.of(outcome, own, began));

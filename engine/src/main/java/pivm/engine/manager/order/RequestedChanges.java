@@ -162,7 +162,7 @@ public final class RequestedChanges {
    * Returns true if a manifest field corresponds to the changed field; for example, {@code
    * options.tags} corresponds to {@code tags}.
    */
-  private static boolean is(String name, FieldChange field) {
+  static boolean is(String name, FieldChange field) {
     String key = first(field.path());
     if (name.equals("storage")) {
       return key.matches(DISK);

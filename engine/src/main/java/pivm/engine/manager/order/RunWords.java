@@ -16,7 +16,6 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.operation.FileSystemGrowth;
 import pivm.engine.model.operation.HealthOperation;
 import pivm.engine.model.operation.Operation;
-import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.procedures.rehearsal.RehearsalRecords;
@@ -26,8 +25,6 @@ import pivm.engine.rails.backup.BackupPurpose;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.RehearsalText;
-import pivm.engine.report.plan.PlanReport;
-import pivm.engine.report.plan.SideText;
 import pivm.engine.request.Request;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
@@ -48,13 +45,18 @@ record RunWords(State state, String run, String told, boolean untouched, Set<Int
     this(state, run, told, untouched, Set.of());
   }
 
-  static RunWords of(ApplyOutcome outcome, WatchedRun watchedRun) {
+  static RunWords of(Order order, ApplyOutcome outcome, WatchedRun watchedRun) {
     if (!watchedRun.left().isEmpty()) {
       return new RunWords(State.STALE, "", "Nothing was done. " + watchedRun.left(), true);
     }
     RunResult result = outcome.run();
     if (result == null) {
-      return new RunWords(State.DONE, "", "Already in the desired state.", false);
+      List<String> unmet = new UnmetChanges(order, outcome.prepared().planned()).all();
+      return new RunWords(
+          State.DONE,
+          "",
+          unmet.isEmpty() ? "Already in the desired state." : String.join("\n", unmet),
+          false);
     }
     Set<String> onNodes =
         outcome.prepared().planned().plan().steps().stream()
@@ -80,7 +82,7 @@ record RunWords(State state, String run, String told, boolean untouched, Set<Int
     }
     PlanningResult left = outcome.left();
     if (left != null) {
-      lines.add(left(left, result, DelayedEffects.of(outcome)));
+      lines.add(left(new UnmetChanges(order, left).all(), result, DelayedEffects.of(outcome)));
     }
     lines.removeIf(String::isEmpty);
     return new RunWords(
@@ -233,22 +235,12 @@ record RunWords(State state, String run, String told, boolean untouched, Set<Int
         : ": " + PrintableText.line(step.message());
   }
 
-  private static String left(PlanningResult left, RunResult result, DelayedEffects delayed) {
-    PlanReport report =
-        PlanReport.of(left.reviewed(), left.inventory(), left.preflights(), left.took());
-    if (report.inSync()) {
-      return result.succeeded()
-          ? delayed.isEmpty() ? "Verified: these changes are in effect." : delayed.text()
-          : "The configuration is as asked, so don't repeat the change; tell the user what failed.";
+  private static String left(List<String> unmet, RunResult result, DelayedEffects delayed) {
+    if (!unmet.isEmpty()) {
+      return String.join("\n", unmet);
     }
-    int waiting = report.waiting().size();
-    String kept = SideText.kept(report.coverage().comparison());
-    int open = left.plan().withoutSpared().changes().size() - waiting;
-    return (kept.isEmpty() ? "" : kept + " ")
-        + (open == 0 ? "" : "Still open: " + CountedNouns.of(open, "change") + ". ")
-        + (waiting == 0
-            ? ""
-            : CountedNouns.of(waiting, "change waits", "changes wait")
-                + " for a restart to take effect.");
+    return result.succeeded()
+        ? delayed.isEmpty() ? "Verified: these changes are in effect." : delayed.text()
+        : "The configuration is as asked, so don't repeat the change; tell the user what failed.";
   }
 }

@@ -1,12 +1,14 @@
 package pivm.simulator.api.cluster;
 
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.api.call.Router;
 import pivm.simulator.json.Doc;
@@ -16,7 +18,7 @@ import pivm.simulator.state.Task;
 /** The cluster log and the node logs, which record when tasks start and end. */
 public final class LogApi {
   private static final DateTimeFormatter STAMP =
-      DateTimeFormatter.ofPattern("MMM dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+      DateTimeFormatter.ofPattern("MMM dd HH:mm:ss", Locale.ROOT);
 
   /** A log line of a node. */
   private record LogLine(long time, Node node, String tag, int pid, String user, String text) {}
@@ -82,25 +84,65 @@ public final class LogApi {
     return entries.subList(0, (int) Math.min(most, entries.size()));
   }
 
-  private static List<String> lines(Call call) {
+  /** Returns what {@code journalctl -o short} prints, with its mark between two boots. */
+  private static List<String> lines(Call call, Predicate<Node.JournalLine> wanted) {
     var node = call.cluster().node(call.node());
-    return notes(call).stream()
-        .filter(note -> note.node().equals(node))
-        .map(note ->
-            String.format(
-                Locale.ROOT,
-                "%s %s %s[%d]: <%s> %s",
-                STAMP.format(Instant.ofEpochSecond(note.time())),
-                node.name(),
-                note.tag(),
-                note.pid(),
-                note.user(),
-                note.text()))
-        .toList();
+    List<Node.JournalLine> own = node.journal();
+    List<Node.JournalLine> all = new ArrayList<>(own);
+    for (LogLine note : notes(call)) {
+      if (note.node().equals(node)) {
+        int boot =
+            own.stream()
+                .filter(line -> line.seconds() <= note.time())
+                .mapToInt(Node.JournalLine::boot)
+                .max()
+                .orElse(1);
+        String text = note.tag() + "[" + note.pid() + "]: <" + note.user() + "> " + note.text();
+        all.add(new Node.JournalLine(note.time(), boot, note.tag(), text));
+      }
+    }
+    all.removeIf(wanted.negate());
+    all.sort(
+        Comparator.comparingInt(Node.JournalLine::boot)
+            .thenComparingLong(Node.JournalLine::seconds));
+    List<String> lines = new ArrayList<>();
+    for (int i = 0; i < all.size(); i++) {
+      Node.JournalLine line = all.get(i);
+      if (i > 0 && all.get(i - 1).boot() != line.boot()) {
+        lines.add("-- Boot %032x --".formatted(line.boot()));
+      }
+      var time = Instant.ofEpochSecond(line.seconds()).atZone(ZoneId.of(node.timeZone()));
+      lines.add(STAMP.format(time) + " " + node.name() + " " + line.text());
+    }
+    return lines;
   }
 
+  /** Reads a parameter that is in the node's time. */
+  private static long seconds(Call call, String name, long otherwise) {
+    if (!call.has(name)) {
+      return otherwise;
+    }
+    String text = call.need(name);
+    return LocalDateTime.parse(text.contains(" ") ? text.replace(' ', 'T') : text + "T00:00")
+        .atZone(ZoneId.of(call.cluster().node(call.node()).timeZone()))
+        .toEpochSecond();
+  }
+
+  /** Filters like {@code dump_journal} (pve-common, src/PVE/Tools.pm). */
   private static List<Doc> syslog(Call call) {
-    var lines = lines(call);
+    long since = seconds(call, "since", 0);
+    long until = seconds(call, "until", Long.MAX_VALUE);
+    String unit = call.has("service") ? call.need("service").replaceFirst("\\.service$", "") : "";
+    var lines =
+        lines(
+            call,
+            line ->
+                line.seconds() >= since
+                    && line.seconds() <= until
+                    && (unit.isEmpty() || unit.equals(line.unit())));
+    if (lines.isEmpty()) {
+      lines = List.of("-- No entries --");
+    }
     int start = (int) Math.min(call.number("start", 0), lines.size());
     int end = (int) Math.min(start + call.number("limit", 50), lines.size());
     call.extraFields("total", lines.size());
@@ -112,7 +154,7 @@ public final class LogApi {
   }
 
   private static List<String> journal(Call call) {
-    var lines = lines(call);
+    var lines = lines(call, _ -> true);
     int most = (int) Math.min(call.number("lastentries", lines.size()), lines.size());
     return lines.subList(lines.size() - most, lines.size());
   }

@@ -32,6 +32,10 @@ final class NodeReboot {
                   }
                 }
               }
+              node.log(
+                  cluster.time().seconds(),
+                  "",
+                  "systemd-shutdown[1]: Syncing filesystems and block devices.");
               node.online(false);
               cluster.changed();
               if (again) {

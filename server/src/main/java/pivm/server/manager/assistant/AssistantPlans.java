@@ -18,6 +18,7 @@ import pivm.engine.manager.PreparedPlan;
 import pivm.engine.manager.assistant.UserRights;
 import pivm.engine.manager.connection.OwnLogin;
 import pivm.engine.manager.order.AssistantPlanDecline;
+import pivm.engine.manager.order.FileTexts;
 import pivm.engine.manager.order.Order;
 import pivm.engine.manager.order.OrderDraft;
 import pivm.engine.manager.order.PlanDraft;
@@ -218,7 +219,11 @@ public record AssistantPlans(ManagerFactory managers, UserLookup visitors, RunSt
       notes.addAll(own);
       // A line of a manifest may name any guest.
       if (new Visibility(person.rights()).seesEverything()) {
-        lines.addAll(order.lines());
+        lines.addAll(
+            FileTexts.without(
+                order.lines(),
+                order.order(),
+                line -> line.startsWith("-") && !person.rights().everything()));
       }
     }
     List<PreparedPlan> prepared = draft.prepared();

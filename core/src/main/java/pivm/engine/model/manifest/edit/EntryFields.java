@@ -297,7 +297,10 @@ public final class EntryFields {
     try {
       return value.startsWith("[")
           ? JsonText.read(value)
-          : Json.array(Stream.of(value.split(",\\s*(?=lxc\\.)", -1)).<Json>map(Json::of).toList());
+          : Json.array(
+              Stream.of(value.strip().split("[,\n]\\s*(?=lxc\\.)", -1))
+                  .<Json>map(Json::of)
+                  .toList());
     } catch (JsonText.Malformed wrong) {
       throw new IllegalArgumentException("lxc is not a list in JSON", wrong);
     }

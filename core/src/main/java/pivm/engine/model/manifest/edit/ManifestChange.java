@@ -254,4 +254,11 @@ public sealed interface ManifestChange {
 
   /** Adds a file that an entry names to the manifest folder. */
   record AddFile(String path, String text) implements ManifestChange {}
+
+  /**
+   * Adds or rewrites such a file, unless somebody has edited it since this change was made.
+   *
+   * @param replaces the digest of its text then; empty for a new file
+   */
+  record WriteFile(String path, String text, String replaces) implements ManifestChange {}
 }

@@ -24,12 +24,20 @@ public final class FileDigests {
 
   private static final long LARGEST_SUM = 3 * Size.MIB;
 
+  /** Each guest gets its own text of a file with placeholders, and all are kept in memory. */
+  private static final long MOST_FILLED = 32 * Size.MIB;
+
   private final ManifestContext.NamedFiles folder;
   private final List<Finding> findings;
   private final Map<String, String> texts = new HashMap<>();
 
   /** Shared by all guests, since any of them may be a clone of another. */
   private final Map<String, SnippetTexts.Text> snippets = new HashMap<>();
+
+  /** The files that are the same for each guest. */
+  private final Map<GuestFile, GuestFile> alike = new HashMap<>();
+
+  private long filledLength;
 
   private FileDigests(ManifestContext.NamedFiles folder, List<Finding> findings) {
     this.folder = folder;
@@ -68,6 +76,13 @@ public final class FileDigests {
   }
 
   private GuestFile completed(GuestFile file, DesiredGuest guest) {
+    GuestFile known = alike.get(file);
+    if (known != null) {
+      return known;
+    }
+    if (filledLength > MOST_FILLED) {
+      return file;
+    }
     String text = texts.get(file.path());
     try {
       text = text == null ? folder.text(file.path()) : text;
@@ -87,6 +102,18 @@ public final class FileDigests {
           guest, file.path() + " is larger than 1 MiB once it is filled in, which Proxmox refuses");
     } else if (file.role() == FileRole.HOOK && !filled.matches("(?s)#![^\r\n]+(\n.*)?")) {
       error(guest, file.path() + " must begin with a line such as #!/bin/sh");
+    } else if (!file.hasPlaceholders(text)) {
+      alike.put(file, read);
+    }
+    if (file.hasPlaceholders(text)) {
+      filledLength += Math.max(text.length(), filled.length());
+      if (filledLength > MOST_FILLED) {
+        error(
+            guest,
+            "with "
+                + file.path()
+                + ", the guests' files with {vmid} or {hostname} have more than 32 MiB together; move the large parts into a file without them");
+      }
     }
     return read;
   }

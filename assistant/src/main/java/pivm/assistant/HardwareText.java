@@ -1,0 +1,147 @@
+package pivm.assistant;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.json.Json;
+
+/** Describes a node's versions, and the disks and devices that guests could be given. */
+record HardwareText(ToolContext context) {
+  /** Bridges and the chipset's own parts, by the first byte of their PCI class. */
+  private static final String BUILT_IN = "0x0[568].*|0x0c05.*|0x1[13].*";
+
+  private static final String USB_HUB = "9";
+
+  /** {@code Proxmox VE 9.2.11, kernel 6.17.2-1-pve, up since …}; empty if that can't be read. */
+  List<String> versions(String node) {
+    try {
+      Json.Obj status = read(ApiCall.get("/nodes/" + node + "/status")).asObject();
+      Instant booted = context.dates().now().minusSeconds(status.integer("uptime", 0));
+      return List.of(
+          "Proxmox VE "
+              + UntrustedText.value(
+                  status.text("pveversion", "?").replaceFirst("pve-manager/([^/]+).*", "$1"))
+              + ", kernel "
+              + UntrustedText.value(status.get("current-kernel").asObject().text("release", "?"))
+              + ", up since "
+              + context.dates().moment(booted)
+              + ". Its log: read_untrusted node_log.");
+    } catch (ProxmoxException unread) {
+      return List.of();
+    }
+  }
+
+  /**
+   * @param id a node; empty for all
+   */
+  List<String> devices(String id, AccessRights reader) {
+    List<String> lines = new ArrayList<>();
+    for (String node : context.seen().nodes().keySet()) {
+      if (!id.isEmpty() && !id.equalsIgnoreCase(node)) {
+        continue;
+      }
+      lines.add(node + (context.seen().online(node) ? ":" : " is offline."));
+      if (context.seen().online(node)) {
+        String path = "/nodes/" + node;
+        // Reading SMART would wake sleeping disks.
+        ApiCall disks = ApiCall.get(path + "/disks/list").with("skipsmart", 1);
+        lines.addAll(list("disk", disks, "Sys.Audit", reader, HardwareText::disk));
+        lines.addAll(
+            list(
+                "PCI",
+                ApiCall.get(path + "/hardware/pci"),
+                "Sys.Audit",
+                reader,
+                HardwareText::pci));
+        lines.addAll(
+            list(
+                "USB",
+                ApiCall.get(path + "/hardware/usb"),
+                "Sys.Modify",
+                reader,
+                HardwareText::usb));
+      }
+    }
+    if (lines.isEmpty()) {
+      throw new PivmException(ExitCode.FAILED, "There is no node " + UntrustedText.name(id) + ".");
+    }
+    lines.add("Failing and worn disks are in cluster_status.");
+    return lines;
+  }
+
+  /**
+   * @param privilege what Proxmox requires on {@code /} (pve-manager, PVE/API2/Hardware)
+   * @param words returns an empty text for a device that is of no interest
+   */
+  private List<String> list(
+      String noun,
+      ApiCall call,
+      String privilege,
+      AccessRights reader,
+      Function<Json.Obj, String> words) {
+    String unknown = "  " + noun + ": not known, ";
+    if (!reader.has("/", privilege) || !context.seen().rights().has("/", privilege)) {
+      return List.of(
+          unknown + "since that requires " + privilege + " on /. The user sees them in Proxmox.");
+    }
+    try {
+      List<String> found =
+          read(call).objects().stream()
+              .map(words)
+              .filter(one -> !one.isEmpty())
+              .map(one -> "  " + noun + " " + one)
+              .toList();
+      return found.isEmpty() ? List.of("  " + noun + ": none") : found;
+    } catch (ProxmoxException unread) {
+      return List.of(
+          unknown + UntrustedText.sentence(String.valueOf(unread.getMessage()), context.seen()));
+    }
+  }
+
+  private Json read(ApiCall call) {
+    return context.manager().connection().proxmox().call(call);
+  }
+
+  private static String disk(Json.Obj disk) {
+    String link = disk.text("by_id_link", "");
+    return UntrustedText.path(disk.text("devpath", ""))
+        + " "
+        + UntrustedText.name(disk.text("model", "?"))
+        + ", "
+        + SpelledNumbers.size(disk.integer("size", 0))
+        + ", "
+        + (disk.has("used") ? "used for " + UntrustedText.name(disk.text("used", "")) : "unused")
+        + (link.isEmpty() ? "" : ", " + UntrustedText.value(link));
+  }
+
+  private static String pci(Json.Obj device) {
+    long group = device.integer("iommugroup", -1);
+    return device.text("class", "").matches(BUILT_IN)
+        ? ""
+        : UntrustedText.value(device.text("id", ""))
+            + " "
+            + UntrustedText.value(
+                (device.text("vendor", "") + ":" + device.text("device", "")).replace("0x", ""))
+            + " "
+            + UntrustedText.value(device.text("device_name", "?"))
+            + (group < 0 ? ", no IOMMU" : ", IOMMU group " + group);
+  }
+
+  /** A device names itself, so its name is cut like a guest's. */
+  private static String usb(Json.Obj device) {
+    return USB_HUB.equals(device.text("class"))
+        ? ""
+        : UntrustedText.value(device.text("vendid", "") + ":" + device.text("prodid", ""))
+            + " "
+            + UntrustedText.name(device.text("product", "?"))
+            + " at "
+            + UntrustedText.value(device.text("busnum", "") + "-" + device.text("usbpath", ""));
+  }
+}

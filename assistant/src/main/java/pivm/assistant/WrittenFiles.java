@@ -1,0 +1,29 @@
+package pivm.assistant;
+
+import java.util.List;
+import pivm.engine.manager.order.FileTexts;
+import pivm.engine.manager.order.Order;
+import pivm.engine.model.plan.CountedNouns;
+
+/** Describes the files that a plan writes to the manifest folder. */
+final class WrittenFiles {
+  private WrittenFiles() {}
+
+  static List<String> lines(Order order, String plan) {
+    return order.files().stream()
+        .map(file ->
+            (file.replaces().isEmpty() ? "writes " : "rewrites ")
+                + UntrustedText.value(file.path())
+                + ": "
+                + CountedNouns.of(file.text().lines().count(), "line")
+                + " (read_untrusted file "
+                + plan
+                + ")")
+        .toList();
+  }
+
+  /** Leaves these files out of a plan's removed and added lines. */
+  static List<String> omitted(List<String> lines, Order order) {
+    return FileTexts.without(lines, order, _ -> true);
+  }
+}

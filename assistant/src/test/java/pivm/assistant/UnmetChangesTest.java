@@ -1,0 +1,90 @@
+package pivm.assistant;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** "Done" comes only from comparing what was asked with the cluster. */
+class UnmetChangesTest {
+  private static final String LINE = "lxc.cgroup2.devices.allow: c 10:200 rwm";
+
+  /** What is asked, and what the plan and its result must say. */
+  private static final String CASES =
+      """
+      change | guest | 100 | setup.packages=git          | only runs in a new guest
+      change | guest | 100 | template=local:vztmpl/x.tar.zst | only counts for a new guest
+      change | guest | 102 | cores=7                     | is in its entry's ignore
+      create | image | own | url=file:build/missing.iso  | missing.iso
+      create | kernel_arg | pve-1/iommu | value=pt     | reboot
+      change | guest | 104 | lxc=%s | waits for a restart
+      """
+          .formatted(LINE);
+
+  @TempDir Path folder;
+
+  @Test
+  void whatTheClusterLacksIsNeverDoneAndARestartWritesWhatWaits() throws Exception {
+    try (var place = new Place(folder, true)) {
+      place.declare(
+          """
+          [{"type": "lxc", "vmid": 100, "hostname": "ct100", "template": "EXISTING"},
+           {"type": "lxc", "vmid": 102, "hostname": "ct102", "template": "EXISTING", "ignore": ["cores"]},
+           {"type": "lxc", "vmid": 104, "hostname": "ct104", "template": "EXISTING"}]
+          """);
+      for (String row : CASES.lines().toList()) {
+        String[] cells = row.split(" +\\| ", -1);
+        String change = change(cells[0], cells[1], cells[2], cells[3]);
+        ToolAnswer plan = place.call("plan_change", change);
+        assertThat(plan.text()).as(row).contains(cells[4]);
+        ToolAnswer result = applied(place, plan);
+        assertThat(result.text())
+            .as(row)
+            .contains("not all of it is in effect", cells[4])
+            .doesNotContain(": done", "desired state", "Verified");
+        assertThat(result.data().flag("in_effect")).isFalse();
+        if (cells[0].equals("change")) {
+          assertThat(place.call("plan_change", change).text())
+              .as("again: " + row)
+              .contains(cells[4])
+              .doesNotContain("desired state");
+        }
+      }
+      String reset = "{'changes': [{'action': 'reset_to_git', 'kind': 'guest', 'id': '104'}]}";
+      assertThat(place.call("plan_change", reset).text())
+          .contains("plan_task restart 104")
+          .doesNotContain("desired state");
+      assertThat(
+              place.call("plan_task", "{'task': 'fetch_images', 'targets': ['all_images']}").text())
+          .contains("missing.iso");
+      String later = "{'task': 'restart', 'targets': ['104'], 'at': 'Sat 22:00'}";
+      assertThat(place.call("plan_task", later).text()).contains("Not in effect: the raw lines");
+
+      ToolAnswer restart = place.call("plan_task", "{'task': 'restart', 'targets': ['104']}");
+      assertThat(restart.text()).contains("needs: person", "10:200");
+      assertThat(applied(place, restart).text()).contains(": done", "Verified");
+      assertThat(place.facts().get("104")).startsWith("true").contains(LINE);
+      assertThat(place.call("plan_change", reset).text()).contains("already in the desired state");
+    }
+  }
+
+  private static String change(String action, String kind, String id, String field) {
+    return "{'changes': [{'action': '%s', 'kind': '%s', 'id': '%s', 'set': ['%s']}]}"
+        .formatted(action, kind, id, field);
+  }
+
+  static ToolAnswer applied(Place place, ToolAnswer plan) throws InterruptedException {
+    String id = Place.plan(plan);
+    if (plan.text().contains("own login")) {
+      place.runAsRoot(id);
+    } else {
+      assertThat(place.approve(id)).as(plan.text()).isTrue();
+    }
+    ToolAnswer result = place.apply(id);
+    while (result.data().has("steps_done")) {
+      result = place.call("show_plan", "{'plan': '" + id + "', 'wait': true}");
+    }
+    return result;
+  }
+}

@@ -1,0 +1,221 @@
+package pivm.engine.manager.order;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.PreparedPlan;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.manager.pipeline.WaitingLines;
+import pivm.engine.model.action.Action;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.RequestedFields;
+import pivm.engine.report.NameList;
+import pivm.engine.report.PrintableText;
+import pivm.engine.report.plan.PlanReport;
+import pivm.engine.report.plan.SideText;
+import pivm.engine.request.Request;
+import pivm.proxmox.GuestType;
+
+/**
+ * Says what the cluster still lacks of an order. A plan without steps doesn't prove that anything
+ * is done: a change may wait, be held back, or not be compared at all. So an order only counts as
+ * done, or as needless, if this finds nothing.
+ *
+ * @param compared a plan for the order, made from the reading that is to be judged
+ */
+public record UnmetChanges(Order order, PlanningResult compared) {
+  private static final String MARK = "Not in effect: ";
+  private static final String UNKNOWN = "Not verified: ";
+  private static final int MOST = 8;
+
+  /** Returns what a drafted order would leave undone, even if all of its steps succeed. */
+  public static List<String> of(OrderDraft draft) {
+    PreparedPlan prepared = draft.prepared();
+    // An update names what it leaves out itself.
+    if (prepared == null
+        || draft.order().is(Action.UPDATE)
+        || (draft.follows() && prepared.planned().plan().isEmpty())) {
+      return List.of();
+    }
+    var lines = new ArrayList<>(new UnmetChanges(draft.order(), prepared.planned()).despitePlan());
+    lines.addAll(rawLines(prepared, draft.manager()));
+    return lines;
+  }
+
+  /** Compares the fields that an order's edits name with the cluster, as it is now. */
+  public static List<String> now(Order order, ClusterManager manager) throws InterruptedException {
+    try {
+      if (!(OrderRequests.of(order, manager) instanceof Request.Reconcile apply)) {
+        return List.of();
+      }
+      RequestedFields named = RequestedChanges.fields(order.edits(), RequestedFields.NONE);
+      for (Edit edit : order.edits()) {
+        if (edit.verb() == Edit.Verb.CREATE) {
+          named =
+              named.and(
+                  edit.isOfGuests()
+                      ? RequestedFields.allOf(edit.guests())
+                      : edit.object().fields());
+        }
+      }
+      return named.isEmpty()
+          ? List.of()
+          : new UnmetChanges(order, manager.plan(apply.only(named)).planned()).all();
+    } catch (PivmException unread) {
+      return List.of(UNKNOWN + PrintableText.line(unread.lines().getFirst()));
+    }
+  }
+
+  /** True if a result has any of these lines. */
+  public static boolean areIn(String result) {
+    return result.lines().anyMatch(line -> line.startsWith(MARK) || line.startsWith(UNKNOWN));
+  }
+
+  /** Names the containers that an action starts without their declared raw lines. */
+  static List<String> rawLines(PreparedPlan action, ClusterManager manager) {
+    PlanningResult planned = action.planned();
+    return action.request() instanceof Request.Act
+        ? new WaitingLines(planned.desired(), planned.inventory(), manager.context().proxmox())
+            .leftBy(planned.plan()).keySet().stream()
+                .map(vmid ->
+                    MARK
+                        + "the raw lines of guest %d. A person writes them with: pivm apply %<d --ask-restarts"
+                            .formatted(vmid))
+                .toList()
+        : List.of();
+  }
+
+  /** Returns what the plan's steps wouldn't achieve, apart from what these say themselves. */
+  public List<String> despitePlan() {
+    return compared.plan().isEmpty() ? all() : limited(uncompared());
+  }
+
+  /** Returns a line for each thing that isn't as asked, or isn't known to be. */
+  List<String> all() {
+    Plan plan = compared.plan();
+    List<String> unmet = new ArrayList<>();
+    plan.obstacles().forEach(one -> unmet.add(one.sentence()));
+    for (Change change : plan.withoutSpared().changes()) {
+      if (change.action() == ChangeAction.GONE) {
+        unmet.add(change.subject() + " no longer exists");
+      } else if (change.waits()) {
+        unmet.add(waiting(change));
+      } else if (plan.steps().stream().anyMatch(change::includes)) {
+        unmet.add(
+            change.subject() + " still differs" + fields(change, ChangeEffect.REPORTED::equals));
+      }
+      change.fields().stream()
+          .filter(field -> field.isLeft() && isAsked(change, field))
+          .forEach(field ->
+              unmet.add(field.path() + " of " + change.subject() + ", which PIVM doesn't change"));
+    }
+    if (!plan.comparison().kept().isEmpty()) {
+      unmet.add(SideText.kept(plan.comparison()));
+    }
+    unmet.replaceAll(one -> MARK + one);
+    unmet.addAll(uncompared());
+    PlanReport report =
+        PlanReport.of(
+            compared.reviewed(), compared.inventory(), compared.preflights(), compared.took());
+    if (unmet.isEmpty() && !report.inSync()) {
+      unmet.add(MARK + report.status());
+    }
+    return limited(unmet);
+  }
+
+  private static List<String> limited(List<String> found) {
+    List<String> all = found.stream().distinct().toList();
+    List<String> lines =
+        new ArrayList<>(
+            all.stream().limit(MOST).map(PrintableText::line).map(PrintableText::ended).toList());
+    if (all.size() > MOST) {
+      lines.add(MARK + (all.size() - MOST) + " more.");
+    }
+    return lines;
+  }
+
+  private static String waiting(Change change) {
+    Integer vmid = change.vmid();
+    return change.subject()
+        + (vmid == null ? " waits for a reboot" : " waits for a restart")
+        + fields(change, effect -> effect != ChangeEffect.PENDING)
+        + (vmid != null
+            ? ". To apply it: plan_task restart " + vmid
+            : change.node() != null ? ". To apply it: plan_task reboot_node " + change.node() : "");
+  }
+
+  private static String fields(Change change, Predicate<ChangeEffect> omitted) {
+    List<String> paths =
+        change.fields().stream()
+            .filter(field -> !omitted.test(field.effect()))
+            .map(FieldChange::path)
+            .toList();
+    return paths.isEmpty() ? "" : " (" + NameList.some(paths, MOST) + ")";
+  }
+
+  private boolean isAsked(Change change, FieldChange field) {
+    Integer vmid = change.vmid();
+    return order.edits().stream()
+        .filter(edit -> vmid != null && edit.guests().contains(vmid))
+        .anyMatch(edit ->
+            edit.verb() == Edit.Verb.RESET_TO_GIT
+                || (edit.verb() == Edit.Verb.CHANGE
+                    && edit.fields().stream().anyMatch(name -> RequestedChanges.is(name, field))));
+  }
+
+  /** Returns what couldn't be read, and the requested fields that no plan compares. */
+  private List<String> uncompared() {
+    List<String> lines = new ArrayList<>();
+    compared
+        .plan()
+        .coverage()
+        .unseen()
+        .forEach(one -> lines.add(UNKNOWN + one.subject() + ": " + one.reason()));
+    for (Edit edit : order.edits()) {
+      for (int vmid : edit.verb() == Edit.Verb.CHANGE ? edit.guests() : Set.<Integer>of()) {
+        DesiredGuest entry = compared.desired().guest(vmid);
+        if (entry == null || compared.inventory().guest(vmid) == null) {
+          continue;
+        }
+        for (String word : edit.set()) {
+          String why =
+              word.endsWith("=") || RequestedChanges.isPlanned(word, compared.plan())
+                  ? null
+                  : whyUncompared(Edit.field(word), entry);
+          if (why != null) {
+            lines.add(MARK + Edit.field(word) + " of " + entry.subject() + " " + why);
+          }
+        }
+      }
+    }
+    return lines;
+  }
+
+  private static @Nullable String whyUncompared(String field, DesiredGuest entry) {
+    if (field.matches("setup(\\..*)?")) {
+      return "only runs in a new guest. A person runs it with: pivm guest setup " + entry.vmid();
+    }
+    if (entry.type() == GuestType.LXC && field.matches("ssh_keys|password")) {
+      return "is only set in a new container. A person changes it inside: pivm guest console "
+          + entry.vmid();
+    }
+    if (field.equals("template") && !(entry.origin() instanceof Origin.Image)) {
+      return "only counts for a new guest. A person replaces its system with: pivm guest recreate "
+          + entry.vmid();
+    }
+    String key = RequestedChanges.path(field).replaceFirst("[.].*", "");
+    return entry.ignored().contains(field) || entry.ignored().contains(key)
+        ? "is in its entry's ignore, so no apply sets it"
+        : null;
+  }
+}
